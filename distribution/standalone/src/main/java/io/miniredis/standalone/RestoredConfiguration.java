@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.InitialUsers;
+import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.acl.UsersOfFiles;
 import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.AtomicFileWriter;
@@ -17,17 +19,17 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.engine.memory.HeapLimits;
-import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.backup.StoredBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -44,8 +46,11 @@ final class RestoredConfiguration {
 
   private final Config config;
   private final Map<String, String> users;
-  private final Set<String> differing; // the names of users
+  private final Set<String> returning = new TreeSet<>(); // only the backup has them
+  private final Set<String> replaced = new TreeSet<>(); // the files define them differently
+  private final Set<String> closed = new TreeSet<>(); // the files have no password for them
   private final boolean usersDiffer;
+  private final boolean defaultIsOfRequirepass;
   private final boolean restrictsAccess;
   private final Map<Setting<?>, String> settings; // those that differ
 
@@ -55,19 +60,33 @@ final class RestoredConfiguration {
     if (aclFile() == null || Files.exists(aclFile())) {
       InitialUsers.load(config, configured);
     }
-    Map<String, String> inFiles = PendingRestore.linesOf(configured);
-    users = PendingRestore.usersAfter(backup.users(), inFiles);
-    differing = new TreeSet<>(users.keySet());
-    differing.addAll(inFiles.keySet());
-    differing.removeIf(name -> Objects.equals(users.get(name), inFiles.get(name)));
-    usersDiffer = !differing.isEmpty();
-    for (String line : users.values()) {
-      try {
-        configured.copyOf(line);
-      } catch (AclRuleException e) {
-        throw new IOException("a user of the backup is invalid here: " + e.getMessage(), e);
-      }
+    Map<String, String> defined = new HashMap<>();
+    configured.defined().forEach(user -> defined.put(user.name(), user.toLine()));
+    boolean hasDefaultLine = defined.containsKey(Users.DEFAULT);
+    String defaultUser = configured.defaultUser().toLine();
+    if (!config.get(Settings.REQUIREPASS).isEmpty()) {
+      defined.put(Users.DEFAULT, defaultUser);
     }
+    Map<String, String> ofBackup = backup.users();
+    try {
+      users = UsersOfFiles.afterRestore(configured, ofBackup, defined);
+      for (String line : users.values()) {
+        configured.copyOf(line);
+      }
+    } catch (AclRuleException e) {
+      throw new IOException("a user of the backup is invalid here: " + e.getMessage(), e);
+    }
+    users.forEach(
+        (name, line) -> {
+          User own = configured.find(name);
+          if (own == null || !line.equals(own.toLine())) {
+            (defined.containsKey(name) ? closed : returning).add(name);
+          } else if (!line.equals(ofBackup.getOrDefault(name, line))) {
+            replaced.add(name);
+          }
+        });
+    usersDiffer = !returning.isEmpty() || !closed.isEmpty();
+    defaultIsOfRequirepass = !hasDefaultLine && defaultUser.equals(users.get(Users.DEFAULT));
     restrictsAccess = !users.values().stream().allMatch(configured.unconfiguredLine()::equals);
     settings = new LinkedHashMap<>(backup.settings());
     settings.entrySet().removeIf(each -> each.getValue().equals(config.text(each.getKey())));
@@ -80,8 +99,21 @@ final class RestoredConfiguration {
 
   /** Says what will be other than in the server's configuration. */
   void describe(Consumer<String> out) {
-    if (usersDiffer) {
-      out.accept("The backup's users replace the configured ones. These differ: " + differing);
+    if (!returning.isEmpty()) {
+      out.accept(
+          "These users come back from the backup, since the configuration does not define them: "
+              + returning
+              + ". Delete any that you have revoked since");
+    }
+    if (!closed.isEmpty()) {
+      out.accept(
+          "These users have no password in the configuration, and stay protected as in the backup: "
+              + closed);
+    }
+    if (!replaced.isEmpty()) {
+      out.accept(
+          "These users get the passwords and rights of the configuration, not those of the backup: "
+              + replaced);
     }
     if (!settings.isEmpty()) {
       out.accept("The backup's settings replace the configured ones: " + options(settings));
@@ -154,8 +186,12 @@ final class RestoredConfiguration {
     }
     Path aclFile = aclFile();
     if (aclFile != null && (usersDiffer || !Files.exists(aclFile))) {
+      Map<String, String> lines = new TreeMap<>(users);
+      if (defaultIsOfRequirepass) { // a line would override every later password
+        lines.remove(Users.DEFAULT);
+      }
       AtomicFileWriter.replaceOwnerOnly(
-          aclFile, (String.join("\n", users.values()) + "\n").getBytes(ISO_8859_1));
+          aclFile, (String.join("\n", lines.values()) + "\n").getBytes(ISO_8859_1));
     }
     Path file = config.file();
     if (!settings.isEmpty() && file != null) {

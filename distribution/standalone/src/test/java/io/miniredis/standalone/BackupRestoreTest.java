@@ -208,6 +208,40 @@ class BackupRestoreTest {
   }
 
   @Test
+  void theFilesDecideAboutTheirUsersAndTheOthersComeBackByName() throws IOException {
+    Server old = new Server().start();
+    for (String user : List.of("rotated", "open", "forgotten", "default")) {
+      old.running.execute("ACL", "SETUSER", user, "on", "resetpass", ">leaked", "+@all");
+    }
+    String backup = old.running.execute("BACKUP", "CREATE").text();
+    Server target = new Server();
+    Path aclFile =
+        Files.writeString(
+            directory.resolve("users.acl"),
+            "user rotated on >fresh +ping\nuser open on nopass +ping\nuser added on >fresh\n");
+    target.settings.putAll(Map.of("aclfile", aclFile.toString(), "requirepass", "fresh"));
+
+    target.restore(backup, "--replace");
+
+    assertThat(output)
+        .anyMatch(line -> line.matches(".*come back from the backup.*\\[forgotten].*"))
+        .anyMatch(line -> line.matches(".*stay protected as in the backup: \\[open]"))
+        .anyMatch(line -> line.endsWith("not those of the backup: [default, rotated]"));
+    target.settings.put("requirepass", "later"); // the restored file does not override it
+    target.start();
+    assertThat(
+            Stream.of("default", "rotated", "added", "open", "forgotten")
+                .flatMap(user -> Stream.of(" leaked", " fresh", " later").map(user::concat))
+                .filter(credentials -> target.send("AUTH " + credentials).equals("+OK")))
+        .containsExactly(
+            "default later", "rotated fresh", "added fresh", "open leaked", "forgotten leaked");
+    assertThat(target.running.execute("ACL", "LIST").texts())
+        .filteredOn(line -> line.matches("user (rotated|open) .*"))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("-@all +ping"));
+  }
+
+  @Test
   @Tag("slow")
   void aGroupIsRestoredOnOtherMachinesAndTheOldOneEnds() throws IOException {
     Server kept = new Server();

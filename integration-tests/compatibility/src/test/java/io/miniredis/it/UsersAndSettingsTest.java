@@ -249,7 +249,7 @@ class UsersAndSettingsTest {
     leader.start();
   }
 
-  /** The passwords of the backup work until the group returns to its files. */
+  /** The files decide about their users. The backup has the setting, and what they lack. */
   private void restore(String backup, Change change) throws IOException {
     killAll();
     String output = members.get(0).program("restore", backup, "--replace").run();
@@ -264,11 +264,13 @@ class UsersAndSettingsTest {
       members.get(1).writeFiles(Value.FIRST);
       restartAll();
     }
-    assertInForce(members, Value.FIRST);
+    assertUsers(members, change.result == Value.IN_FILES ? Value.IN_FILES : Value.FIRST);
+    members.get(2).await("CONFIG GET timeout", reply -> reply.contains(Value.FIRST.timeout()));
     if (change.result == Value.IN_FILES) {
-      assertThat(output).contains("These differ: [app, default]");
+      assertThat(output).contains("not those of the backup: [app, default]");
       members.get(2).run("CLUSTER CONFIG-REVERT");
     } else if (change.result == Value.NONE) {
+      assertThat(output).contains("does not define them: [app, default]");
       members
           .get(2)
           .await("CLUSTER CONFIG-REVERT", reply -> reply.contains("would take the password"));

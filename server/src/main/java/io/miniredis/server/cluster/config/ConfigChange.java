@@ -17,11 +17,15 @@ record ConfigChange(Kind kind, List<String> words) {
     DELETE_USERS(true),
     /** Lines. The default user stays as it is unless it has one. */
     REPLACE_USERS(true),
+    /** The lines of an ACL file. */
+    LOAD_USERS(true),
+    /** The same for a shard that does not order the users, but may do so later. */
+    REMEMBER_LOAD(false),
     REVERT_USERS(true),
     /** Names and values, in turn. */
     SET_SETTINGS(false),
     REVERT_SETTINGS(false),
-    /** The address of a member, then keys and lines that it is about to have in its files. */
+    /** A member and the reading of its files, then keys and lines that it is about to write. */
     SAVE_FILES(false);
 
     /** Whether the home of the users orders it, and not the node's own group. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.config.ConfigChange.Kind;
+import io.miniredis.server.cluster.config.ConfigFiles.Contents;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
@@ -19,6 +20,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
+import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -30,6 +32,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,7 +44,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +59,7 @@ public final class ConfigCommands {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
   private static final long MAX_RETRY_MILLIS = 10_000;
   private static final long RETRY_MILLIS = 20;
+  private static final long MAX_LAG_MILLIS = TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS);
 
   private static final CommandError NESTED =
       CommandError.of(
@@ -152,7 +156,7 @@ public final class ConfigCommands {
   }
 
   /**
-   * ACL LOAD. A default user that the file lacks stays as it is.
+   * ACL LOAD: see {@link FilesRule#load}.
    *
    * @param read returns the users of the file
    */
@@ -161,63 +165,75 @@ public final class ConfigCommands {
   }
 
   private CompletableFuture<Long> load(Commit commit, List<User> loaded) {
+    List<String> lines = loaded.stream().map(User::toLine).toList();
     return commit
-        .apply(new ConfigChange(Kind.REPLACE_USERS, loaded.stream().map(User::toLine).toList()))
-        .thenApply(deleted -> files.withAclFile(loaded))
-        .thenCompose(next -> record(next, next, this::send).thenApply(recorded -> setFiles(next)));
+        .apply(new ConfigChange(Kind.LOAD_USERS, lines))
+        .thenCompose(done -> tellOtherShards(new ConfigChange(Kind.REMEMBER_LOAD, lines)))
+        .thenApply(done -> setFiles(files.withAclFile(loaded)));
   }
 
-  private long setFiles(Map<String, String> lines) {
-    files.set(lines);
+  /** The change is in force without them, so a shard that is down does not fail the command. */
+  private CompletableFuture<?> tellOtherShards(ConfigChange change) {
+    GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
+    return Futures.all(
+        view.topology().groups().stream()
+            .filter(shard -> home != null && !shard.equals(home))
+            .map(shard -> request(shard.leader(), ClusterRpc.Request.CHANGE_CONFIG, change::write))
+            .map(answer -> loop.when(loop.adopt(answer)::isDone, MAX_LAG_MILLIS))
+            .toList());
+  }
+
+  private long setFiles(Contents contents) {
+    files.set(contents);
     return 0;
   }
 
   /** ACL SAVE, of which {@code write} does the writing. */
   public void saveUsers(Call call, Runnable write) {
-    run(call, commit -> save(commit, () -> files.withAclFile(users.all()), write, lines -> lines));
+    run(call, commit -> save(commit, () -> files.withAclFile(users.all()), write));
   }
 
   /** CONFIG REWRITE, of which {@code write} does the writing. */
   public void rewrite(Call call, Runnable write) {
-    run(call, commit -> save(commit, files::rewritten, write, files::withOverrides));
+    run(call, commit -> save(commit, files::rewritten, write));
   }
 
   /** The log learns of the lines first, or they could count as a change of the files. */
-  private CompletableFuture<Long> save(
-      Commit commit,
-      Supplier<Map<String, String>> contents,
-      Runnable write,
-      UnaryOperator<Map<String, String>> atNextStart) {
+  private CompletableFuture<Long> save(Commit commit, Supplier<Contents> contents, Runnable write) {
     return versions()
         .thenCompose(
             before ->
                 loop.compute(contents)
                     .thenCompose(
-                        lines ->
-                            write(commit, lines, write)
+                        next ->
+                            write(commit, next, write)
                                 .thenCompose(written -> versions())
                                 .thenCompose(
                                     after ->
                                         after.equals(before)
-                                            ? CompletableFuture.completedFuture(
-                                                setFiles(atNextStart.apply(lines)))
-                                            : save(commit, contents, write, atNextStart))));
+                                            ? CompletableFuture.completedFuture(setFiles(next))
+                                            : save(commit, contents, write))));
   }
 
-  private CompletableFuture<Void> write(Commit commit, Map<String, String> lines, Runnable write) {
-    Map<String, String> savedBefore =
-        view.committedState().savedFiles.getOrDefault(view.self(), Map.of());
-    return record(lines, lines, commit)
+  private CompletableFuture<Void> write(Commit commit, Contents next, Runnable write) {
+    GroupState state = view.committedState();
+    Map<String, String> result = syntax.resultOf(next.lines());
+    Set<String> keys =
+        new TreeSet<>(ConfigLines.differences(result, syntax.resultOf(files.lines())));
+    if (next.id().reading() != files.id().reading()) { // these users get back their vote
+      keys.addAll(
+          ConfigLines.differences(ConfigLines.usersOf(result), ConfigLines.usersOf(state.files)));
+    }
+    return record(keys, result, commit)
         .thenCompose(
             recorded ->
                 loop.run(write)
                     .exceptionallyCompose(
                         failure -> {
                           // a deployment that brings these lines is a change after all
-                          Map<String, String> unwritten =
-                              new HashMap<>(view.committedState().files);
-                          unwritten.putAll(savedBefore);
-                          return record(lines, unwritten, commit)
+                          Map<String, String> unwritten = new HashMap<>(state.files);
+                          unwritten.putAll(state.savedLines(view.self()));
+                          return record(keys, unwritten, commit)
                               .thenCompose(undone -> CompletableFuture.failedFuture(failure));
                         }));
   }
@@ -228,14 +244,13 @@ public final class ConfigCommands {
         () -> List.of(enforced.users().version(), enforced.settings().version()));
   }
 
-  /** Commits the {@code saved} line of each key in which {@code next} differs from the files. */
+  /** Commits that this member has saved the lines with these keys. */
   private CompletableFuture<Long> record(
-      Map<String, String> next, Map<String, String> saved, Commit commit) {
-    List<String> words = new ArrayList<>(List.of(view.self().toString()));
-    for (String key : ConfigLines.differences(next, files.lines())) {
-      words.addAll(List.of(key, ConfigLines.get(saved, key)));
-    }
-    return words.size() > 1 ? commit.apply(new ConfigChange(Kind.SAVE_FILES, words)) : nothing();
+      Set<String> keys, Map<String, String> lines, Commit commit) {
+    List<String> words =
+        new ArrayList<>(List.of(view.self().toString(), Long.toString(files.id().reading())));
+    keys.forEach(key -> words.addAll(List.of(key, ConfigLines.get(lines, key))));
+    return keys.isEmpty() ? nothing() : commit.apply(new ConfigChange(Kind.SAVE_FILES, words));
   }
 
   private static CompletableFuture<Long> nothing() {
@@ -483,7 +498,7 @@ public final class ConfigCommands {
         answers.add(
             loop.when(
                 () -> answer.isDone() && !(revokes && answer.isCompletedExceptionally()),
-                TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS)));
+                MAX_LAG_MILLIS));
       }
     }
     long ofRemoved = TimeUnit.NANOSECONDS.toMillis(heartbeats.removedCaughtUpNanos());

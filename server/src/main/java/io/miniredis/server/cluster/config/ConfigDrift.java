@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.config;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -98,9 +99,7 @@ public final class ConfigDrift {
   }
 
   private Map<String, String> inFiles() {
-    Map<String, String> lines = syntax.usersOf(files.lines());
-    lines.putAll(ConfigLines.settingsOf(files.lines()));
-    return lines;
+    return syntax.resultOf(files.lines());
   }
 
   /** The shared settings that differ. A backup records them, even if they have their defaults. */
@@ -114,9 +113,7 @@ public final class ConfigDrift {
   public List<Difference> list() {
     Map<String, String> inForce = inForce();
     Map<String, String> inFiles = inFiles();
-    Map<String, String> majority = view.committedState().files;
-    Map<String, String> remembered = syntax.usersOf(majority);
-    remembered.putAll(ConfigLines.settingsOf(majority));
+    GroupState state = view.committedState();
     List<Difference> all = new ArrayList<>();
     for (String key : ConfigLines.differences(inForce, inFiles)) {
       String current = ConfigLines.get(inForce, key);
@@ -125,10 +122,12 @@ public final class ConfigDrift {
       String reason;
       if (isUser && users.areOrderedElsewhere()) {
         reason = "the shard with slot 0 decides about users";
-      } else if (own.equals(ConfigLines.get(remembered, key))) {
-        reason = "changed by a command or a restore, or at the first start";
-      } else if (isUser && FilesRule.opens(syntax, current, own)) {
+      } else if (syntax.opens(key, current, own)) {
         reason = "files cannot take a password away or open a user; that needs ACL SETUSER";
+      } else if (own.equals(ConfigLines.get(state.files, key))) {
+        reason = "changed by a command or a restore, or at the first start";
+      } else if (isUser && state.hasReadBeforeLoad(view.self(), files.id().reading())) {
+        reason = "ACL LOAD has read another file since this member has read its own";
       } else {
         reason = "no majority of the members runs with this value";
       }

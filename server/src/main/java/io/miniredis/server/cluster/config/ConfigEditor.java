@@ -1,5 +1,9 @@
 package io.miniredis.server.cluster.config;
 
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.config.ConfigFiles.Contents;
+import io.miniredis.server.cluster.config.FilesRule.Files;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
@@ -14,6 +18,7 @@ import io.miniredis.server.cluster.state.FeatureNegotiation;
 import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.ConfigVersion;
+import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -25,13 +30,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +57,8 @@ public final class ConfigEditor {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** What the last look at the files has depended on. */
-  private record Ballot(Leadership leadership, Map<NodeAddress, Long> fileIds) {}
+  private record Ballot(
+      Leadership leadership, List<NodeAddress> members, Map<NodeAddress, FilesId> fileIds) {}
 
   /**
    * What a change has done.
@@ -111,7 +114,12 @@ public final class ConfigEditor {
     this.busGuard = busGuard;
     this.config = config;
     this.clock = clock;
-    rpc.handle(ClusterRpc.Request.DESCRIBE_FILES, (in, out) -> out.texts(files.lines()));
+    rpc.handle(
+        ClusterRpc.Request.DESCRIBE_FILES,
+        (in, out) -> {
+          Contents own = files.contents();
+          out.number(own.id().reading()).texts(own.lines());
+        });
     rpc.handleAsync(
         ClusterRpc.Request.CHANGE_CONFIG,
         (in, out) ->
@@ -124,27 +132,36 @@ public final class ConfigEditor {
   // ---- the bootstrap
 
   /**
-   * Gives a new group its users and settings: those of a backup, or else of its first members.
+   * Gives a new group its users and settings: those of its first members, and of a backup.
    *
    * @param firstMembers the files of each member; empty if they are all alike
    */
   public void bootstrap(
-      GroupState state, List<Map<String, String>> firstMembers, @Nullable PendingRestore restore) {
+      GroupState state,
+      Map<NodeAddress, Map<String, String>> firstMembers,
+      @Nullable PendingRestore restore) {
     Map<String, String> all = new HashMap<>(files.lines());
-    firstMembers.forEach(each -> each.forEach(all::putIfAbsent));
-    state.files = new FilesRule(syntax, firstMembers, firstMembers.size()).majority(all);
-    Map<String, String> firstUsers = syntax.usersOf(all);
-    for (Map<String, String> each : firstMembers) { // they differ only in what some of them lack
-      String line = ConfigLines.get(syntax.usersOf(each), ConfigLines.DEFAULT_USER);
+    Map<NodeAddress, Files> running = new HashMap<>();
+    firstMembers.forEach(
+        (node, lines) -> {
+          lines.forEach(all::putIfAbsent);
+          running.put(node, Files.of(syntax, 0, lines));
+        });
+    state.files = syntax.resultOf(all);
+    Map<String, String> firstUsers = ConfigLines.usersOf(state.files);
+    state.files = new FilesRule(syntax, running, running.size()).majority(state);
+    for (Files each : running.values()) { // they differ only in what some of them lack
+      String line = ConfigLines.get(each.result(), ConfigLines.DEFAULT_USER);
       if (!syntax.isUnconfigured(line)) {
         firstUsers.put(ConfigLines.DEFAULT_USER, line);
       }
     }
     Map<String, String> settings = ConfigLines.settingsOf(state.files);
     if (restore != null) {
-      firstUsers =
-          ConfigLines.ofUserLines(
-              PendingRestore.usersAfter(restore.users(), byName(firstUsers)).values());
+      if (!all.containsKey(ConfigLines.DEFAULT_USER) && !all.containsKey(ConfigLines.REQUIREPASS)) {
+        firstUsers.remove(ConfigLines.DEFAULT_USER);
+      }
+      firstUsers = syntax.afterRestore(restore.users(), firstUsers);
       List<Config.Pair> pairs = new ArrayList<>();
       restore.settings().forEach((name, value) -> pairs.add(new Config.Pair(name.name(), value)));
       settings = syntax.changed(settings, pairs);
@@ -154,15 +171,11 @@ public final class ConfigEditor {
     state.settings = new ConfigTable(ConfigVersion.NONE.next(state.group, true), settings);
   }
 
-  private static Map<String, String> byName(Map<String, String> lines) {
-    return lines.values().stream().collect(Collectors.toMap(ConfigLines::nameOf, line -> line));
-  }
-
   // ---- commands
 
   private CompletableFuture<Outcome> commit(ConfigChange change) {
     return switch (change.kind()) {
-      case REVERT_USERS, REVERT_SETTINGS, SAVE_FILES ->
+      case LOAD_USERS, REMEMBER_LOAD, REVERT_USERS, REVERT_SETTINGS, SAVE_FILES ->
           onFiles.run(() -> askMembers().thenCompose(rule -> commit(change, rule)));
       default -> commit(change, null);
     };
@@ -178,7 +191,7 @@ public final class ConfigEditor {
             applyFiles(rule, state);
           }
           Map<String, String> before = state.users.lines();
-          apply(change, state, rule == null ? state.files : rule.majority(state.files));
+          apply(change, state, rule);
           Map<String, String> after = state.users.lines();
           outcome.complete(new Outcome(before.size() - after.size(), revokes(before, after)));
         };
@@ -216,7 +229,7 @@ public final class ConfigEditor {
                     syntax.user(ConfigLines.get(after, key))));
   }
 
-  private void apply(ConfigChange change, GroupState state, Map<String, String> majority) {
+  private void apply(ConfigChange change, GroupState state, @Nullable FilesRule rule) {
     if (change.kind().isOfUsers && !users.mayOrder(state)) {
       throw NOT_NOW;
     }
@@ -229,30 +242,50 @@ public final class ConfigEditor {
         next.put(key, syntax.changed(words.get(0), ConfigLines.get(next, key), rules));
       }
       case DELETE_USERS -> words.forEach(name -> next.remove(ConfigLines.keyOf(name)));
-      case REPLACE_USERS -> {
-        next.keySet().retainAll(Set.of(ConfigLines.DEFAULT_USER));
-        next.putAll(ConfigLines.ofUserLines(words));
-      }
-      case REVERT_USERS -> revertUsers(syntax.usersOf(majority), next);
+      case REPLACE_USERS -> ConfigLines.replaceUsers(next, ConfigLines.ofUserLines(words));
+      case LOAD_USERS -> load(requireNonNull(rule), state, words, next);
+      case REMEMBER_LOAD -> load(requireNonNull(rule), state, words, new HashMap<>());
+      case REVERT_USERS ->
+          revertUsers(ConfigLines.usersOf(requireNonNull(rule).majority(state)), next);
       case SET_SETTINGS -> changeSettings(state, change.pairs(0));
-      case REVERT_SETTINGS -> setSettings(state, ConfigLines.settingsOf(majority));
+      case REVERT_SETTINGS ->
+          setSettings(state, ConfigLines.settingsOf(requireNonNull(rule).majority(state)));
       case SAVE_FILES -> {
+        Map<String, String> lines = new HashMap<>();
+        change.pairs(2).forEach(pair -> lines.put(pair.name(), pair.value()));
         state.savedFiles.keySet().retainAll(member.members());
-        Map<String, String> saved =
-            state.savedFiles.computeIfAbsent(
-                NodeAddress.parse(words.get(0)), node -> new HashMap<>());
-        change.pairs(1).forEach(pair -> saved.put(pair.name(), pair.value()));
-        saved
-            .entrySet()
-            .removeIf(line -> line.getValue().equals(ConfigLines.get(state.files, line.getKey())));
+        requireNonNull(rule)
+            .save(state, NodeAddress.parse(words.get(0)), Long.parseLong(words.get(1)), lines);
       }
     }
     setUsers(state, next);
   }
 
+  /**
+   * A member that does not answer may still run with the files of its last heartbeat. One that this
+   * leader has never heard from counts as not started, and those must not be a majority.
+   */
+  private void load(
+      FilesRule rule, GroupState state, List<String> lines, Map<String, String> inForce) {
+    List<NodeAddress> members = member.members();
+    Map<NodeAddress, Long> readings = new HashMap<>();
+    for (NodeAddress node : members) {
+      MemberReport report = heartbeats.report(node);
+      if (report != null) {
+        readings.put(node, report.filesId().reading());
+      }
+    }
+    rule.running().forEach((node, answer) -> readings.put(node, answer.reading()));
+    if (readings.size() <= members.size() / 2) {
+      throw NOT_NOW;
+    }
+    state.readBeforeLoad.keySet().retainAll(members);
+    rule.load(state, ConfigLines.ofUserLines(lines), readings, inForce);
+  }
+
   private void revertUsers(Map<String, String> wanted, Map<String, String> inForce) {
     for (String key : ConfigLines.differences(inForce, wanted)) {
-      if (FilesRule.opens(syntax, ConfigLines.get(inForce, key), ConfigLines.get(wanted, key))) {
+      if (syntax.opens(key, ConfigLines.get(inForce, key), ConfigLines.get(wanted, key))) {
         throw CommandError.of(
             "ERR The files would take the password from the user '"
                 + ConfigLines.nameOf(key)
@@ -341,12 +374,14 @@ public final class ConfigEditor {
   }
 
   private Ballot ballot(Leadership own) {
-    Map<NodeAddress, Long> ids = new HashMap<>();
+    Map<NodeAddress, FilesId> ids = new HashMap<>();
     for (NodeAddress node : member.members()) {
       MemberReport report = heartbeats.report(node);
-      ids.put(node, report != null && heartbeats.link(node).connected() ? report.filesId() : 0);
+      if (report != null && heartbeats.link(node).connected()) {
+        ids.put(node, report.filesId());
+      }
     }
-    return new Ballot(own, ids);
+    return new Ballot(own, member.members(), ids);
   }
 
   /** Applies the {@link FilesRule} if a member has started or stopped, or has other files. */
@@ -362,13 +397,16 @@ public final class ConfigEditor {
       return Futures.done();
     }
     Ballot ballot = ballot(own);
-    long running = ballot.fileIds.values().stream().filter(id -> id != 0).count();
+    int running = ballot.fileIds.size();
     return askMembers()
         .thenCompose(
             rule ->
                 commitMajority(rule)
                     .thenCompose(
-                        done -> loop.compute(() -> rule.voters() < running || hasNews(rule))))
+                        done ->
+                            loop.compute(
+                                () ->
+                                    rule.running().size() < running || rule.hasNews(view.state()))))
         .thenAccept(
             isPending -> {
               hasPendingLines = isPending;
@@ -380,7 +418,7 @@ public final class ConfigEditor {
   /** Most often nothing has changed, and that needs no entry. Many users take long to compare. */
   private CompletableFuture<Void> commitMajority(FilesRule rule) {
     List<String> changed = new ArrayList<>();
-    return loop.compute(() -> hasNews(rule) && wouldChange(rule))
+    return loop.compute(() -> rule.hasNews(view.state()) && wouldChange(rule))
         .thenCompose(
             changes ->
                 changes ? edit(state -> changed.addAll(applyFiles(rule, state))) : Futures.done())
@@ -393,14 +431,11 @@ public final class ConfigEditor {
                             EnforcedConfig.loggable(config, key))));
   }
 
-  private boolean hasNews(FilesRule rule) {
-    return !rule.majority(view.state().files).equals(view.state().files);
-  }
-
   private boolean wouldChange(FilesRule rule) {
     GroupState trial = view.state().copy();
     applyFiles(rule, trial);
-    return !trial.files.equals(view.state().files);
+    return !trial.files.equals(view.state().files)
+        || !trial.savedFiles.equals(view.state().savedFiles);
   }
 
   /** Returns the keys whose lines in force have changed. */
@@ -440,22 +475,27 @@ public final class ConfigEditor {
   /** Asks the connected members for their files. */
   private CompletableFuture<FilesRule> askMembers() {
     List<NodeAddress> members = member.members();
-    List<CompletableFuture<Optional<Map<String, String>>>> answers =
+    Map<NodeAddress, Files> running = new HashMap<>();
+    List<CompletableFuture<Boolean>> answers =
         members.stream()
             .filter(node -> !node.equals(view.self()) && heartbeats.link(node).connected())
             .map(
                 node ->
-                    rpc.call(node, ClusterRpc.Request.DESCRIBE_FILES, out -> {})
-                        .thenApply(in -> Optional.of(in.texts()))
-                        .exceptionally(failure -> Optional.empty()))
+                    Futures.succeeds(
+                        () ->
+                            rpc.call(node, ClusterRpc.Request.DESCRIBE_FILES, out -> {})
+                                .thenAccept(
+                                    in ->
+                                        running.put(
+                                            node, Files.of(syntax, in.number(), in.texts()))),
+                        e -> LOG.debug("{} has not described its files", node, e)))
             .toList();
     return Futures.all(answers)
         .thenApply(
-            others -> {
-              List<Map<String, String>> running = new ArrayList<>();
-              others.forEach(answer -> answer.ifPresent(running::add));
+            done -> {
+              Contents own = files.contents();
               if (members.contains(view.self())) {
-                running.add(files.lines());
+                running.put(view.self(), Files.of(syntax, own.id().reading(), own.lines()));
               }
               return new FilesRule(syntax, running, members.size());
             });

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.table.Setting;
@@ -21,9 +22,9 @@ import java.util.function.LongSupplier;
  */
 public final class ConfigFiles {
   /**
-   * @param id random, so that a heartbeat can tell the leader of a change
+   * @param lines see {@link ConfigLines}
    */
-  private record Contents(long id, Map<String, String> lines) {}
+  record Contents(FilesId id, Map<String, String> lines) {}
 
   private final ConfigLines syntax;
   private final Users users;
@@ -37,7 +38,7 @@ public final class ConfigFiles {
     this.users = users;
     this.config = config;
     this.ids = ids;
-    contents = new Contents(ids.getAsLong(), of(users.defined()));
+    contents = newReading(of(users.defined()));
   }
 
   private Map<String, String> of(Collection<User> defined) {
@@ -47,8 +48,11 @@ public final class ConfigFiles {
     return lines;
   }
 
-  /** A number that changes with the {@link #lines}, and with each start. */
-  public long id() {
+  private Contents newReading(Map<String, String> lines) {
+    return new Contents(new FilesId(ids.getAsLong(), 0), lines);
+  }
+
+  public FilesId id() {
     return contents.id;
   }
 
@@ -57,40 +61,39 @@ public final class ConfigFiles {
     return contents.lines;
   }
 
-  void set(Map<String, String> next) {
-    if (!next.equals(lines())) {
-      contents = new Contents(ids.getAsLong(), next);
-    }
+  Contents contents() {
+    return contents;
   }
 
-  /** The lines if the {@code aclfile} has these users. */
-  Map<String, String> withAclFile(Collection<User> all) {
+  void set(Contents next) {
+    contents = next;
+  }
+
+  /** The contents when the {@code aclfile} with these users is loaded or saved. */
+  Contents withAclFile(Collection<User> all) {
     Map<String, String> next = new HashMap<>(lines());
-    next.keySet().removeIf(key -> key.startsWith("user "));
+    next.keySet().removeIf(ConfigLines::isOfUsers);
     next.putAll(ConfigLines.ofUsers(all));
-    return next;
-  }
-
-  /** The lines after a CONFIG REWRITE, if nothing overrides the file. */
-  Map<String, String> rewritten() {
-    if (config.path(Settings.ACLFILE).isEmpty()) {
-      return of(users.all().stream().filter(user -> !users.isAsConfigured(user)).toList());
-    }
-    Map<String, String> next = of(List.of());
-    lines().keySet().stream()
-        .filter(key -> key.startsWith("user "))
-        .forEach(key -> next.put(key, ConfigLines.get(lines(), key)));
-    return next;
+    return newReading(next);
   }
 
   /** What the next start reads after a CONFIG REWRITE: variables and options override the file. */
-  Map<String, String> withOverrides(Map<String, String> rewritten) {
-    Map<String, String> next = new HashMap<>(rewritten);
+  Contents rewritten() {
+    Map<String, String> next = rewrittenFile();
     for (ConfigDirective directive : config.directivesOutsideFile()) {
       Setting<?> setting = Settings.find(directive.name());
       String key = setting == null ? userOf(directive) : setting.name();
       ConfigLines.put(next, key, ConfigLines.get(lines(), key));
     }
+    return new Contents(new FilesId(id().reading(), id().rewrites() + 1), next);
+  }
+
+  private Map<String, String> rewrittenFile() {
+    if (config.path(Settings.ACLFILE).isEmpty()) {
+      return of(users.all().stream().filter(user -> !users.isAsConfigured(user)).toList());
+    }
+    Map<String, String> next = of(List.of());
+    next.putAll(ConfigLines.usersOf(lines()));
     return next;
   }
 

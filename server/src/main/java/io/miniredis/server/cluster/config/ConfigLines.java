@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.config;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.acl.UsersOfFiles;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -51,6 +52,10 @@ public final class ConfigLines {
     }
   }
 
+  static boolean has(Map<String, String> lines, Map.Entry<String, String> line) {
+    return get(lines, line.getKey()).equals(line.getValue());
+  }
+
   /** The keys whose lines differ, in order. */
   static List<String> differences(Map<String, String> a, Map<String, String> b) {
     return Stream.concat(a.keySet().stream(), b.keySet().stream())
@@ -58,6 +63,14 @@ public final class ConfigLines {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /** The users and the settings that a single server would get from these files. */
+  Map<String, String> resultOf(Map<String, String> files) {
+    Map<String, String> lines = new HashMap<>(files);
+    lines.remove(REQUIREPASS);
+    lines.computeIfAbsent(DEFAULT_USER, key -> defaultUserOf(get(files, REQUIREPASS)));
+    return lines;
   }
 
   // ---- users
@@ -73,7 +86,7 @@ public final class ConfigLines {
 
   /** Whether a key concerns users, not settings. */
   static boolean isOfUsers(String key) {
-    return key.startsWith(USER) || key.equals(REQUIREPASS);
+    return key.startsWith(USER);
   }
 
   static Map<String, String> ofUsers(Collection<User> all) {
@@ -96,22 +109,53 @@ public final class ConfigLines {
     return line.isEmpty() ? List.of("nopass") : List.of("resetpass", nameOf(line));
   }
 
-  /** The users that a single server would have with these files. */
-  Map<String, String> usersOf(Map<String, String> files) {
-    Map<String, String> lines = new HashMap<>(files);
-    lines.keySet().removeIf(key -> !key.startsWith(USER));
-    if (!lines.containsKey(DEFAULT_USER)) {
-      lines.put(DEFAULT_USER, withRequirepass(users.unconfiguredLine(), get(files, REQUIREPASS)));
-    }
+  static Map<String, String> usersOf(Map<String, String> result) {
+    Map<String, String> lines = new HashMap<>(result);
+    lines.keySet().removeIf(key -> !isOfUsers(key));
     return lines;
+  }
+
+  /** Replaces the users among some lines. The default user stays unless {@code next} has it. */
+  static void replaceUsers(Map<String, String> lines, Map<String, String> next) {
+    lines.keySet().removeIf(key -> isOfUsers(key) && !key.equals(DEFAULT_USER));
+    lines.putAll(next);
   }
 
   boolean isUnconfigured(String defaultUser) {
     return defaultUser.equals(users.unconfiguredLine());
   }
 
-  String withRequirepass(String defaultUser, String requirepass) {
-    return changed(Users.DEFAULT, defaultUser, rulesOfRequirepass(requirepass));
+  /** The default user of files that have no line for it. */
+  String defaultUserOf(String requirepass) {
+    return changed(Users.DEFAULT, users.unconfiguredLine(), rulesOfRequirepass(requirepass));
+  }
+
+  /** What a line of the files makes of the current one: see {@link UsersOfFiles#withoutOpening}. */
+  String withoutOpening(String key, String current, String ofFiles) {
+    if (!isOfUsers(key) || current.isEmpty() || ofFiles.isEmpty()) {
+      return ofFiles;
+    }
+    try {
+      return UsersOfFiles.withoutOpening(users, current, ofFiles);
+    } catch (AclRuleException e) {
+      throw invalid(key, e);
+    }
+  }
+
+  /** Whether files cannot apply the whole of a line. */
+  boolean opens(String key, String current, String ofFiles) {
+    return !withoutOpening(key, current, ofFiles).equals(ofFiles);
+  }
+
+  /** See {@link UsersOfFiles#afterRestore}. */
+  Map<String, String> afterRestore(Map<String, String> ofBackup, Map<String, String> defined) {
+    Map<String, String> byName = new HashMap<>();
+    defined.forEach((key, line) -> byName.put(nameOf(key), line));
+    try {
+      return ofUserLines(UsersOfFiles.afterRestore(users, ofBackup, byName).values());
+    } catch (AclRuleException e) {
+      throw CommandError.of("ERR A user of the backup is invalid: " + e.getMessage());
+    }
   }
 
   /**
@@ -131,8 +175,12 @@ public final class ConfigLines {
     try {
       return users.parse(line);
     } catch (AclRuleException e) {
-      throw CommandError.of("ERR The user '" + nameOf(line) + "' is invalid: " + e.getMessage());
+      throw invalid(line, e);
     }
+  }
+
+  private static CommandError invalid(String line, AclRuleException cause) {
+    return CommandError.of("ERR The user '" + nameOf(line) + "' is invalid: " + cause.getMessage());
   }
 
   // ---- settings
@@ -151,8 +199,8 @@ public final class ConfigLines {
     return lines;
   }
 
-  static Map<String, String> settingsOf(Map<String, String> files) {
-    Map<String, String> lines = new HashMap<>(files);
+  static Map<String, String> settingsOf(Map<String, String> result) {
+    Map<String, String> lines = new HashMap<>(result);
     lines.keySet().removeIf(ConfigLines::isOfUsers);
     return lines;
   }

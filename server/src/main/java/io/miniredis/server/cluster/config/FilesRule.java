@@ -1,63 +1,97 @@
 package io.miniredis.server.cluster.config;
 
-import io.miniredis.server.acl.User;
-import io.miniredis.server.acl.Users;
+import static io.miniredis.server.cluster.config.ConfigLines.DEFAULT_USER;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.topology.GroupState.SavedLines;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides what the files of the members change. Files only propose, for each user and each setting:
+ * Decides what the files of the members change. It compares their {@linkplain ConfigLines#resultOf
+ * results}, which are the users and settings that a single server would get, one by one:
  *
  * <ol>
  *   <li>The log remembers what the files last said. When a majority of the members runs with the
- *       same other line, that line replaces the one in force.
- *   <li>A line that ACL SAVE or CONFIG REWRITE has written, or that ACL LOAD has read, was in force
- *       already. It is remembered, and replaces nothing.
- *   <li>A line that would {@linkplain #opens open} a user is neither applied nor remembered.
+ *       same other result, that replaces the one in force, {@linkplain ConfigLines#withoutOpening
+ *       without opening} a user.
+ *   <li>ACL LOAD is what the files last said. A member that has read its users before has no vote
+ *       on them.
+ *   <li>What each member of that majority has written itself, by ACL SAVE or CONFIG REWRITE, is
+ *       only remembered: it was in force already.
  * </ol>
  *
  * <p>An instance holds the files of the running members at one moment.
  */
 final class FilesRule {
+  /**
+   * The files of one member.
+   *
+   * @param reading see {@link io.miniredis.server.cluster.topology.FilesId}
+   */
+  record Files(long reading, Map<String, String> result, String requirepass) {
+    static Files of(ConfigLines syntax, long reading, Map<String, String> lines) {
+      return new Files(
+          reading, syntax.resultOf(lines), ConfigLines.get(lines, ConfigLines.REQUIREPASS));
+    }
+  }
+
   private final ConfigLines syntax;
-  private final Collection<Map<String, String>> running;
+  private final Map<NodeAddress, Files> running;
   private final int members;
 
   /**
    * @param running the files of each member that has answered
    * @param members the size of the group
    */
-  FilesRule(ConfigLines syntax, Collection<Map<String, String>> running, int members) {
+  FilesRule(ConfigLines syntax, Map<NodeAddress, Files> running, int members) {
     this.syntax = syntax;
     this.running = running;
     this.members = members;
   }
 
-  /** The number of members that have answered. */
-  int voters() {
-    return running.size();
+  /** The members that have answered. */
+  Map<NodeAddress, Files> running() {
+    return running;
   }
 
-  /** The files of the majority. Where it disagrees, the lines are those of {@code otherwise}. */
-  Map<String, String> majority(Map<String, String> otherwise) {
-    Set<String> keys = new HashSet<>(otherwise.keySet());
-    running.forEach(files -> keys.addAll(files.keySet()));
-    Map<String, String> agreed = new HashMap<>(otherwise);
+  /** What the files say now. Where no majority agrees, that is what they last said. */
+  Map<String, String> majority(GroupState state) {
+    Set<String> keys = new HashSet<>(state.files.keySet());
+    running.values().forEach(files -> keys.addAll(files.result.keySet()));
+    Map<String, String> said = new HashMap<>(state.files);
     for (String key : keys) {
-      List<String> votes = running.stream().map(files -> ConfigLines.get(files, key)).toList();
-      votes.stream()
-          .filter(line -> Collections.frequency(votes, line) > members / 2)
-          .findAny()
-          .ifPresent(line -> ConfigLines.put(agreed, key, line));
+      agreed(votes(state, key).values()).ifPresent(line -> ConfigLines.put(said, key, line));
     }
-    return agreed;
+    return said;
+  }
+
+  private Map<NodeAddress, String> votes(GroupState state, String key) {
+    Map<NodeAddress, String> votes = new HashMap<>();
+    running.forEach(
+        (member, files) -> {
+          if (!ConfigLines.isOfUsers(key) || !state.hasReadBeforeLoad(member, files.reading)) {
+            votes.put(member, ConfigLines.get(files.result, key));
+          }
+        });
+    return votes;
+  }
+
+  private Optional<String> agreed(Collection<String> votes) {
+    return votes.stream().filter(it -> Collections.frequency(votes, it) > members / 2).findAny();
+  }
+
+  /** Whether {@link #apply} has something to record, for one scope or the other. */
+  boolean hasNews(GroupState state) {
+    return !majority(state).equals(state.files) || !stillSaved(state).equals(state.savedFiles);
   }
 
   /**
@@ -66,75 +100,81 @@ final class FilesRule {
    * @param inForce the users or settings to change
    */
   void apply(GroupState state, Predicate<String> scope, Map<String, String> inForce) {
-    Map<String, String> files = majority(state.files);
-
-    // requirepass comes first, so that the line of the default user wins, as on a single server
-    for (String key : ConfigLines.differences(files, state.files)) {
-      String line = ConfigLines.get(files, key);
-      if (!scope.test(key)) {
-        continue;
-      }
-      if (state.savedFiles.values().stream().noneMatch(saved -> line.equals(saved.get(key)))) {
-        if (!propose(key, files, inForce)) {
-
-          continue;
+    Map<String, String> said = majority(state);
+    for (String key : ConfigLines.differences(said, state.files)) {
+      if (scope.test(key)) {
+        String line = ConfigLines.get(said, key);
+        if (!isSaved(state, key, line)) {
+          propose(key, line, inForce);
         }
-        state.savedFiles.values().forEach(saved -> saved.remove(key));
-      }
-      ConfigLines.put(state.files, key, line);
-    }
-  }
-
-  private boolean propose(String key, Map<String, String> files, Map<String, String> inForce) {
-    String line = ConfigLines.get(files, key);
-    boolean isRequirepass = key.equals(ConfigLines.REQUIREPASS);
-    if (isRequirepass && line.isEmpty() && files.containsKey(ConfigLines.DEFAULT_USER)) {
-      return true; // that line has the passwords
-    }
-    String target = isRequirepass ? ConfigLines.DEFAULT_USER : key;
-    String current = ConfigLines.get(inForce, target);
-    if (isRequirepass || (key.equals(ConfigLines.DEFAULT_USER) && line.isEmpty())) {
-      line = syntax.withRequirepass(current, ConfigLines.get(files, ConfigLines.REQUIREPASS));
-    }
-    if (ConfigLines.isOfUsers(key)) {
-      line = withPasswordsIfDisabled(current, line);
-      if (opens(syntax, current, line)) {
-        return false;
+        ConfigLines.put(state.files, key, line);
       }
     }
-    ConfigLines.put(inForce, target, line);
-    return true;
+    state.savedFiles = stillSaved(state);
   }
 
-  /** {@code off nopass} must not be refused, since it revokes access. */
-  private String withPasswordsIfDisabled(String current, String next) {
-    if (current.isEmpty() || next.isEmpty()) {
-      return next;
-    }
-    User user = syntax.user(next);
-    if (user.isOn() || !user.acceptsAnyPassword()) {
-      return next;
-    }
-    List<String> hashes = syntax.user(current).describe().passwords();
-    return syntax.changed(user.name(), next, hashes.stream().map(hash -> "#" + hash).toList());
+  private void propose(String key, String line, Map<String, String> inForce) {
+    ConfigLines.put(inForce, key, syntax.withoutOpening(key, ConfigLines.get(inForce, key), line));
+  }
+
+  private boolean isSaved(GroupState state, String key, String line) {
+    return votes(state, key).entrySet().stream()
+        .filter(vote -> vote.getValue().equals(line))
+        .allMatch(vote -> line.equals(state.savedLines(vote.getKey()).get(key)));
+  }
+
+  /** Forgets the saved lines that the files last said, or that a member has not read again. */
+  private Map<NodeAddress, SavedLines> stillSaved(GroupState state) {
+    Map<NodeAddress, SavedLines> all = new HashMap<>();
+    state.savedFiles.forEach(
+        (member, saved) -> {
+          Map<String, String> lines = new HashMap<>(saved.lines());
+          lines.entrySet().removeIf(line -> ConfigLines.has(state.files, line));
+          Files files = running.get(member);
+          if (files != null && files.reading != saved.reading()) {
+            lines.entrySet().removeIf(line -> !ConfigLines.has(files.result, line));
+          }
+          if (!lines.isEmpty()) {
+            all.put(member, new SavedLines(saved.reading(), lines));
+          }
+        });
+    return all;
   }
 
   /**
-   * Whether a line would take the password from a user, or open a default user that is closed: one
-   * that is disabled, needs a password, or lets strangers do only some things.
+   * Records lines that a member is about to write.
+   *
+   * @param reading that of its files until then
    */
-  static boolean opens(ConfigLines syntax, String current, String next) {
-    if (current.isEmpty() || next.isEmpty()) {
-      return false;
+  void save(GroupState state, NodeAddress member, long reading, Map<String, String> lines) {
+    Map<String, String> all = new HashMap<>(state.savedLines(member));
+    all.putAll(lines);
+    state.savedFiles.put(member, new SavedLines(reading, all));
+    state.savedFiles = stillSaved(state);
+  }
+
+  /**
+   * Applies an ACL LOAD, which replaces all users. A default user that the file lacks results from
+   * {@code requirepass}, which the command does not read: it follows the first rule.
+   *
+   * @param readings of the members, as far as they are known
+   */
+  void load(
+      GroupState state,
+      Map<String, String> loaded,
+      Map<NodeAddress, Long> readings,
+      Map<String, String> inForce) {
+    if (!loaded.containsKey(DEFAULT_USER)) {
+      List<String> passwords = running.values().stream().map(Files::requirepass).toList();
+      String said = ConfigLines.get(state.files, DEFAULT_USER);
+      String line = agreed(passwords).map(syntax::defaultUserOf).orElse(said);
+      if (!line.equals(said)) {
+        propose(DEFAULT_USER, line, inForce);
+        state.files.put(DEFAULT_USER, line);
+      }
     }
-    User before = syntax.user(current);
-    User after = syntax.user(next);
-    if (after.acceptsAnyPassword() && !before.describe().passwords().isEmpty()) {
-      return true;
-    }
-    return before.name().equals(Users.DEFAULT)
-        && ((after.isOn() && !before.isOn())
-            || (after.acceptsAnyPassword() && !before.acceptsAnyPassword())
-            || (after.needsNoPassword() && after.isUnlimited() && !before.isUnlimited()));
+    ConfigLines.replaceUsers(inForce, loaded);
+    ConfigLines.replaceUsers(state.files, loaded);
+    state.readBeforeLoad.putAll(readings);
   }
 }

@@ -8,6 +8,7 @@ import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import io.miniredis.server.cluster.topology.Topology;
@@ -27,8 +28,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +93,7 @@ public final class Heartbeats {
   private final Clock clock;
   private final MemoryBudget memory;
   private final ClockSkew clocks;
-  private final LongSupplier filesId;
+  private final Supplier<FilesId> filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
   private long removedCaughtUpUntilNanos;
@@ -109,7 +110,7 @@ public final class Heartbeats {
       Clock clock,
       MemoryBudget memory,
       ClockSkew clocks,
-      LongSupplier filesId) {
+      Supplier<FilesId> filesId) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -232,7 +233,7 @@ public final class Heartbeats {
         clocks.isConfirmed(),
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
-        filesId.getAsLong());
+        filesId.get());
   }
 
   /** Merges metadata that came with another response. */

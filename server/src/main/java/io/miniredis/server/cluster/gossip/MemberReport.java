@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.DiskSpace;
+import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import java.util.List;
 
@@ -31,7 +32,7 @@ public record MemberReport(
     boolean clockConfirmed,
     long caughtUpMillis,
     List<String> alarms,
-    long filesId) {
+    FilesId filesId) {
   /** Whether it has no alarm that makes it unfit to serve. */
   public boolean isFit() {
     return alarms.stream().allMatch(Alarm::allowsServingByName);
@@ -46,7 +47,7 @@ public record MemberReport(
         .flag(clockConfirmed)
         .number(caughtUpMillis)
         .list(alarms, out::text)
-        .number(filesId);
+        .value(filesId::write);
   }
 
   static MemberReport read(WireReader in) {
@@ -60,6 +61,6 @@ public record MemberReport(
         in.flag(),
         in.number(),
         in.list(in::text),
-        in.number());
+        FilesId.read(in));
   }
 }

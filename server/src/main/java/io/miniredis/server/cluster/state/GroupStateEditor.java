@@ -13,6 +13,7 @@ import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterIds;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
@@ -26,10 +27,10 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +114,9 @@ public final class GroupStateEditor {
      * @param firstMembers the files of each member; empty if they are all alike
      */
     void configure(
-        GroupState state, List<Map<String, String>> firstMembers, @Nullable PendingRestore restore);
+        GroupState state,
+        Map<NodeAddress, Map<String, String>> firstMembers,
+        @Nullable PendingRestore restore);
   }
 
   /** Records that this node is about to lead. The first leader bootstraps the group. */
@@ -167,7 +170,8 @@ public final class GroupStateEditor {
           state.initialData = plan.fingerprints();
           firstConfig.configure(
               state,
-              plan.members().stream().map(BootstrapMember::files).toList(),
+              plan.members().stream()
+                  .collect(Collectors.toMap(BootstrapMember::address, BootstrapMember::files)),
               bootstrap.restore());
         });
   }

@@ -18,6 +18,13 @@ public final class GroupState {
    */
   public record Handoff(String attempt, String target, SlotSet slots) {}
 
+  /**
+   * The lines that commands have written into the files of a member; empty for a removed one.
+   *
+   * @param reading the {@link FilesId#reading} of that member before it wrote the last of them
+   */
+  public record SavedLines(long reading, Map<String, String> lines) {}
+
   public final GroupForm form;
   public GroupInfo group;
   public ClusterMetadata metadata = ClusterMetadata.EMPTY;
@@ -45,8 +52,11 @@ public final class GroupState {
   /** What the files of a majority of the members last said about users and settings. */
   public Map<String, String> files = Map.of();
 
-  /** For each member, the lines of its files that commands have written or loaded. */
-  public Map<NodeAddress, Map<String, String>> savedFiles = Map.of();
+  /** What the members have saved, where it differs from {@link #files}. */
+  public Map<NodeAddress, SavedLines> savedFiles = Map.of();
+
+  /** The {@link FilesId#reading} of each member at the last ACL LOAD. */
+  public Map<NodeAddress, Long> readBeforeLoad = Map.of();
 
   /** The fingerprints of the data files that the first members had. */
   public List<String> initialData = List.of();
@@ -106,6 +116,17 @@ public final class GroupState {
     return smallest;
   }
 
+  /** See {@link #savedFiles}. */
+  public Map<String, String> savedLines(NodeAddress member) {
+    SavedLines saved = savedFiles.get(member);
+    return saved == null ? Map.of() : saved.lines;
+  }
+
+  /** Whether an ACL LOAD has superseded the users that a member has read. */
+  public boolean hasReadBeforeLoad(NodeAddress member, long reading) {
+    return Long.valueOf(reading).equals(readBeforeLoad.get(member));
+  }
+
   public GroupState copy() {
     return read(new WireReader(write(new WireWriter()).toBytes()));
   }
@@ -117,7 +138,9 @@ public final class GroupState {
     out.map(importing, (slot, other) -> out.number(slot).text(other));
     out.map(memoryLimits, (member, limit) -> limit.write(out.text(member)));
     out.value(users::write).value(settings::write).texts(files);
-    out.map(savedFiles, (member, lines) -> out.text(member).texts(lines));
+    out.map(
+        savedFiles, (member, saved) -> out.text(member).number(saved.reading).texts(saved.lines));
+    out.map(readBeforeLoad, (member, reading) -> out.text(member).number(reading));
     out.list(initialData, out::text).flag(isDisputed).flag(handoff != null);
     return handoff == null
         ? out
@@ -137,7 +160,8 @@ public final class GroupState {
     state.users = ConfigTable.read(in);
     state.settings = ConfigTable.read(in);
     state.files = in.texts();
-    state.savedFiles = in.map(in::address, in::texts);
+    state.savedFiles = in.map(in::address, () -> new SavedLines(in.number(), in.texts()));
+    state.readBeforeLoad = in.map(in::address, in::number);
     state.initialData = in.list(in::text);
     state.isDisputed = in.flag();
     state.handoff = in.flag() ? new Handoff(in.text(), in.text(), SlotSet.read(in)) : null;

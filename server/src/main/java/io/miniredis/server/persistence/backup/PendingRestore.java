@@ -2,17 +2,12 @@ package io.miniredis.server.persistence.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.miniredis.server.acl.User;
-import io.miniredis.server.acl.Users;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,29 +31,6 @@ public record PendingRestore(
   /** Makes a copy of a backup a restore, before it is finished. */
   public static void mark(BackupWriter copy) throws IOException {
     copy.write(ID, ("restore-" + UUID.randomUUID()).getBytes(US_ASCII));
-  }
-
-  /**
-   * The users after a restore, as lines of ACL LIST by name: those of the backup, if it has any. A
-   * default user that needs no password does not replace one that needs it.
-   */
-  public static Map<String, String> usersAfter(
-      Map<String, String> ofBackup, Map<String, String> configured) {
-    Map<String, String> users = new TreeMap<>(ofBackup.isEmpty() ? configured : ofBackup);
-    String own = configured.getOrDefault(Users.DEFAULT, "");
-    if (!users.containsKey(Users.DEFAULT) || (isOpen(users.get(Users.DEFAULT)) && !isOpen(own))) {
-      users.put(Users.DEFAULT, own);
-    }
-    return users;
-  }
-
-  private static boolean isOpen(String line) {
-    return List.of(line.split(" ")).containsAll(List.of("on", "nopass"));
-  }
-
-  /** The lines of ACL LIST, by name. */
-  public static Map<String, String> linesOf(Users users) {
-    return users.all().stream().collect(Collectors.toMap(User::name, User::toLine));
   }
 
   /** Whether a server's directory has a restore. */

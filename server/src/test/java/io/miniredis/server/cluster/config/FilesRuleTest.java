@@ -10,7 +10,6 @@ import io.miniredis.server.engine.LocalEngine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,20 +35,20 @@ class FilesRuleTest {
           a removed user | app on >a | app on >b -get | |
           a user of a command | | app on >b | | app on >b
           a deleted user | app on >a | | app on >a |
-          no password | app on >a | app on >a | app on nopass +get | app on >a
+          no password | app on >a | app on >a | app on nopass +get | app on >a +get
           disabled | app on >a | app on >a | app off nopass | app off >a
           no passwords at all | app on >a | app on >a | app off | app off
           a new user without one | | | app on nopass | app on nopass
-          requirepass | pass a | default on >b >c +get | pass d | default on >d +get
-          no requirepass | pass a | default on >a | | default on >a
-          opened by a command | pass a | default on nopass | | default on nopass
-          requirepass while off | pass a | default off >a | pass b | default off >b
-          no default line | default off | default off | | default off
-          enabled again | default off | default off | default on >a | default off
+          requirepass | pass a | default on >b >c +get | pass d | default on >d ~* &* +@all
+          no requirepass | pass a | default on >a | | default on >a ~* &* +@all
+          opened by a command | pass a | default on nopass +get | | default on nopass +get
+          requirepass while off | pass a | default off >a | pass b | default off >b ~* &* +@all
+          no default line | default off | default off | | default off ~* &* +@all
+          enabled again | default off | default off | default on >a | default off >a
           more for strangers | default on nopass | default on nopass | default on nopass ~* &* +@all | default on nopass
-          requirepass beside a line | pass a; default on >a | default on >a | pass b; default on >a | default on >b
+          requirepass beside a line | pass a; default on >a | default on >a | pass b; default on >a | default on >a
           a line instead | pass a | default on >a | default on >b | default on >b
-          requirepass instead | default on >a | default on >a | pass b | default on >b
+          requirepass instead | default on >a | default on >a | pass b | default on >b ~* &* +@all
           both change | pass a; default on >a | default on >a | pass b; default on >c | default on >c
           """)
   void theFilesOfAMajorityPropose(
@@ -58,14 +57,14 @@ class FilesRuleTest {
       @Nullable String inForce,
       @Nullable String now,
       @Nullable String expected) {
-    state.files = lines(before);
+    state.files = syntax.resultOf(lines(before));
 
     assertThat(apply(inForce, now, now, before)).isEqualTo(withDefault(lines(expected)));
   }
 
   @Test
   void aMinorityChangesNothingEvenIfTheOthersAreDown() {
-    state.files = lines("app on >a");
+    state.files = syntax.resultOf(lines("app on >a"));
 
     assertThat(apply("app on >a", "app on >b", "app on >c", "app on >a"))
         .containsAllEntriesOf(lines("app on >a"));
@@ -74,8 +73,9 @@ class FilesRuleTest {
 
   @Test
   void aSavedLineUndoesNothingButARollbackToItIsAChange() {
-    state.files = lines("app on >a");
-    state.savedFiles.put(MEMBER, lines("app on >b"));
+    state.files = syntax.resultOf(lines("app on >a"));
+    save(0, "app on >b");
+    save(1, "app on >b");
 
     assertThat(apply("app on >c", "app on >b", "app on >b"))
         .containsAllEntriesOf(lines("app on >c"));
@@ -86,18 +86,29 @@ class FilesRuleTest {
   }
 
   @Test
-  void aRefusedLineIsNotRememberedSoItsRepairUndoesNothing() {
-    state.files = lines("pass a");
+  void aSavedLineThatAnotherMemberGetsFromTheDeploymentIsAChange() {
+    state.files = syntax.resultOf(lines("app on >a"));
+    save(0, "app on >b");
 
-    apply("default on >b", "", "");
+    assertThat(apply("app on >c", "app on >b", "app on >b"))
+        .containsAllEntriesOf(lines("app on >b"));
+  }
 
-    assertThat(apply("default on >b", "pass a", "pass a")).isEqualTo(lines("default on >b"));
+  private void save(int member, String users) {
+    new FilesRule(syntax, Map.of(), 3).save(state, address(member), 0, lines(users));
+  }
+
+  private static NodeAddress address(int member) {
+    return new NodeAddress(MEMBER.host(), MEMBER.port() + member);
   }
 
   private Map<String, String> apply(@Nullable String inForce, @Nullable String... files) {
     Map<String, String> result = withDefault(lines(inForce));
-    new FilesRule(syntax, Stream.of(files).map(this::lines).toList(), 3)
-        .apply(state, key -> true, result);
+    Map<NodeAddress, FilesRule.Files> running = new HashMap<>();
+    for (String each : files) {
+      running.put(address(running.size()), FilesRule.Files.of(syntax, 0, lines(each)));
+    }
+    new FilesRule(syntax, running, 3).apply(state, key -> true, result);
     return result;
   }
 

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.simulation;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.acl.InitialUsers;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.spi.ClusterProvider;
@@ -22,13 +23,20 @@ import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.net.SimulatedTransport;
 import io.miniredis.server.persistence.CrashingDisk;
 import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.persistence.backup.BackupManifest.Origin;
+import io.miniredis.server.persistence.backup.BackupWriter;
+import io.miniredis.server.persistence.backup.PendingRestore;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +61,12 @@ final class SimulatedNode {
 
   /** The open connections. */
   final List<SimulatedClient> clients = new ArrayList<>();
+
+  /** What the next start reads beside the settings of the {@link Simulation.Shape}. */
+  Map<String, String> settings = Map.of();
+
+  /** The users of a backup without keys, which the next start finds restored in its directory. */
+  @Nullable List<String> usersOfRestore;
 
   private final Simulation simulation;
   private final Deque<SimulatedClient> pool = new ArrayDeque<>();
@@ -95,6 +109,7 @@ final class SimulatedNode {
     CrashingDisk disk = new CrashingDisk();
     ServerParts parts = ServerParts.around(engine, disk);
     Commands.define(parts);
+    InitialUsers.load(config, engine.users());
     SimulatedTransport transport = new SimulatedTransport(engine);
     SimulatedLog log = new SimulatedLog(simulation, group, address, storage, host, engine.shards());
     SimulatedBus bus = new SimulatedBus(simulation, address, host);
@@ -103,6 +118,9 @@ final class SimulatedNode {
         try (var file = disk.append(parts.persistence().file())) {
           file.write(ByteBuffer.wrap(snapshotFile));
         }
+      }
+      if (usersOfRestore != null) {
+        writeRestore(disk, parts.persistence().file(), usersOfRestore);
       }
       parts.persistence().useGroupLog(/* hasDirectory= */ true);
       ClusterLayout layout =
@@ -116,10 +134,26 @@ final class SimulatedNode {
     }
   }
 
+  private static void writeRestore(Disk disk, Path snapshot, List<String> users)
+      throws IOException {
+    BackupWriter backup =
+        new BackupWriter(disk, snapshot.resolveSibling(PendingRestore.DIRECTORY), written -> {});
+    try (var file = backup.snapshot()) {
+      file.write(ByteBuffer.wrap(snapshotOf("")));
+    }
+    backup.configuration(users, Map.of());
+    PendingRestore.mark(backup);
+    backup.finish(Instant.EPOCH, "0.1.0", 0, Origin.SINGLE_SERVER);
+  }
+
+  private static byte[] snapshotOf(String entries) {
+    return ("REDIS0011" + entries + "\377" + "\0".repeat(Long.BYTES)).getBytes(ISO_8859_1);
+  }
+
   /** Restarts the server beside a snapshot with one key, which is shorter than 64 bytes. */
   void restartWithFile(String key, String value) {
     String entry = "\0" + (char) key.length() + key + (char) value.length() + value;
-    snapshotFile = ("REDIS0011" + entry + "\377" + "\0".repeat(Long.BYTES)).getBytes(ISO_8859_1);
+    snapshotFile = snapshotOf(entry);
     crash();
     start();
   }
@@ -138,6 +172,8 @@ final class SimulatedNode {
       config.load(
           List.of(new ConfigDirective("test", words.getFirst(), words.subList(1, words.size()))));
     }
+    settings.forEach(
+        (name, value) -> config.load(List.of(new ConfigDirective("test", name, List.of(value)))));
     return config;
   }
 

@@ -74,6 +74,14 @@ final class Simulation implements AutoCloseable {
    * @param reader gets the lines of the trace
    */
   Simulation(long seed, Shape shape, @Nullable Consumer<String> reader) {
+    this(seed, shape, reader, node -> {});
+  }
+
+  /**
+   * @param install prepares each member before its first start
+   */
+  Simulation(
+      long seed, Shape shape, @Nullable Consumer<String> reader, Consumer<SimulatedNode> install) {
     this.shape = shape;
     scheduler = new SimulatedScheduler(seed);
     random = scheduler.newRandom();
@@ -92,7 +100,7 @@ final class Simulation implements AutoCloseable {
       groups.add(group);
       addresses.forEach(address -> nodes.add(new SimulatedNode(this, group, address)));
     }
-    members().forEach(SimulatedNode::start);
+    members().forEach(install.andThen(SimulatedNode::start));
   }
 
   @Override

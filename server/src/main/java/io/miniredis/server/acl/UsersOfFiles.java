@@ -1,0 +1,77 @@
+package io.miniredis.server.acl;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What the users of a deployment's files do to those of a Raft log or a backup. Users are lines of
+ * ACL LIST.
+ */
+public final class UsersOfFiles {
+  private UsersOfFiles() {}
+
+  /**
+   * The user of the files, without what would drop the need for a password or open the default
+   * user. The default user is closed if it is disabled, needs a password, or lets strangers do only
+   * some things.
+   *
+   * @param users parses the lines; its users do not change
+   * @param current the user that it replaces
+   */
+  public static String withoutOpening(Users users, String current, String ofFiles)
+      throws AclRuleException {
+    User user = users.parse(ofFiles);
+    UserPermissions before = users.parse(current).userPermissions();
+    UserPermissions after = user.userPermissions();
+    boolean isDefault = user.name().equals(Users.DEFAULT);
+    boolean keepsPasswords =
+        after.noPassword() && (isDefault ? !before.noPassword() : !before.passwords().isEmpty());
+    boolean noPassword = after.noPassword() && !keepsPasswords;
+    boolean on = after.on() && (before.on() || !isDefault);
+    boolean keepsLimits =
+        isDefault && on && noPassword && after.isUnlimited() && !before.isUnlimited();
+    UserPermissions allowed =
+        new UserPermissions(
+            on,
+            noPassword,
+            after.sanitizes(),
+            (keepsPasswords ? before : after).passwords(),
+            (keepsLimits ? before : after).selectors());
+    return new User(user.name(), allowed).toLine();
+  }
+
+  /**
+   * The users after a restore, by name. The files decide about the users that they define, so a
+   * backup revives no password that they have replaced. Where they have no password, those of the
+   * backup stay.
+   *
+   * @param defined has the default user only if the files have its line or {@code requirepass}
+   */
+  public static Map<String, String> afterRestore(
+      Users users, Map<String, String> ofBackup, Map<String, String> defined)
+      throws AclRuleException {
+    Map<String, String> all = new TreeMap<>(ofBackup);
+    for (Map.Entry<String, String> each : defined.entrySet()) {
+      String backedUp = ofBackup.get(each.getKey());
+      all.put(
+          each.getKey(),
+          backedUp == null ? each.getValue() : restored(users, backedUp, each.getValue()));
+    }
+    all.putIfAbsent(Users.DEFAULT, users.unconfiguredLine());
+    return all;
+  }
+
+  private static String restored(Users users, String ofBackup, String ofFiles)
+      throws AclRuleException {
+    User user = users.parse(ofFiles);
+    if (user.acceptsAnyPassword()) {
+      return withoutOpening(users, ofBackup, ofFiles);
+    }
+    if (!user.isOn() || !user.userPermissions().passwords().isEmpty()) {
+      return ofFiles;
+    }
+    List<String> hashes = users.parse(ofBackup).userPermissions().passwords();
+    return users.changedLine(user.name(), ofFiles, hashes.stream().map("#"::concat).toList());
+  }
+}
