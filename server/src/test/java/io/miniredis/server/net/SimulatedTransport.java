@@ -43,6 +43,9 @@ public final class SimulatedTransport {
     void closed();
   }
 
+  /** Where the next connections come from. */
+  public SocketAddress clientAddress = ADDRESS;
+
   private final Engine engine;
   private final Scheduler.Loop loop;
   private final EventLoop eventLoop = new VirtualEventLoop();
@@ -72,6 +75,7 @@ public final class SimulatedTransport {
   /** The server's end of a connection. */
   public final class Socket extends AbstractChannel {
     private final Peer peer;
+    private final SocketAddress remote = clientAddress;
     private final ChannelConfig config = new DefaultChannelConfig(this).setAllocator(new OnHeap());
     private final Queue<byte[]> input = new ArrayDeque<>();
     private boolean open = true;
@@ -153,7 +157,7 @@ public final class SimulatedTransport {
 
     @Override
     protected SocketAddress remoteAddress0() {
-      return ADDRESS;
+      return remote;
     }
 
     @Override

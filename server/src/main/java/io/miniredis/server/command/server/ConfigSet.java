@@ -10,6 +10,7 @@ import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.SettingReplication;
+import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
@@ -26,7 +27,8 @@ import java.util.stream.IntStream;
  *
  * <p>It locks all shards: no other command sees only some of the new values. In a group,
  * {@linkplain Settings#isShared shared settings} and the password change by the log, on all
- * members.
+ * members. A member that does not have the users of its group yet accepts only {@code
+ * cluster-force-recovery}.
  */
 final class ConfigSet implements Command {
   private static final CommandError SECRET_FIRST =
@@ -34,24 +36,17 @@ final class ConfigSet implements Command {
           "ERR requirepass changes on all nodes, but cluster-secret only on this one: set the"
               + " secret on every node first, and the password by another command");
 
-  /** They decide who may use the cluster bus, and where clients send their passwords. */
-  private static final List<Setting<?>> GUARD_THE_GROUP =
-      List.of(
-          Settings.CLUSTER_SECRET,
-          Settings.CLUSTER_PREVIOUS_SECRET,
-          Settings.REPLICA_ANNOUNCE_IP,
-          Settings.REPLICA_ANNOUNCE_PORT,
-          Settings.CLUSTER_ANNOUNCE_HOSTNAME);
+  private static final CommandError NO_PROOF =
+      CommandError.of(
+          "ERR cluster-force-recovery needs a user with a password. If this node has none, connect"
+              + " over the loopback interface");
 
   private final LoadingState loading;
-
   private final ClusterMode cluster;
   private final SettingReplication replication;
 
   ConfigSet(LoadingState loading, ClusterMode cluster, SettingReplication replication) {
-
     this.loading = loading;
-
     this.cluster = cluster;
     this.replication = replication;
   }
@@ -80,7 +75,10 @@ final class ConfigSet implements Command {
             || names(pairs, Settings.CLUSTER_PREVIOUS_SECRET))) {
       throw SECRET_FIRST; // the new secret would cut the connections that show an open peer
     }
-    requireUsers(pairs);
+    ClusterNode node = cluster.node();
+    if (node != null && !node.hasUsers()) {
+      checkOnEmptyMember(call.session(), pairs);
+    }
     try {
       replication.set(call, pairs, loading.isOn());
     } catch (ConfigException e) {
@@ -90,16 +88,21 @@ final class ConfigSet implements Command {
   }
 
   /** The files of an empty member may admit a stranger, whose settings would outlast it. */
-  private void requireUsers(List<Config.Pair> pairs) {
-    ClusterNode node = cluster.node();
-    for (Setting<?> setting : GUARD_THE_GROUP) {
-      if (node != null && !node.hasUsers() && names(pairs, setting)) {
+  private static void checkOnEmptyMember(Session client, List<Config.Pair> pairs) {
+    for (Config.Pair pair : pairs) {
+      Setting<?> setting = Settings.find(pair.name());
+      if (setting != null && !setting.equals(Settings.CLUSTER_FORCE_RECOVERY)) {
         throw CommandError.of(
             "ERR "
                 + setting.name()
                 + " cannot be changed until this node has the users of its group. Change its"
                 + " configuration, and restart it");
       }
+    }
+    if (names(pairs, Settings.CLUSTER_FORCE_RECOVERY)
+        && client.user().acceptsAnyPassword()
+        && !client.clientConnection().isLocal()) {
+      throw NO_PROOF;
     }
   }
 
