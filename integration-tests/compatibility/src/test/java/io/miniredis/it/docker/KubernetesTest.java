@@ -79,7 +79,8 @@ class KubernetesTest {
   }
 
   private void anUploadedBackupIsRestored() {
-    assertThat(shell.run(RESTORE.get(RUN_THE_JOB))).contains("1 keys and 2 users");
+    assertThat(shell.run(RESTORE.get(RUN_THE_JOB)))
+        .contains("1 keys and 2 users", "the configuration does not define them: [app]");
     shell.run(RESTORE.get(START));
 
     await(1, "GET key", "value");

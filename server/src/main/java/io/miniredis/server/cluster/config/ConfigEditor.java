@@ -262,12 +262,15 @@ public final class ConfigEditor {
   }
 
   /**
-   * A member that does not answer may still run with the files of its last heartbeat. One that this
-   * leader has never heard from counts as not started, and those must not be a majority.
+   * A member that does not answer may still run with the files of its last heartbeat. It may also
+   * have restarted unnoticed, and then seems to have read them later: a majority must answer.
    */
   private void load(
       FilesRule rule, GroupState state, List<String> lines, Map<String, String> inForce) {
     List<NodeAddress> members = member.members();
+    if (rule.running().size() <= members.size() / 2) {
+      throw NOT_NOW;
+    }
     Map<NodeAddress, Long> readings = new HashMap<>();
     for (NodeAddress node : members) {
       MemberReport report = heartbeats.report(node);
@@ -276,9 +279,6 @@ public final class ConfigEditor {
       }
     }
     rule.running().forEach((node, answer) -> readings.put(node, answer.reading()));
-    if (readings.size() <= members.size() / 2) {
-      throw NOT_NOW;
-    }
     state.readBeforeLoad.keySet().retainAll(members);
     rule.load(state, ConfigLines.ofUserLines(lines), readings, inForce);
   }

@@ -187,6 +187,24 @@ class UsersOfFilesTest {
   }
 
   @Test
+  void membersThatRestartedJustBeforeAnAclLoadDoNotUndoIt() {
+    Deployment before = Deployment.of("x").with("app", "on >leaked");
+    start(before, null);
+    SimulatedNode leader = group().leader();
+    for (SimulatedNode follower : group().followers(leader.group)) {
+      follower.crash();
+      group().runFor(200);
+      follower.start();
+    }
+    before.with("app", "on >fresh").write(fileOf(leader));
+
+    assertThat(leader.call(SIGN_IN, "ACL LOAD")).isEqualTo(OK);
+
+    settle();
+    assertThat(signIn("app fresh")).containsOnly(OK);
+  }
+
+  @Test
   void requirepassDoesNotBeatTheAclFile() {
     Deployment before = Deployment.of("x").with("default", "on >y " + ALL);
     start(before, null);
