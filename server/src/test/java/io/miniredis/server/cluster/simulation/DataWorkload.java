@@ -15,10 +15,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Clients that write, read, publish and take jobs on any node, and check what they are told. */
+/** Clients that write, read, publish and pop lists on any node, and check what they are told. */
 final class DataWorkload {
   private static final Pattern REFUSAL =
-      Pattern.compile("-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED|OOM) .*");
+      Pattern.compile(
+          "-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED|OOM|NOTLEASED) .*");
   private static final int MAX_REDIRECTIONS = 2;
   private static final int BALLAST_KEYS = 2000;
   private static final String LARGE = "x".repeat(300_000); // more than one entry of the log
@@ -124,11 +125,21 @@ final class DataWorkload {
     int before = key.history.length();
     send(
         key,
-        "APPEND " + key.name + " " + token,
+        simulation.oneIn(5) ? appendByScript(key, token) : "APPEND " + key.name + " " + token,
         reply -> {
           appended(key, token, before, reply);
           afterReply.run();
         });
+  }
+
+  /** Some scripts write more than one entry of the log holds, before and after the token. */
+  private String appendByScript(Key key, String token) {
+    String filler = "redis.call('SET',KEYS[2],string.rep('x'," + LARGE.length() + "));";
+    String around = simulation.oneIn(20) ? filler + "redis.call('DEL',KEYS[2]);" : "";
+    String script = around + "ARGV[2]=redis.call('APPEND',KEYS[1],ARGV[1]);" + around;
+    simulation.count("scripts");
+    return String.join(
+        " ", "EVAL", script + "return(ARGV[2])", "2", key.name, "{" + key.name + "}large", token);
   }
 
   /** Writes each key of a leader there, and waits for the acknowledgements. */
@@ -306,7 +317,13 @@ final class DataWorkload {
     return "SELECT " + key.database;
   }
 
-  private void send(Key key, String command, Consumer<String> onReply) {
+  /** Sends a command to the leader of a key and waits, while there is no fault. */
+  String call(Key key, String command) {
+    return leaderOf(key.slot).call(prelude(key, /* onReplica= */ false), command);
+  }
+
+  /** Sends a command to any node that may have a key, and follows redirections. */
+  void send(Key key, String command, Consumer<String> onReply) {
     List<String> commands = List.of(prelude(key, /* onReplica= */ false), command);
     send(target(key), commands, MAX_REDIRECTIONS, onReply);
   }

@@ -25,6 +25,7 @@ final class RandomRun {
 
   private final Simulation simulation;
   private final DataWorkload data;
+  private final QueueWorkload queue;
   private final ConfigWorkload config;
   private final Operator operator;
   private final Faults faults;
@@ -33,6 +34,7 @@ final class RandomRun {
   private RandomRun(Simulation simulation) {
     this.simulation = simulation;
     data = new DataWorkload(simulation);
+    queue = new QueueWorkload(simulation, data);
     config = new ConfigWorkload(simulation);
     operator = new Operator(simulation, data);
     faults = new Faults(simulation);
@@ -50,7 +52,7 @@ final class RandomRun {
       simulation.trace.note(simulation.shape);
       RandomRun run = new RandomRun(simulation);
       run.disturb();
-      new Recovery(simulation, run.faults, run.data, run.config).verify();
+      new Recovery(simulation, run.faults, run.data, run.queue, run.config).verify();
       simulation.runFor(Math.max(0, MIN_MILLIS - simulation.now()));
       return new Result(simulation.now(), simulation.trace.hash(), simulation.counts);
     }
@@ -90,6 +92,7 @@ final class RandomRun {
     simulation.onProposal(this::beforeProposal);
     simulation.groups.forEach(this::disturbStart);
     repeat(250, data::step);
+    repeat(200, queue::step);
     repeat(1500, this::administer);
     repeat(4000, () -> strike(simulation.anyOf(simulation.groups)));
     repeat(1000, () -> config.intrude(simulation.anyOf(simulation.nodes)));
@@ -158,6 +161,9 @@ final class RandomRun {
     int millis = simulation.anyOf(List.of(10, 30, 100));
     for (int i = 0; i < 8; i++) {
       soon(millis, data::step);
+    }
+    for (int i = 0; i < 3; i++) {
+      soon(millis, queue::step);
     }
     soon(millis, this::checkInvariants);
     if (simulation.oneIn(4)) {

@@ -18,12 +18,19 @@ final class Recovery {
   private final Simulation simulation;
   private final Faults faults;
   private final DataWorkload data;
+  private final QueueWorkload queue;
   private final ConfigWorkload config;
 
-  Recovery(Simulation simulation, Faults faults, DataWorkload data, ConfigWorkload config) {
+  Recovery(
+      Simulation simulation,
+      Faults faults,
+      DataWorkload data,
+      QueueWorkload queue,
+      ConfigWorkload config) {
     this.simulation = simulation;
     this.faults = faults;
     this.data = data;
+    this.queue = queue;
     this.config = config;
   }
 
@@ -38,6 +45,7 @@ final class Recovery {
     simulation.groups.forEach(group -> simulation.awaitNo(() -> difference(group)));
     awaitHealthy();
     data.verify();
+    queue.verify();
     requireAgreement();
 
     failOverUnderLoad(simulation.anyOf(simulation.groups));
@@ -49,6 +57,7 @@ final class Recovery {
     config.verify();
     restartAll();
     data.verify();
+    queue.verify();
     requireAgreement();
     simulation.throwFailure();
   }

@@ -29,6 +29,8 @@ class SimulationTest {
     assertThat(seeds.counts)
         .as("what the runs have reached")
         .containsKeys("writes", "reads", "changes of users", "reloads", "snapshots installed")
+        .containsKeys("scripts", "queue: delivered again", "queue: dead letters")
+        .containsKeys("queue: canceled", "queue: flows done")
         .containsKeys("operator: FAILOVER", "operator: MEET", "operator: FORGET")
         .containsKeys("operator: VERIFY", "operator: MIGRATION");
   }
