@@ -31,11 +31,7 @@ final class ConsoleUser implements ConsolePermissions {
     this.users = users;
     this.commands = commands;
     this.name = name;
-    this.readers =
-        commands.allRows().stream()
-            .filter(row -> row.spec().readOnly && row.spec().hasKeys())
-            .mapToInt(CommandTable.Row::id)
-            .toArray();
+    this.readers = commands.keyReaders();
   }
 
   @Override

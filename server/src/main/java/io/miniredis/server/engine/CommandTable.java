@@ -147,6 +147,7 @@ public final class CommandTable {
   // by name in lower case, in the order of the groups
   private volatile Map<String, Row> rows = Map.of();
   private volatile List<Row> builtRows = List.of(); // these, each followed by its subcommands
+  private volatile int @Nullable [] keyReaders;
   private volatile Map<String, Row> originals = Map.of(); // includes removed commands
   private volatile @Nullable Bucket[] buckets = new Bucket[1];
 
@@ -385,6 +386,20 @@ public final class CommandTable {
   public List<Row> allRows() {
     buildAll();
     return builtRows();
+  }
+
+  /** The ids of the commands that only read keys. Not to be changed. */
+  public int[] keyReaders() {
+    int[] ids = keyReaders;
+    if (ids == null) {
+      ids =
+          allRows().stream()
+              .filter(row -> row.spec().readOnly && row.spec().hasKeys())
+              .mapToInt(Row::id)
+              .toArray();
+      keyReaders = ids;
+    }
+    return ids;
   }
 
   /** As {@link #allRows}, but builds nothing. Every command that has run is among them. */

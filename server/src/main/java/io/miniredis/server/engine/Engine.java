@@ -210,7 +210,8 @@ public final class Engine {
             busy,
             pubsub.mailbox(0),
             conditions,
-            environment.random());
+            environment.random(),
+            commands::keyReaders);
     keyChanges.observe(shards, observedKeys, clientSideCaching);
     databases = new Databases(shards.array(), databaseCount, keyChanges);
     dataset = new Dataset(shards, databases, live, environment);

@@ -1,26 +1,40 @@
 package io.miniredis.server.engine.tracking;
 
+import io.miniredis.server.acl.User;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.client.TrackingState;
 import io.miniredis.server.engine.tracking.PendingInvalidations.Change;
+import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 
 /**
  * The clients that track keys by prefix (CLIENT TRACKING with BCAST). Each gets one message for
  * each of its prefixes, with all changed keys in the order of their bytes. Safe for use by all
  * event loops, and with shards locked.
+ *
+ * <p>A message names only keys that the client's user may read when it is sent. If it is redirected
+ * to a user who may not read them all, it invalidates everything instead, so no cache goes stale.
  */
 final class BroadcastTracking {
   private final ConcurrentSkipListMap<byte[], Session[]> prefixes =
       new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
   private final ClientSideCaching clientSideCaching;
+  private final SessionRegistry sessionRegistry;
+  private final Supplier<int[]> keyReaders;
 
-  BroadcastTracking(ClientSideCaching clientSideCaching) {
+  BroadcastTracking(
+      ClientSideCaching clientSideCaching,
+      SessionRegistry sessionRegistry,
+      Supplier<int[]> keyReaders) {
+    this.sessionRegistry = sessionRegistry;
+    this.keyReaders = keyReaders;
     this.clientSideCaching = clientSideCaching;
   }
 
@@ -96,16 +110,29 @@ final class BroadcastTracking {
       if (state == null) {
         continue;
       }
-      InvalidationMessage message = all;
-      if (state.mode().noLoop() && some.stream().anyMatch(c -> c.by() == session)) {
-        List<Change> others = some.stream().filter(c -> c.by() != session).toList();
-        if (others.isEmpty()) {
-          continue;
-        }
-        message = message(others);
+      List<Change> its = readableBy(session.user(), some);
+      if (state.mode().noLoop() && its.stream().anyMatch(c -> c.by() == session)) {
+        its = its.stream().filter(c -> c.by() != session).toList();
       }
-      clientSideCaching.send(session, state, message);
+      if (its.isEmpty()) {
+        continue;
+      }
+      long redirect = state.mode().redirect();
+      Session target = redirect == 0 ? null : sessionRegistry.find(redirect);
+      if (target != null && readableBy(target.user(), its).size() < its.size()) {
+        clientSideCaching.send(session, state, InvalidationMessage.all(target.protocol()));
+      } else {
+        clientSideCaching.send(session, state, its.size() == some.size() ? all : message(its));
+      }
     }
+  }
+
+  private List<Change> readableBy(User user, List<Change> changes) {
+    if (user.isUnlimited()) {
+      return changes;
+    }
+    int[] readers = keyReaders.get();
+    return changes.stream().filter(c -> user.hasPatternToRead(Slice.of(c.key()), readers)).toList();
   }
 
   private static InvalidationMessage message(Collection<Change> some) {

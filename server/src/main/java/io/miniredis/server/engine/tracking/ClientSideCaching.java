@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,8 @@ public final class ClientSideCaching {
       BusyScript busy,
       Mailbox anyLoop,
       ServerConditions conditions,
-      RandomGenerator random) {
+      RandomGenerator random,
+      Supplier<int[]> keyReaders) {
     this.random = random;
     this.shards = shards;
     this.tables = new TrackingTable[shards.count()];
@@ -64,7 +66,7 @@ public final class ClientSideCaching {
     this.sessionRegistry = sessionRegistry;
     this.config = config;
     this.busy = busy;
-    this.broadcastTracking = new BroadcastTracking(this);
+    this.broadcastTracking = new BroadcastTracking(this, sessionRegistry, keyReaders);
     this.anyLoop = anyLoop;
     this.conditions = conditions;
   }
@@ -247,10 +249,7 @@ public final class ClientSideCaching {
     for (Session session : sessionRegistry.all()) {
       TrackingState state = session.tracking();
       if (state != null) {
-        send(
-            session,
-            state,
-            session.protocol() == 3 ? InvalidationMessage.ALL_3 : InvalidationMessage.ALL_2);
+        send(session, state, InvalidationMessage.all(session.protocol()));
       }
     }
     for (TrackingTable table : tables) {

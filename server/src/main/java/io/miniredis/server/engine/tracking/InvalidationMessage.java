@@ -16,10 +16,10 @@ final class InvalidationMessage {
       ascii("*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n");
 
   /** Invalidates all keys, in RESP2. */
-  static final InvalidationMessage ALL_2 = new InvalidationMessage(ascii("$-1\r\n"));
+  private static final InvalidationMessage ALL_2 = new InvalidationMessage(ascii("$-1\r\n"));
 
   /** Invalidates all keys, in RESP3. */
-  static final InvalidationMessage ALL_3 = new InvalidationMessage(ascii("_\r\n"));
+  private static final InvalidationMessage ALL_3 = new InvalidationMessage(ascii("_\r\n"));
 
   private final byte[] keys;
   private volatile byte @Nullable [] push;
@@ -31,6 +31,11 @@ final class InvalidationMessage {
 
   private static byte[] ascii(String text) {
     return text.getBytes(US_ASCII);
+  }
+
+  /** Invalidates all keys, in a version of the protocol. */
+  static InvalidationMessage all(int protocol) {
+    return protocol == 3 ? ALL_3 : ALL_2;
   }
 
   static InvalidationMessage of(List<byte[]> keys) {

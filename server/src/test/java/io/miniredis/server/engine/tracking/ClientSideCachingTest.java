@@ -9,6 +9,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientSideCachingTest {
   @RegisterExtension final TestServer server = new TestServer();
@@ -23,6 +25,52 @@ class ClientSideCachingTest {
 
   private void nothingElseIsSaid() {
     assertThat(reader.send("ECHO", "nothing")).isEqualTo("nothing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "~a:*,                 BCAST",
+    "%R~a:* %W~s:*,        BCAST NOLOOP",
+    "~a:* (~* +set),       BCAST",
+    "~x (%R~a:* +get),     BCAST",
+    "~a:*,                 BCAST PREFIX a PREFIX s:"
+  })
+  void aBroadcastNamesOnlyKeysThatTheUserMayRead(String rules, String options) {
+    writer.send(("ACL SETUSER u on nopass +@all " + rules).split(" "));
+    reader.send("AUTH", "u", "any");
+    assertThat(reader.send(("CLIENT TRACKING ON " + options).split(" "))).isEqualTo("+OK");
+    writer.send("SET", "s:1", "v");
+    writer.send("MSET", "a:1", "v", "s:2", "v");
+    assertThat(reader.read()).contains("invalidate", "a:1").doesNotContain("s:");
+    nothingElseIsSaid();
+  }
+
+  @Test
+  void aBroadcastFollowsChangesOfTheUserAndOfItsRights() {
+    writer.send("ACL SETUSER u on nopass +@all ~a:*".split(" "));
+    reader.send("CLIENT", "TRACKING", "ON", "BCAST");
+    reader.send("AUTH", "u", "any");
+    writer.send("MSET", "a:1", "v", "s:1", "v");
+    assertThat(reader.read()).contains("a:1").doesNotContain("s:1");
+    writer.send("ACL", "SETUSER", "u", "resetkeys", "~s:*");
+    writer.send("MSET", "a:1", "v", "s:1", "v");
+    assertThat(reader.read()).contains("s:1").doesNotContain("a:1");
+  }
+
+  @Test
+  void aRedirectedBroadcastNamesOnlyKeysThatBothUsersMayRead() {
+    writer.send("ACL SETUSER tracker on nopass +@all ~a:* ~b:*".split(" "));
+    writer.send("ACL SETUSER receiver on nopass +@all ~a:* ~s:*".split(" "));
+    reader.send("AUTH", "receiver", "any");
+    TestClient tracker = server.client();
+    tracker.send("AUTH", "tracker", "any");
+    String id = reader.call("CLIENT", "ID").toString();
+    tracker.send("CLIENT", "TRACKING", "ON", "BCAST", "REDIRECT", id);
+    writer.send("MSET", "a:1", "v", "s:1", "v");
+    assertThat(reader.read()).contains("a:1").doesNotContain("s:1");
+    writer.send("SET", "b:1", "v");
+    assertThat(reader.read()).as("all keys").contains("invalidate", "nil").doesNotContain("b:1");
+    nothingElseIsSaid();
   }
 
   @Test
