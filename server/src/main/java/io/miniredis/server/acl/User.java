@@ -80,6 +80,16 @@ public final class User {
     return false;
   }
 
+  /** Whether a selector allows a command that writes the key at its first argument. */
+  public boolean mayWrite(int command, Slice key) {
+    for (AclSelector selector : userPermissions().selectors()) {
+      if (selector.allows(command, key) && selector.allowsKey(key, false, true)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether a selector allows a command, and writing some key. */
   public boolean mayWriteSomeKey(int command) {
     return userPermissions().selectors().stream()

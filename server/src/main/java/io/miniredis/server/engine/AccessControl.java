@@ -58,14 +58,19 @@ public final class AccessControl implements LinkPermissions.Authority {
    * @param context toplevel, multi or lua
    */
   void denied(Session session, Denial denial, CommandSpec spec, Arguments args, String context) {
-    stats.denied(denial.reason());
     String object = denial.index() == 0 ? spec.fullName() : args.arg(denial.index()).toString();
-    note(session, denial.reason().label(), context, object, session.user().name());
+    denied(session, denial.reason(), object, context);
   }
 
   @Override
-  public int idOf(CommandSpec spec) {
-    return rowOf(spec).id();
+  public void denied(Session session, Denial.Reason reason, String object, String context) {
+    stats.denied(reason);
+    note(session, reason.label(), context, object, session.user().name());
+  }
+
+  @Override
+  public int idOf(String fullName) {
+    return Objects.requireNonNull(commands.findOriginal(fullName)).id();
   }
 
   @Override
@@ -76,12 +81,6 @@ public final class AccessControl implements LinkPermissions.Authority {
 
   private CommandTable.Row rowOf(CommandSpec spec) {
     return Objects.requireNonNull(commands.findOriginal(spec.fullName()));
-  }
-
-  @Override
-  public void deniedKey(Session session, Slice key, String context) {
-    stats.denied(Denial.Reason.KEY);
-    note(session, Denial.Reason.KEY.label(), context, key.toString(), session.user().name());
   }
 
   /** Counts and logs a failed authentication. */

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks keys that are not among a command's arguments: it finds them by labels, or a value links
- * to them. One selector must allow the command, its own keys and such a key.
+ * to them. One selector must allow the command, its own keys and such a key. Also checks the {@link
+ * Right} for an effect, which any selector may grant.
  *
  * <p>A command checks before its first change. Timed work follows a link without a check, on the
  * authority of the user who has set it.
@@ -23,18 +24,18 @@ public final class LinkPermissions {
   /** Knows the rules of users, and logs their denials. */
   interface Authority {
     /** The number by which the rules know a command. */
-    int idOf(CommandSpec spec);
+    int idOf(String fullName);
 
     /** Whether one selector allows a command with its arguments, and one more key. */
     boolean allowsAlso(
         User user, CommandSpec spec, Arguments args, Slice key, boolean reads, boolean writes);
 
     /**
-     * Counts and logs a denied key that is not an argument.
+     * Counts and logs the denial of a key or a command that the client has not named.
      *
      * @param context toplevel, multi or lua
      */
-    void deniedKey(Session session, Slice key, String context);
+    void denied(Session session, Denial.Reason reason, String object, String context);
   }
 
   private final DeclaredKeys keys;
@@ -49,7 +50,8 @@ public final class LinkPermissions {
    * Whether the user may read every key with this command, including keys that it did not declare.
    */
   public boolean mayReadAnyKey() {
-    return isUnlimited() || keys.session.user().mayReadAnyKeyWith(authority.idOf(keys.spec));
+    return isUnlimited()
+        || keys.session.user().mayReadAnyKeyWith(authority.idOf(keys.spec.fullName()));
   }
 
   /** Whether the user needs no checks, so that a command need not look for linked keys. */
@@ -65,7 +67,9 @@ public final class LinkPermissions {
   /** Whether the user may read, and perhaps write, all keys with a prefix, as an index needs. */
   public boolean mayAccessPrefix(Slice prefix, boolean writes) {
     return isUnlimited()
-        || keys.session.user().mayAccessPrefix(authority.idOf(keys.spec), prefix, writes);
+        || keys.session
+            .user()
+            .mayAccessPrefix(authority.idOf(keys.spec.fullName()), prefix, writes);
   }
 
   /**
@@ -75,9 +79,39 @@ public final class LinkPermissions {
    */
   public void require(Slice key, boolean reads, boolean writes) {
     if (!allows(key, reads, writes)) {
-      authority.deniedKey(keys.session, key, context());
+      authority.denied(keys.session, Denial.Reason.KEY, key.toString(), context());
       throw CommandError.of("NOPERM " + DENIAL.describe(keys.session.user(), keys.spec.fullName()));
     }
+  }
+
+  /**
+   * Checks that the user has the right to an effect on a key.
+   *
+   * @throws CommandError NOPERM, which ACL LOG shows
+   */
+  public void require(Right right, Slice key) {
+    if (!isUnlimited() && !keys.session.user().mayWrite(authority.idOf(right.command), key)) {
+      throw denied(right);
+    }
+  }
+
+  /** As {@link #require(Right, Slice)}, for all keys with a prefix. */
+  public void requireForPrefix(Right right, Slice prefix) {
+    if (!isUnlimited()
+        && !keys.session.user().mayAccessPrefix(authority.idOf(right.command), prefix, true)) {
+      throw denied(right);
+    }
+  }
+
+  private CommandError denied(Right right) {
+    authority.denied(keys.session, Denial.Reason.COMMAND, right.command, context());
+    return CommandError.of(
+        "NOPERM "
+            + new Denial(Denial.Reason.COMMAND, 0).describe(keys.session.user(), right.command)
+            + " on the affected keys, and this '"
+            + keys.spec.fullName()
+            + "' "
+            + right.effect);
   }
 
   /**

@@ -30,26 +30,31 @@ public abstract class LinkedKeysTest extends LineTest {
    * and in a script. A selector without the command does not help; one more pattern does.
    */
   protected final void assertNeeds(String patterns, String missing, String key, String... command) {
-    String digest = send("DEBUG DIGEST");
-    TestClient user = user(patterns + " (+ping ~*)");
-    assertThat(user.send(command)).contains(DENIED);
-    assertLogged("toplevel", key);
-    user.send("MULTI");
-    assertThat(user.send(command)).isEqualTo("+QUEUED");
-    assertThat(user.send("EXEC")).contains(DENIED);
-    assertLogged("multi", key);
-    List<String> script = new ArrayList<>(List.of("EVAL", "return redis.call(unpack(ARGV))", "0"));
-    script.addAll(List.of(command));
-    assertThat(user.send(script.toArray(String[]::new))).contains(DENIED);
-    assertLogged("lua", key);
-    assertThat(send("DEBUG DIGEST")).isEqualTo(digest);
+    assertDenied(user(patterns + " (+ping ~*)"), DENIED, "key", key, command);
     assertThat(user(patterns + " " + missing).send(command))
         .doesNotStartWith("-")
         .doesNotContain(DENIED);
   }
 
-  private void assertLogged(String context, String key) {
+  /** Checks that a command is denied and logged, alone, in a transaction and in a script. */
+  protected final void assertDenied(
+      TestClient user, String error, String reason, String object, String... command) {
+    String digest = send("DEBUG DIGEST");
+    assertThat(user.send(command)).contains(error);
+    assertLogged(reason, "toplevel", object);
+    user.send("MULTI");
+    assertThat(user.send(command)).isEqualTo("+QUEUED");
+    assertThat(user.send("EXEC")).contains(error);
+    assertLogged(reason, "multi", object);
+    List<String> script = new ArrayList<>(List.of("EVAL", "return redis.call(unpack(ARGV))", "0"));
+    script.addAll(List.of(command));
+    assertThat(user.send(script.toArray(String[]::new))).contains(error);
+    assertLogged(reason, "lua", object);
+    assertThat(send("DEBUG DIGEST")).isEqualTo(digest);
+  }
+
+  private void assertLogged(String reason, String context, String object) {
     assertThat(send("ACL LOG 1"))
-        .contains("reason key context " + context + " object " + key + " ");
+        .contains("reason " + reason + " context " + context + " object " + object + " ");
   }
 }

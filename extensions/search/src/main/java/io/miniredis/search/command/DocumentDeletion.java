@@ -46,6 +46,7 @@ final class DocumentDeletion {
             ? call.<DocumentDeletion>offloaded().checked(call)
             : new DocumentDeletion(Indexes.of(call).find(call, SearchCommands.text(call, 1)));
 
+    IndexRights.requireDeletion(call, deletion.index.definition());
     if (!deletion.deleteBatch(call)) {
       throw deletion.pause(call);
     }

@@ -2,6 +2,7 @@ package io.miniredis.search.command;
 
 import io.miniredis.search.index.Indexes;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -24,6 +25,7 @@ final class FtDel {
       throw CommandError.arity(FT_DEL);
     }
     Indexes.of(call).find(call, SearchCommands.text(call, 1));
+    call.permissions().require(Right.DELETE_KEYS, call.arg(2));
     boolean deleted = call.delete(2);
     if (deleted) {
       call.changed(2, KeyspaceEvent.DEL);

@@ -63,6 +63,7 @@ final class IndexLifecycle {
       throw CommandError.of("ERR TEMPORARY is not supported in a cluster with several shards");
     }
     IndexRights.require(call, definition);
+    IndexRights.requireExpiry(call, definition);
     SearchIndex hidden = indexes.aliases().get(definition.name());
     if (hidden != null) { // the name of an index takes precedence over an alias
       IndexRights.require(call, hidden.definition());
@@ -134,6 +135,7 @@ final class IndexLifecycle {
 
   private static SearchIndex addFields(Call call) {
     SearchIndex index = Indexes.of(call).find(call, text(call, 1));
+    IndexRights.requireExpiry(call, index.definition());
     OptionReader args = SearchOptions.reader(call, 2);
     boolean scans = !args.accept("SKIPINITIALSCAN");
     if (!args.accept("SCHEMA")) {

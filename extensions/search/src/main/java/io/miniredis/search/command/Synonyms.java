@@ -3,6 +3,7 @@ package io.miniredis.search.command;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
 import io.miniredis.server.engine.Call;
@@ -29,6 +30,7 @@ final class Synonyms {
   private static SearchIndex addWords(Call call) {
     OptionReader args = SearchOptions.reader(call, 1);
     SearchIndex index = Indexes.of(call).find(call, args.next());
+    IndexRights.requireExpiry(call, index.definition());
     String group = args.next();
     boolean scans = !args.accept("SKIPINITIALSCAN");
     index.addSynonyms(group, args.rest(), scans);

@@ -3,6 +3,7 @@ package io.miniredis.search.index;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.value.bytes.Slice;
@@ -37,6 +38,34 @@ public final class IndexRights {
   public static void require(Call call, IndexDefinition index) {
     if (!allow(call, index)) {
       throw DENIED;
+    }
+  }
+
+  /**
+   * Checks that the user may delete the keys of an index.
+   *
+   * @throws CommandError NOPERM
+   */
+  public static void requireDeletion(Call call, IndexDefinition index) {
+    require(call, Right.DELETE_KEYS, index);
+  }
+
+  /**
+   * Checks a command that makes an index cover keys. If the index is TEMPORARY, its expiry will run
+   * FT.DROPINDEX DD on the authority of this user.
+   *
+   * @throws CommandError NOPERM
+   */
+  public static void requireExpiry(Call call, IndexDefinition index) {
+    if (index.isTemporary()) {
+      require(call, Right.DROP_INDEX, index);
+      requireDeletion(call, index);
+    }
+  }
+
+  private static void require(Call call, Right right, IndexDefinition index) {
+    for (byte[] prefix : index.prefixes()) {
+      call.permissions().requireForPrefix(right, Slice.of(prefix));
     }
   }
 

@@ -135,6 +135,54 @@ class IndexRightsTest extends SearchTestBase {
     }
   }
 
+  /** The index btemp has skipped the existing keys. A scan would expose them to its expiry. */
+  @ParameterizedTest
+  @CsvSource({
+    "FT.CREATE new PREFIX 1 b: TEMPORARY 9 SCHEMA t TAG,      del ft.dropindex",
+    "FT._CREATEIFNX new PREFIX 1 b: TEMPORARY 9 SCHEMA t TAG, del ft.dropindex",
+    "FT.ALTER btemp SCHEMA ADD n NUMERIC,                     del ft.dropindex",
+    "FT._ALTERIFNX btemp SCHEMA ADD n NUMERIC,                del ft.dropindex",
+    "FT.SYNUPDATE btemp group secret x,                       del ft.dropindex",
+    "FT.DROPINDEX bidx DD,                                    del",
+    "FT.DROPINDEX balias DD,                                  del",
+    "FT._DROPINDEXIFX bidx DD,                                del",
+    "FT.DROP bidx,                                            del",
+    "FT._DROPIFX bidx,                                        del",
+    "FT.DEL bidx b:1,                                         del"
+  })
+  void whatDeletesKeysNowOrLaterNeedsTheRightTo(String command, String rights) throws IOException {
+    try (SearchClient user = new SearchClient(server.port())) {
+      for (Way way : Way.values()) {
+        for (String right : rights.split(" ", -1)) {
+          given(DATA.toArray(String[]::new));
+          given("FT.CREATE btemp PREFIX 1 b: TEMPORARY 900 SKIPINITIALSCAN SCHEMA t TEXT");
+          given("ACL SETUSER u reset on nopass ~* +@all -" + right + " (~a* +" + right + ")");
+          user.send("AUTH u any");
+          String before = state();
+
+          assertThat(run(user, way, command)).contains("NOPERM", "'" + right + "'");
+          assertThat(state()).isEqualTo(before);
+
+          given("ACL SETUSER u (~b* +" + right + ")");
+          assertThat(run(user, way, command)).doesNotMatch("(?s)\\[?-.*");
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FT.CREATE new PREFIX 1 b: SCHEMA t TAG",
+    "FT.ALTER bidx SCHEMA ADD n NUMERIC",
+    "FT.DROPINDEX bidx",
+    "FT.DROP bidx KEEPDOCS"
+  })
+  void whatKeepsTheKeysNeedsNoRightToDeleteThem(String command) {
+    given(DATA.toArray(String[]::new));
+    given("ACL SETUSER u on nopass ~* +@read +@search", "AUTH u any");
+    assertThat(send(command)).isEqualTo("+OK");
+  }
+
   /** Rewrites the data, and puts the id of an open cursor into a command. */
   private String withData(String command) {
     given(DATA.toArray(String[]::new));

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobAttribute;
@@ -78,6 +79,17 @@ final class DeadLetters {
     letter
         .flow()
         .show((name, value) -> QueueOperations.ATTRIBUTE.write(call, 1, letter, name, value));
+  }
+
+  /**
+   * Checks a command that returns a job, or changes its payload. If it is a dead letter, either
+   * decides what runs in the queue that it comes from.
+   */
+  static void requireRightAtOrigin(Call call, QueueJob job) {
+    JobOrigin origin = job.origin();
+    if (origin != null) {
+      call.permissions().require(Right.PUT_JOBS, Slice.of(origin.key()));
+    }
   }
 
   /** The number of the jobs of a queue that are in its dead-letter queue. */

@@ -5,12 +5,14 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.value.queue.QueueOptions;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
  * Changes the named options of a queue and replies OK.
  *
- * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, the options in their order.
+ * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, the options in their order,
+ * the rights for a new DEADLETTER or IDLE (NOPERM).
  */
 final class QAlter implements Command {
   static final CommandSpec Q_ALTER =
@@ -27,7 +29,8 @@ final class QAlter implements Command {
   @Override
   public void execute(Call call) {
     QueueValue queue = QueueArguments.existing(call);
-    queue.options(QueueArguments.options(call, call.argc(), queue.options()));
+    QueueOptions wanted = QueueArguments.options(call, call.argc(), queue.options());
+    queue.options(QueueArguments.permitted(call, queue.options(), wanted));
     call.reply().simple("OK");
     call.changed(1, QueueEvents.ALTER);
   }

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -10,8 +11,8 @@ import io.miniredis.server.engine.spec.CommandSpec;
  * Replays a change of a queue, and replies OK: for the append-only file and replicas, not for
  * clients. {@link QueueOperations} lists the operations. An error leaves the queue as it was.
  *
- * <p>Checked in this order: the operation, the number of its arguments, the key's type, the
- * arguments in their order.
+ * <p>Checked in this order: the right to put jobs (NOPERM), the operation, the number of its
+ * arguments, the key's type, the arguments in their order.
  */
 final class QApply implements Command {
   static final CommandSpec Q_APPLY =
@@ -26,6 +27,7 @@ final class QApply implements Command {
 
   @Override
   public void execute(Call call) {
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
     QueueOperation operation = QueueOperations.named(call.arg(2));
     if (operation == null) {
       throw CommandError.of(

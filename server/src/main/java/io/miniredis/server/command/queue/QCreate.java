@@ -21,7 +21,8 @@ import java.util.Locale;
  * set.
  *
  * <p>Checked in this order: the options in their order, the key's type, that an existing queue is
- * not shut down with no job left to deliver (QUEUESHUTDOWN), that it has the options.
+ * not shut down with no job left to deliver (QUEUESHUTDOWN), that it has the options, or else the
+ * rights for a new DEADLETTER or IDLE (NOPERM).
  */
 final class QCreate implements Command {
   /** The options of Q.CREATE and Q.ALTER. */
@@ -60,11 +61,12 @@ final class QCreate implements Command {
       QueueArguments.checkNotClosed(queue);
     }
     if (queue == null) {
-      call.put(1, new QueueValue(options));
+      call.put(1, new QueueValue(QueueArguments.permitted(call, QueueOptions.DEFAULT, options)));
       warning.queueCreated(call);
       call.changed(1, QueueEvents.CREATE);
     } else if (queue.isImplicit()) {
-      queue.options(ifMissing ? queue.options().withDefaultsFrom(options) : options);
+      QueueOptions wanted = ifMissing ? queue.options().withDefaultsFrom(options) : options;
+      queue.options(QueueArguments.permitted(call, queue.options(), wanted));
       queue.create();
       call.changed(1, QueueEvents.CREATE);
     } else {

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -29,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  * it repeats the children that have failed: it retries dead ones, also from their dead-letter
  * queue, and puts the others again. An obsolete job is released as by Q.SLEEP.
  *
- * <p>Checked in this order: the arguments, as in Q.STEP, that a repetition has the same children,
- * the type of their queue, that it is not shut down (QUEUESHUTDOWN) and has leases, that it has
- * priorities if one is given, that the children are not in the ordered group of their parent.
+ * <p>Checked in this order: the arguments, the right to put the children (NOPERM), as in Q.STEP,
+ * that a repetition has the same children, the type of their queue, that it is not shut down
+ * (QUEUESHUTDOWN) and has leases, that it has priorities if one is given, that the children are not
+ * in the ordered group of their parent.
  */
 final class QGather implements Command {
   private static final int NAME = 3;
@@ -117,6 +119,7 @@ final class QGather implements Command {
   @Override
   public void execute(Call call) {
     Children wanted = Children.parse(call);
+    call.permissions().require(Right.PUT_JOBS, call.arg(INTO));
     QueueValue queue = QueueArguments.existing(call);
     QueueJob job = Flows.held(call, queue, DELIVERY);
     JobStep step = job.flow().step(call.arg(NAME));

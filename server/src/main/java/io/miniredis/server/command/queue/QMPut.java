@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -18,10 +19,10 @@ import java.nio.ByteBuffer;
  * <p>With IDPREFIX the ids are the prefix and the index of the job, from 0. If one of them is
  * taken, the reply is 0. TOKEN and FOLLOWUP are as in Q.PUT.
  *
- * <p>Checked in this order: the options in their order, the number of payloads, whether the queue
- * was deleted while the client waited (NOQUEUE), the key's type, the token, the ids, that it is not
- * shut down (QUEUESHUTDOWN), that it has priorities if one is given, that the batch is not larger
- * than MAXSIZE, that there is room.
+ * <p>Checked in this order: the right to put jobs (NOPERM), the options in their order, the number
+ * of payloads, whether the queue was deleted while the client waited (NOQUEUE), the key's type, the
+ * token, the ids, that it is not shut down (QUEUESHUTDOWN), that it has priorities if one is given,
+ * that the batch is not larger than MAXSIZE, that there is room.
  */
 final class QMPut implements Command {
   static final CommandError COUNT =
@@ -55,6 +56,7 @@ final class QMPut implements Command {
 
   @Override
   public void execute(Call call) {
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
     QPutOptions options = QPutOptions.parse(call, 2, true);
     int first = options.values + 1;
     int n = call.argc() - first;

@@ -94,7 +94,9 @@ final class QPut implements Command {
     options.check(queue);
     QueueJob replaced =
         id != null && queue != null && queue.isUnfinished(id) ? queue.find(id) : null;
-    if (replaced == null && options.waits(call, queue, 1)) {
+    if (replaced != null) {
+      DeadLetters.requireRightAtOrigin(call, replaced);
+    } else if (options.waits(call, queue, 1)) {
       return;
     }
     QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -22,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
  * job that is not retried keeps its own.
  *
- * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one, that it was not
- * shut down with IMMEDIATE (QUEUESHUTDOWN), since no client could take the jobs, that the user may
- * write the queues of all these letters (NOPERM), that there is room for the payload (OOM).
+ * <p>Checked in this order: the option, for PAYLOAD the right to put jobs (NOPERM), that the queue
+ * exists (NOQUEUE) and is one, that it was not shut down with IMMEDIATE (QUEUESHUTDOWN), since no
+ * client could take the jobs, that the user may put jobs into the queues of all these letters
+ * (NOPERM), that there is room for the payload (OOM).
  */
 final class QRetry implements Command {
   static final CommandSpec Q_RETRY =
@@ -103,6 +105,7 @@ final class QRetry implements Command {
     if (call.argc() != 5 || !call.argIs(3, "PAYLOAD") || call.argIs(2, "ALL")) {
       throw CommandError.SYNTAX;
     }
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
     return call.arg(4);
   }
 
@@ -111,6 +114,7 @@ final class QRetry implements Command {
       JobOrigin origin = job.origin();
       if (origin != null && job.state() != JobState.LEASED) {
         call.permissions().require(Slice.of(origin.key()), false, true);
+        DeadLetters.requireRightAtOrigin(call, job);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
@@ -16,8 +17,8 @@ import io.miniredis.server.value.queue.QueueValue;
  * and backoff, unless RESET is given. Replies with 1, or 0 if there is no such job. DELAY 0 makes a
  * delayed job ready.
  *
- * <p>Checked in this order: the options in their order, the key's type, the job, that the queue has
- * priorities if one is given.
+ * <p>Checked in this order: the options in their order, for PAYLOAD the right to put jobs (NOPERM),
+ * the key's type, the job, that the queue has priorities if one is given.
  */
 final class QUpdate implements Command {
   private static final int FIRST = 3;
@@ -42,6 +43,7 @@ final class QUpdate implements Command {
     while (options.hasNext()) {
       if (options.option("PAYLOAD")) {
         payload = options.value();
+        call.permissions().require(Right.PUT_JOBS, call.arg(1));
       } else if (options.option("PRIORITY")) {
         priority = options.value();
         QueueArguments.integer(call, priority, "PRIORITY");
@@ -61,6 +63,9 @@ final class QUpdate implements Command {
     }
     if (priority > 0 && queue.options().order() != QueueOrder.PRIORITY) {
       throw QueueErrors.NO_PRIORITIES;
+    }
+    if (payload > 0) {
+      DeadLetters.requireRightAtOrigin(call, job);
     }
     boolean endsBackoff = reset && job.awaitsRetry();
     long due = job.state() == JobState.DELAYED && !endsBackoff ? job.due() : 0;

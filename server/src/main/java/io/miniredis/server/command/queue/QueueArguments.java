@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobState;
@@ -9,6 +10,7 @@ import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOption;
 import io.miniredis.server.value.queue.QueueOptions;
 import io.miniredis.server.value.queue.QueueValue;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +121,22 @@ final class QueueArguments {
       }
     }
     return options;
+  }
+
+  /**
+   * Returns the new options of the queue at argument 1, if the user has the rights for what they
+   * will do. Repeating an option that is in force needs none.
+   */
+  static QueueOptions permitted(Call call, QueueOptions present, QueueOptions wanted) {
+    byte[] letters = wanted.deadLetterKey();
+    if (letters.length > 0 && !Arrays.equals(letters, present.deadLetterKey())) {
+      call.permissions().require(Right.PUT_JOBS, Slice.of(letters));
+    }
+    long idle = wanted.value(QueueOption.IDLE);
+    if (idle != 0 && idle != present.value(QueueOption.IDLE)) {
+      call.permissions().require(Right.DELETE_KEYS, call.arg(1));
+    }
+    return wanted;
   }
 
   /** Only the first DEADLETTER is a declared key. */

@@ -10,6 +10,7 @@ import static io.miniredis.server.engine.spec.KeyspaceEvent.UNNAMED;
 
 import io.miniredis.server.command.queue.OperationReader.Jobs;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.CronExpression;
@@ -158,8 +159,10 @@ final class QueueOperations {
       Slice value = in.text();
       try {
         if (name == JobAttribute.ORIGIN) {
-          in.call().permissions().require(Slice.of(JobOrigin.parse(value).key()), false, true);
+          Slice origin = Slice.of(JobOrigin.parse(value).key());
+          in.call().permissions().require(origin, false, true);
           in.call().permissions().require(in.call().arg(1), true, true);
+          in.call().permissions().require(Right.PUT_JOBS, origin);
         }
         if ((name == JobAttribute.PARENT || name == JobAttribute.STEP)
             && !in.call().permissions().mayAccessPrefix(new Slice(), true)) {

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.CronExpression;
@@ -44,10 +45,12 @@ final class QueueRepeats {
    * <p>NX restores a repeating job that the server may have lost, and undoes no change: the reply
    * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
    *
-   * <p>Checked in this order: the name, the options in their order, the key's type, that the queue
-   * is not shut down (QUEUESHUTDOWN), that it has priorities if one is given.
+   * <p>Checked in this order: the right to put jobs (NOPERM), the name, the options in their order,
+   * the key's type, that the queue is not shut down (QUEUESHUTDOWN), that it has priorities if one
+   * is given.
    */
   static void repeat(Call call) {
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
     QueueArguments.id(call, 2);
     int end = call.argc() - 1;
     boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
@@ -189,10 +192,11 @@ final class QueueRepeats {
    * at a scheduled time, runs never overlap: a previous job that waits for its retry becomes ready
    * instead, and while it is ready or running, the reply is 0 and nothing is put.
    *
-   * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, the name, that there is
-   * room for the payload (OOM).
+   * <p>Checked in this order: the right to put jobs (NOPERM), that the queue exists (NOQUEUE) and
+   * is one, the name, that there is room for the payload (OOM).
    */
   static void trigger(Call call) {
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
     QueueValue queue = QueueArguments.existing(call);
     RepeatingJob repeat = queue.repeats().find(call.arg(2));
     if (repeat == null) {
