@@ -17,6 +17,7 @@ import redis.asyncio
 
 from ._errors import QueueConnectionError
 from ._protocol import POLL, REPLY_TIMEOUT, Command, Retries, millis
+from ._url import connection_pool
 
 _MAX_CONCURRENT = 32
 
@@ -48,9 +49,9 @@ class Link:
     """Sends commands, and repeats them through restarts and failovers. For one event loop."""
 
     def __init__(self, url: str) -> None:
-        pool = redis.asyncio.ConnectionPool.from_url(url)
+        pool = connection_pool(redis.asyncio.ConnectionPool, url)
         self._connection_class = pool.connection_class
-        self._settings = {**pool.connection_kwargs, "decode_responses": False}
+        self._settings = pool.connection_kwargs
         # Before Python 3.12, the timeouts of redis-py can swallow a cancellation.
         self._timeout = self._settings.get("socket_timeout") or REPLY_TIMEOUT
         self._settings["socket_timeout"] = None

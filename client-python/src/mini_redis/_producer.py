@@ -18,6 +18,7 @@ from ._protocol import (
     millis,
     put_command,
 )
+from ._url import connection_pool
 
 T = TypeVar("T")
 
@@ -28,10 +29,12 @@ class Producer(Generic[T]):
     def __init__(self, name: str, *, url: str = DEFAULT_URL, codec: Codec[T] = JSON) -> None:
         self.name = name
         self.codec = codec
-        self._pool = redis.ConnectionPool.from_url(
-            url, socket_timeout=REPLY_TIMEOUT, socket_connect_timeout=REPLY_TIMEOUT
+        self._pool = connection_pool(
+            redis.ConnectionPool,
+            url,
+            socket_timeout=REPLY_TIMEOUT,
+            socket_connect_timeout=REPLY_TIMEOUT,
         )
-        self._pool.connection_kwargs["decode_responses"] = False
         self._client: Any = redis.Redis(connection_pool=self._pool)
 
     def put(

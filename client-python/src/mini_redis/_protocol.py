@@ -142,6 +142,9 @@ class Retries:
 
     def pause_after(self, failure: Exception) -> float:
         """Returns the time until the next attempt, or raises our exception if there is none."""
+        if isinstance(failure, exceptions.RedisError):
+            # A server that lacks AUTH or HELLO quotes their arguments.
+            failure.args = (str(failure).partition(", with args beginning with")[0],)
         code = _CODES.get(type(failure).__name__)
         message = f"{code} {failure}" if code else str(failure) or type(failure).__name__
         if code or isinstance(failure, exceptions.ResponseError):

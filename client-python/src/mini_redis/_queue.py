@@ -10,6 +10,8 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Generator, Iterator
 from typing import Any, Generic, Self, TypeVar, Unpack
 
+import redis.asyncio
+
 from ._codecs import JSON, Codec
 from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown
 from ._job import Job, is_interruption
@@ -26,6 +28,7 @@ from ._protocol import (
     option_words,
     put_command,
 )
+from ._url import connection_pool
 
 T = TypeVar("T")
 
@@ -51,7 +54,8 @@ class Queue(Generic[T]):
         **options: Unpack[QueueOptions],
     ) -> None:
         if not isinstance(name, str):
-            raise TypeError(f"the first argument is the queue's name, was {name!r}")
+            raise TypeError(f"the first argument is the queue's name, not a {type(name).__name__}")
+        connection_pool(redis.asyncio.ConnectionPool, url)  # an invalid URL fails here
         self.name = name
         self.codec = codec
         self.result_codec = result_codec

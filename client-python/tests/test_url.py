@@ -1,0 +1,160 @@
+"""A URL's password reaches only the server that the URL names."""
+
+import asyncio
+import contextlib
+import ssl
+import subprocess
+import traceback
+from urllib.parse import quote
+
+import pytest
+import redis
+
+from mini_redis import Producer, Queue, QueueError, Worker
+from mini_redis._protocol import Retries
+
+
+async def put_with_queue(url):
+    async with Queue("jobs", url=url) as queue:
+        return await queue.put("job")
+
+
+async def put_with_producer(url):
+    with Producer("jobs", url=url) as producer:
+        return await asyncio.to_thread(producer.put, "job")
+
+
+@pytest.fixture(params=[put_with_queue, put_with_producer])
+def put(request, monkeypatch):
+    """A put that gives up at its first failure."""
+    create = Retries.__init__
+    monkeypatch.setattr(Retries, "__init__", lambda self, command, _: create(self, command, 0))
+    return request.param
+
+
+def everything_in(error):
+    """What a traceback or an error tracker can show, also of suppressed exceptions."""
+    if error is None:
+        return ""
+    own = "".join(traceback.format_exception_only(error)) + repr(error) + repr(vars(error))
+    return own + everything_in(error.__cause__) + everything_in(error.__context__)
+
+
+@contextlib.asynccontextmanager
+async def fake_server(reply, tls=None):
+    """Yields its port, and the commands that it has received."""
+    received = []
+
+    async def serve(reader, writer):
+        with contextlib.closing(writer), contextlib.suppress(OSError):
+            while count := await reader.readline():
+                lines = [await reader.readline() for _ in range(2 * int(count[1:]))]
+                received.append([word.strip() for word in lines[1::2]])
+                writer.write(reply(received[-1]))
+
+    server = await asyncio.start_server(serve, "127.0.0.1", ssl=tls)
+    with contextlib.closing(server):
+        yield server.sockets[0].getsockname()[1], received
+
+
+@pytest.mark.parametrize("client", [Queue, Producer])
+@pytest.mark.parametrize(
+    "url",
+    [
+        "redis://:SECRET/x@host",
+        "redis://:SECRET?x@host",
+        "rediss://user:SECRET#x@host",
+        "redis://:4711/SECRET@host",
+        "redis://:x@SECRET/x@host",
+        "redis://:[SECRET]@host",
+        "redis://:SECRET\u2100@host",
+        "redis://:SECRET\udcff@host",
+        "redis://:SECRET%C3%A9@host?encoding=ascii",
+        "redis://:SECRET",
+        "redis://host?password=x&SECRET=y",
+        "redis://:SECRET@host?db=SECRET",
+        "unix://:x/SECRET@/run/redis.sock",
+        "user:SECRET@host",
+        b"redis://:SECRET@host",
+    ],
+    ids=ascii,
+)
+def test_an_invalid_url_fails_at_once_and_is_not_quoted(client, url):
+    with pytest.raises(ValueError, match="percent-encode") as raised:
+        client("jobs", url=url)
+    assert "SECRET" not in everything_in(raised.value).upper()
+
+
+def test_the_path_of_a_socket_may_have_an_at_sign():
+    Queue("jobs", url="unix:///run/redis@main.sock?password=x")
+
+
+async def test_an_encoded_password_works(server, put):
+    password = "a/b?c#d@e[f]%"
+    server.send(f"ACL SETUSER app on >{password} ~jobs +@queue")
+    assert await put(server.url.replace("//", f"//app:{quote(password, safe='')}@")) == "1"
+
+
+async def test_a_wrong_password_is_not_quoted(server, put, caplog):
+    with pytest.raises(QueueError) as raised:
+        await put(server.url.replace("//", "//nobody:SECRET@"))
+    assert "SECRET" not in everything_in(raised.value) + caplog.text
+
+
+async def test_a_server_without_auth_quotes_the_password_in_vain(put, caplog):
+    def unknown(words):
+        quoted = b" ".join(b"'%s'" % word for word in words[1:])
+        return b"-ERR unknown command '%s', with args beginning with: %s\r\n" % (words[0], quoted)
+
+    async with fake_server(unknown) as (port, _):
+        with pytest.raises(QueueError, match="unknown command") as raised:
+            await put(f"redis://:SECRET@127.0.0.1:{port}")
+    assert "SECRET" not in everything_in(raised.value) + caplog.text
+
+
+def test_no_repr_has_the_password():
+    url = "redis://:SECRET@host"
+    queue = Queue("jobs", url=url)
+    assert "SECRET" not in repr([queue, Worker(queue, print), Producer("jobs", url=url)])
+    for name in (url.encode(), redis.Redis.from_url(url)):
+        with pytest.raises(TypeError) as raised:
+            Queue(name)
+        assert "SECRET" not in everything_in(raised.value)
+
+
+@pytest.fixture(scope="module")
+def certificate(tmp_path_factory):
+    """A file with a key, and its certificate for the name localhost only."""
+    file = tmp_path_factory.mktemp("tls") / "localhost.pem"
+    command = "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=test"
+    names = ["-addext", "subjectAltName=DNS:localhost", "-keyout", "-"]
+    file.write_bytes(subprocess.check_output([*command.split(), *names]))
+    return file
+
+
+@pytest.mark.parametrize(
+    ("host", "options", "connects"),
+    [
+        ("localhost", "ssl_ca_certs={}", True),
+        ("localhost", "", False),
+        ("127.0.0.1", "ssl_ca_certs={}", False),
+        ("127.0.0.1", "ssl_ca_certs={}&ssl_cert_reqs=optional", False),
+        ("127.0.0.1", "ssl_ca_certs={}&ssl_check_hostname=false", True),
+        ("127.0.0.1", "ssl_cert_reqs=none", True),
+    ],
+)
+async def test_tls_checks_the_host_name_unless_the_url_opts_out(
+    put, certificate, host, options, connects
+):
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(certificate)
+    async with fake_server(lambda words: b"+OK\r\n", tls) as (port, received):
+        url = f"rediss://:SECRET@{host}:{port}?{options.format(certificate)}"
+        if connects:
+            await put(url)
+        else:
+            with pytest.raises(QueueError) as raised:
+                await put(url)
+            assert "CERTIFICATE_VERIFY_FAILED" in everything_in(raised.value)
+            assert "SECRET" not in everything_in(raised.value)
+    assert ([b"AUTH", b"SECRET"] in received) == connects
