@@ -1,4 +1,5 @@
 import asyncio
+from pathlib import Path
 
 import pytest
 
@@ -143,6 +144,34 @@ async def test_a_worker_that_may_not_acknowledge_stops(server):
     await queue.put("job")
     with pytest.raises(QueueError, match="^NOPERM"):
         await Worker(queue, lambda job: None, concurrency=1).run()
+
+
+async def test_the_users_of_the_security_guide_run_a_flow(server):
+    guide = (Path(__file__).parents[2] / "docs/guides/security.md").read_text()
+    for line in guide.splitlines():
+        if line.startswith("user ") and "default" not in line:
+            server.send(f"ACL SETUSER {line.removeprefix('user ')}")
+
+    def queue(user, name, **options):
+        url = server.url.replace("//", f"//{user}:{user}-password@")
+        return server.queue(f"jobs:{name}", url=url, **options)
+
+    async def report(job):
+        await job.steps.run("plan", lambda: 1)
+        await job.steps.sleep("pause", 0.001)
+        children = await job.steps.gather_settled("render", queue("steps", "pages"), [1, 0])
+        return [child.state for child in children]
+
+    async def render(job):
+        await job.progress(50)
+        return 1 / job.payload
+
+    await queue("owner", "pages", max_deliveries=1, dead_letter="jobs:dead").info()
+    reports = queue("app", "reports")
+    async with Worker(queue("steps", "reports"), report), Worker(queue("worker", "pages"), render):
+        assert await reports.result(await reports.put("job")) == ["done", "dead"]
+    assert server.send("Q.LEN jobs:dead") == 1
+    assert server.redis.acl_log() == []
 
 
 async def test_steps_run_once_through_a_retry_a_gather_and_a_sleep(server, mini_redis):

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The users of docs/guides/security.md can do what that page says, and nothing that it excludes.
+ * The users of docs/guides/security.md can do what that page says, also with this client. {@code
+ * AclRecipesTest} looks for effects that the page excludes.
  */
 class SecurityGuideTest {
   @TempDir private static Path directory;
@@ -59,6 +61,8 @@ class SecurityGuideTest {
     "app, SCRIPT FLUSH, false",
     "app, KEYS *, false",
     "app, Q.GET jobs:x, false",
+    "app, DEL jobs:x, false",
+    "app, EVAL return(redis.call(unpack(ARGV))) 2 shop:1 jobs:x Q.PUT jobs:x y, true",
     "app, CONFIG GET requirepass, false",
     "app, CLIENT KILL ID 1, false",
     "worker, Q.PUT jobs:x y, false",
@@ -114,6 +118,39 @@ class SecurityGuideTest {
     }
 
     assertThat(server.execute("Q.LEN", "jobs:emails").number()).isZero();
+    assertThat(server.execute("ACL", "LOG").list()).isEmpty();
+  }
+
+  @Test
+  void aFlowRunsOnAQueueThatItsOwnerHasDeclared() throws Exception {
+    server.execute("ACL", "LOG", "RESET");
+    QueueDefinition<String> definition =
+        QueueDefinition.<String>of(QueueOptions.defaults().deadLetter("jobs:dead"))
+            .ownSchedules("");
+    try (MiniRedisQueues app = connect("app");
+        MiniRedisQueues parents = connect("steps");
+        MiniRedisQueues owner = connect("owner")) {
+      Queue<String> reports = parents.queue("jobs:reports", Codec.string());
+      Queue<String> pages = owner.queue("jobs:pages", Codec.string());
+      try (Declaration declaration = pages.declare(definition)) {
+        declaration.applied().join();
+      }
+      app.queue("jobs:reports", Codec.string()).put("report");
+      try (Worker parent =
+              Worker.builder(
+                      reports,
+                      job -> {
+                        Steps steps = reports.steps(job);
+                        steps.run("plan", () -> {});
+                        steps.sleep("pause", Duration.ofMillis(1));
+                        steps.gather("render", "jobs:pages", List.of("a", "b"));
+                      })
+                  .start();
+          Worker child = Worker.builder(pages, job -> {}).start()) {
+        Await.patiently("the report is done", () -> reports.admin().info().done() == 1);
+      }
+    }
+
     assertThat(server.execute("ACL", "LOG").list()).isEmpty();
   }
 }
