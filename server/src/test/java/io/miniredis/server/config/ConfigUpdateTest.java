@@ -217,6 +217,8 @@ class ConfigUpdateTest {
         "oom-score-adj-values|1 2 5000"
             + "|Invalid oom-score-adj-values, elements must be between -2000 and 2000.",
         "latency-tracking-info-percentiles|a|Invalid latency-tracking-info-percentiles parameters",
+        "latency-tracking-info-percentiles|1e-999999999"
+            + "|Invalid latency-tracking-info-percentiles parameters",
         "latency-tracking-info-percentiles|1 2 101"
             + "|latency-tracking-info-percentiles parameters should sit between [0.0,100.0]",
         "cluster-announce-hostname|a_b"

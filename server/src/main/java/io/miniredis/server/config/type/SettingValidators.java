@@ -2,6 +2,7 @@ package io.miniredis.server.config.type;
 
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.value.bytes.Case;
+import io.miniredis.server.value.bytes.Slice;
 import java.io.File;
 import java.math.BigDecimal;
 import java.net.InetSocketAddress;
@@ -138,17 +139,15 @@ public final class SettingValidators {
   }
 
   private static String percentile(String text) {
-    BigDecimal number;
-    try {
-      number = new BigDecimal(text);
-    } catch (NumberFormatException e) {
+    Slice number = Slice.of(text);
+    if (!number.isDouble()) {
       throw new ConfigException("Invalid latency-tracking-info-percentiles parameters");
     }
-    if (number.signum() < 0 || number.compareTo(BigDecimal.valueOf(100)) > 0) {
+    if (number.asDouble() < 0 || number.asDouble() > 100) {
       throw new ConfigException(
           "latency-tracking-info-percentiles parameters should sit between [0.0,100.0]");
     }
-    return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
+    return BigDecimal.valueOf(number.asDouble()).stripTrailingZeros().toPlainString();
   }
 
   public static List<String> master(List<String> hostAndPort) {
