@@ -1,5 +1,6 @@
 package io.miniredis.server.command.array;
 
+import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
@@ -8,8 +9,6 @@ import io.miniredis.server.value.array.ArrayCursor;
 import io.miniredis.server.value.array.ArrayValue;
 import io.miniredis.server.value.bytes.LongDouble;
 import io.miniredis.server.value.bytes.Slice;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +78,30 @@ final class ArOp implements Command {
     return count;
   }
 
+  private static @Nullable LongDouble numberOf(Slice element) {
+    return isStoredAsDouble(element)
+        ? LongDouble.of(element.asDouble())
+        : LongDouble.parse(element);
+  }
+
+  /**
+   * Redis replaces a text with a decimal point by its double if that prints as the same text, and
+   * leaves two bits for a tag. Then it computes with the double: {@code 46.703} has the maximum
+   * {@code 46.703000000000003}.
+   */
+  private static boolean isStoredAsDouble(Slice element) {
+    if (element.length() > Numbers.MAX_DOUBLE_BYTES
+        || !element.isDouble()
+        || (Double.doubleToRawLongBits(element.asDouble()) & 3) != 0) {
+      return false;
+    }
+    byte[] digits = new byte[Numbers.MAX_DOUBLE_BYTES];
+    String text =
+        new Slice().wrap(digits, 0, Numbers.formatDouble(element.asDouble(), digits, 0)).toString();
+    return !text.contains("e")
+        && element.toString().equals(text.contains(".") ? text : text + ".0");
+  }
+
   private static void replyBits(Call call, ArrayCursor elements, Operation operation) {
     long bits = operation == Operation.AND ? -1 : 0;
     boolean isEmpty = true;
@@ -87,13 +110,11 @@ final class ArOp implements Command {
       if (elements.isInteger()) {
         number = elements.integer();
       } else {
-        LongDouble parsed = LongDouble.parse(elements.value(call.scratch()));
-        BigInteger whole =
-            parsed == null || !parsed.isFinite() ? null : parsed.toBigDecimal().toBigInteger();
-        if (whole == null || whole.bitLength() >= Long.SIZE) {
+        LongDouble parsed = numberOf(elements.value(call.scratch()));
+        if (parsed == null || !parsed.fitsLong()) {
           continue;
         }
-        number = whole.longValue();
+        number = parsed.longValue();
       }
       isEmpty = false;
       bits =
@@ -113,22 +134,22 @@ final class ArOp implements Command {
   private static void replyNumber(Call call, ArrayCursor elements, Operation operation) {
     NumberAggregate aggregate =
         switch (operation) {
-          case SUM -> new NumberAggregate(Math::addExact, BigDecimal::add, Double::sum);
-          case MIN -> new NumberAggregate(Math::min, BigDecimal::min, Math::min);
-          default -> new NumberAggregate(Math::max, BigDecimal::max, Math::max);
+          case SUM -> new NumberAggregate(Math::addExact, LongDouble::plus);
+          case MIN -> new NumberAggregate(Math::min, (a, b) -> a.isAbove(b) ? b : a);
+          default -> new NumberAggregate(Math::max, (a, b) -> b.isAbove(a) ? b : a);
         };
     while (elements.next()) {
       if (elements.isInteger()) {
         aggregate.add(elements.integer());
       } else {
-        aggregate.add(LongDouble.parse(elements.value(call.scratch())));
+        aggregate.add(numberOf(elements.value(call.scratch())));
       }
     }
-    String result = aggregate.result();
+    LongDouble result = aggregate.result();
     if (result == null) {
       call.reply().nil();
     } else {
-      call.reply().bulk(result);
+      call.reply().bulk(result.toShortString());
     }
   }
 }

@@ -1,74 +1,55 @@
 package io.miniredis.server.command.array;
 
 import io.miniredis.server.value.bytes.LongDouble;
-import java.math.BigDecimal;
 import java.util.function.BinaryOperator;
-import java.util.function.DoubleBinaryOperator;
 import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sum, minimum or maximum of numbers. Integers are combined apart, without garbage, as long as
- * their result fits in 64 bits; all others exactly.
+ * The sum, minimum or maximum of numbers. As in Redis, each step rounds to a {@link LongDouble}, so
+ * their order matters. Leading integers are combined without garbage, as long as that is exact.
  */
 final class NumberAggregate {
   private final LongBinaryOperator ofIntegers;
-  private final BinaryOperator<BigDecimal> ofDecimals;
-  private final DoubleBinaryOperator ofInfinities;
+  private final BinaryOperator<LongDouble> ofFloats;
   private long integer;
-  private boolean hasInteger;
-  private @Nullable BigDecimal decimal;
-  private double infinity; // 0 if there is none
+  private boolean isInteger;
+  private @Nullable LongDouble result;
 
   /**
-   * The same operation on three types.
+   * The same operation on two types.
    *
    * @param ofIntegers may throw an ArithmeticException on overflow
    */
-  NumberAggregate(
-      LongBinaryOperator ofIntegers,
-      BinaryOperator<BigDecimal> ofDecimals,
-      DoubleBinaryOperator ofInfinities) {
+  NumberAggregate(LongBinaryOperator ofIntegers, BinaryOperator<LongDouble> ofFloats) {
     this.ofIntegers = ofIntegers;
-    this.ofDecimals = ofDecimals;
-    this.ofInfinities = ofInfinities;
+    this.ofFloats = ofFloats;
   }
 
   void add(long number) {
-    try {
-      integer = hasInteger ? ofIntegers.applyAsLong(integer, number) : number;
-    } catch (ArithmeticException e) {
-      add(BigDecimal.valueOf(integer));
-      integer = number;
+    if (result != null) {
+      add(LongDouble.of(number));
+      return;
     }
-    hasInteger = true;
+    try {
+      integer = isInteger ? ofIntegers.applyAsLong(integer, number) : number;
+      isInteger = true;
+    } catch (ArithmeticException e) {
+      add(LongDouble.of(number));
+    }
   }
 
   /** Adds a number; null, which stands for a non-numeric text, has no effect. */
   void add(@Nullable LongDouble number) {
-    if (number != null && number.isFinite()) {
-      add(number.toBigDecimal());
-    } else if (number != null) {
-      double other = number.doubleValue();
-      infinity = infinity == 0 ? other : ofInfinities.applyAsDouble(infinity, other);
+    if (number != null) {
+      LongDouble before = result();
+      result = before == null ? number.binary() : ofFloats.apply(before, number.binary());
+      isInteger = false;
     }
   }
 
-  private void add(BigDecimal number) {
-    decimal = decimal == null ? number : ofDecimals.apply(decimal, number);
-  }
-
-  /** The result with 17 digits, or null without numbers. */
-  @Nullable String result() {
-    if (hasInteger) {
-      add(BigDecimal.valueOf(integer));
-      hasInteger = false;
-    }
-    boolean isInfinite =
-        infinity != 0 && (decimal == null || ofInfinities.applyAsDouble(infinity, 0) != 0);
-    if (isInfinite) {
-      return Double.isNaN(infinity) ? "nan" : infinity > 0 ? "inf" : "-inf";
-    }
-    return decimal == null ? null : LongDouble.format(decimal);
+  /** Null without numbers. */
+  @Nullable LongDouble result() {
+    return isInteger ? LongDouble.of(integer) : result;
   }
 }

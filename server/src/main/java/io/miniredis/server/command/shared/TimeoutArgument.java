@@ -37,7 +37,7 @@ public final class TimeoutArgument {
     if ((long) millis > Long.MAX_VALUE - call.now()) {
       throw OUT_OF_RANGE;
     }
-    return (long) millis;
+    return Math.max((long) millis, seconds.signum()); // 1e-400 is 0 as a double
   }
 
   /**

@@ -1,15 +1,13 @@
 package io.miniredis.server.value.bytes;
 
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A number with x87's 80-bit extended precision (64 bits of mantissa, exponents to 2^±16383), which
- * Redis uses for INCRBYFLOAT and HINCRBYFLOAT. Parsing, adding and printing give the same bytes as
- * the C library's {@code long double}: round to nearest, ties to even.
+ * Redis uses for INCRBYFLOAT, AROP and the like. Parsing, adding and printing give the same bytes
+ * as the C library's {@code long double}: round to nearest, ties to even. No operation costs more
+ * for a large exponent, except to print all digits.
  *
  * <p>A short decimal ({@code units / 10^scale}) is kept as such while that provably makes no
  * difference. Integers of up to 63 bits are exact. Each of the three roundings in {@code a + b} has
@@ -18,12 +16,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LongDouble {
   private static final int MANTISSA_BITS = 64;
+  private static final int DOUBLE_FRACTION_BITS = 52;
   private static final int MIN_EXPONENT = -16445;
   private static final int MAX_EXPONENT = 16384;
   private static final int PRINTED_DECIMALS = 17;
   private static final long SHORT_SUM_LIMIT = 15;
   private static final BigInteger PRINTED_UNIT = BigInteger.TEN.pow(PRINTED_DECIMALS);
   private static final long[] POWERS_OF_TEN = new long[19];
+  private static final double DIGITS_PER_BIT = Math.log10(2);
+
+  /** A summand so many bits below another is less than a quarter of its last place. */
+  private static final int NEGLIGIBLE_BITS = MANTISSA_BITS + 2;
+
+  private static final LongDouble NOT_A_NUMBER = infinity(false); // known by its identity
+  private static final LongDouble LONG_MIN = of(Long.MIN_VALUE);
+  private static final LongDouble LONG_MAX = of(Long.MAX_VALUE);
 
   /** The value of a missing key. */
   public static final LongDouble ZERO;
@@ -75,6 +82,22 @@ public final class LongDouble {
     return new LongDouble(null, 0, true, units, scale, units < 0);
   }
 
+  /** The same number; every long has an exact form. */
+  public static LongDouble of(long number) {
+    return new LongDouble(BigInteger.valueOf(number), 0, true, 0, -1, number < 0);
+  }
+
+  /** The same number, which must be finite. */
+  public static LongDouble of(double number) {
+    int unit = Math.getExponent(number) - DOUBLE_FRACTION_BITS;
+    BigInteger units = BigInteger.valueOf((long) Math.scalb(Math.abs(number), -unit));
+    return round(new BinaryNumber(units, unit), Double.doubleToRawLongBits(number) < 0);
+  }
+
+  static LongDouble zero(boolean negative) {
+    return new LongDouble(BigInteger.ZERO, 0, true, 0, 0, negative);
+  }
+
   static LongDouble infinity(boolean negative) {
     return new LongDouble(null, 0, false, 0, -1, negative);
   }
@@ -106,35 +129,57 @@ public final class LongDouble {
     return Math.scalb(mantissa.doubleValue(), exponent);
   }
 
-  /** The exact value of a finite number. */
-  public BigDecimal toBigDecimal() {
+  /** Whether the number is in the range of a long. */
+  public boolean fitsLong() {
+    return scale >= 0 || (finite && !isAbove(LONG_MAX) && !LONG_MIN.isAbove(this));
+  }
+
+  /** A number that {@link #fitsLong}, without its fraction. */
+  public long longValue() {
     if (scale >= 0) {
-      return BigDecimal.valueOf(units, scale);
+      return units / POWERS_OF_TEN[scale];
     }
-    BigDecimal m = new BigDecimal(mantissa());
-    BigDecimal power = new BigDecimal(BigInteger.TWO.pow(Math.abs(exponent)));
-    return exponent >= 0 ? m.multiply(power) : m.divide(power); // exact: a power of two
+    long whole = mantissa().abs().shiftLeft(exponent).longValue();
+    return negative ? -whole : whole;
   }
 
-  /** Formats a number as {@code %.17Lg}: 17 digits at most, and an exponent if it is large. */
-  public static String format(BigDecimal number) {
-    if (number.signum() == 0) {
-      return "0";
+  /** Formats the number as {@code %.17Lg}: 17 digits at most, and an exponent if it is large. */
+  public String toShortString() {
+    if (!finite) {
+      return toString();
     }
-    BigDecimal rounded =
-        number
-            .round(new MathContext(PRINTED_DECIMALS, RoundingMode.HALF_EVEN))
-            .stripTrailingZeros();
-    int power = rounded.precision() - rounded.scale() - 1;
-    if (power >= -4 && power < PRINTED_DECIMALS) {
-      return rounded.toPlainString();
+    if (signum() == 0) {
+      return negative ? "-0" : "0";
     }
-    String digits = rounded.movePointLeft(power).toPlainString();
-    return digits + (power < 0 ? "e-" : "e+") + (Math.abs(power) < 10 ? "0" : "") + Math.abs(power);
+    int power = (int) Math.floor((magnitude() - 1) * DIGITS_PER_BIT);
+    long digits = leadingDigits(power);
+    while (digits >= POWERS_OF_TEN[PRINTED_DECIMALS]) {
+      digits = leadingDigits(++power);
+    }
+    boolean isPlain = power >= -4 && power < PRINTED_DECIMALS;
+    String text =
+        decimal(negative, Long.toString(digits), PRINTED_DECIMALS - 1 - (isPlain ? power : 0));
+    return isPlain
+        ? text
+        : text + (power < 0 ? "e-" : "e+") + (Math.abs(power) < 10 ? "0" : "") + Math.abs(power);
   }
 
-  boolean isZero() {
-    return finite && (scale >= 0 ? units == 0 : mantissa().signum() == 0);
+  /** The digits from that of a power of ten on: 17, and any before it. */
+  private long leadingDigits(int power) {
+    return BinaryNumber.ofDecimal(mantissa().abs(), PRINTED_DECIMALS - 1 - power)
+        .inUnitsOf(-exponent)
+        .longValue();
+  }
+
+  /** -1, 0 or 1; 0 also for a negative zero. */
+  public int signum() {
+    boolean isZero = finite && (scale >= 0 ? units == 0 : mantissa().signum() == 0);
+    return isZero ? 0 : negative ? -1 : 1;
+  }
+
+  /** For a finite number other than 0: it is below this power of two, but not below its half. */
+  private int magnitude() {
+    return mantissa().abs().bitLength() + exponent;
   }
 
   /** The same number, but its sums are exact to the last bit, not only in print. */
@@ -148,10 +193,18 @@ public final class LongDouble {
     if (!finite || !other.finite) {
       return infiniteSign() > other.infiniteSign();
     }
-    BigInteger a = mantissa();
-    BigInteger b = other.mantissa();
+    if (signum() != other.signum() || signum() == 0) {
+      return signum() > other.signum();
+    }
+    if (magnitude() != other.magnitude()) {
+      return (magnitude() > other.magnitude()) != negative;
+    }
     int e = Math.min(exponent, other.exponent);
-    return a.shiftLeft(exponent - e).compareTo(b.shiftLeft(other.exponent - e)) > 0;
+    return inUnitsOf(e).compareTo(other.inUnitsOf(e)) > 0;
+  }
+
+  private BigInteger inUnitsOf(int unit) {
+    return mantissa().shiftLeft(exponent - unit);
   }
 
   private int infiniteSign() {
@@ -167,11 +220,12 @@ public final class LongDouble {
 
   /**
    * Returns the sum, rounded to nearest; not finite on overflow or if an operand is not. Only for
-   * printing: to add to it, parse the text again.
+   * printing, unless an operand is {@link #binary}.
    */
   public LongDouble plus(LongDouble other) {
     if (!finite || !other.finite) {
-      return infinity(finite ? other.negative : negative);
+      boolean cancel = !finite && !other.finite && negative != other.negative;
+      return cancel || other == NOT_A_NUMBER ? NOT_A_NUMBER : finite ? other : this;
     }
     if (scale >= 0 && other.scale >= 0) {
       LongDouble sum = plusShort(other);
@@ -179,10 +233,16 @@ public final class LongDouble {
         return sum;
       }
     }
-    BigInteger a = mantissa();
-    BigInteger b = other.mantissa();
+    if (signum() == 0 || other.signum() == 0) {
+      return (signum() != 0 || (other.signum() == 0 && !negative) ? this : other).binary();
+    }
+    int gap = magnitude() - other.magnitude();
+    if (Math.abs(gap) >= NEGLIGIBLE_BITS) {
+      return (gap > 0 ? this : other).binary();
+    }
     int e = Math.min(exponent, other.exponent);
-    return round(a.shiftLeft(exponent - e).add(b.shiftLeft(other.exponent - e)), e, false);
+    BigInteger sum = inUnitsOf(e).add(other.inUnitsOf(e));
+    return round(new BinaryNumber(sum.abs(), e), sum.signum() < 0);
   }
 
   private @Nullable LongDouble plusShort(LongDouble other) {
@@ -206,7 +266,10 @@ public final class LongDouble {
     BigInteger m = mantissa;
     if (m == null) {
       LongDouble binary =
-          ofRatio(BigInteger.valueOf(units), BigInteger.valueOf(POWERS_OF_TEN[scale]));
+          scale == 0 || units == 0
+              ? of(units)
+              : round(
+                  BinaryNumber.ofDecimal(BigInteger.valueOf(Math.abs(units)), -scale), negative);
       m = binary.mantissa();
       mantissa = m;
       exponent = binary.exponent;
@@ -214,33 +277,11 @@ public final class LongDouble {
     return m;
   }
 
-  /** The nearest number to {@code n / d}, where {@code d} is positive. */
-  static LongDouble ofRatio(BigInteger n, BigInteger d) {
-    int shift = Math.max(0, MANTISSA_BITS + 2 + d.bitLength() - n.bitLength());
-    BigInteger[] q = n.shiftLeft(shift).divideAndRemainder(d);
-    return round(q[0], -shift, q[1].signum() != 0);
-  }
-
-  /**
-   * The nearest number to {@code n * 2^e}.
-   *
-   * @param more whether the exact value is slightly further from 0 than {@code n}, which must then
-   *     be longer than a mantissa
-   */
-  static LongDouble round(BigInteger n, int e, boolean more) {
-    BigInteger m = n.abs();
-    int drop = Math.max(m.bitLength() - MANTISSA_BITS, MIN_EXPONENT - e);
-    int exponent = e;
-    if (drop > 0) {
-      boolean half = m.testBit(drop - 1);
-      boolean rest = more || m.getLowestSetBit() < drop - 1;
-      m = m.shiftRight(drop);
-      exponent += drop;
-      if (half && (rest || m.testBit(0))) {
-        m = m.add(BigInteger.ONE);
-      }
-    }
-    boolean negative = n.signum() < 0;
+  /** The nearest number; infinite or 0 if it is out of range. */
+  static LongDouble round(BinaryNumber number, boolean negative) {
+    int excess = Math.max(0, number.mantissa().bitLength() - MANTISSA_BITS);
+    int exponent = Math.max(number.exponent() + excess, MIN_EXPONENT);
+    BigInteger m = number.inUnitsOf(exponent);
     if (m.bitLength() + exponent > MAX_EXPONENT) {
       return infinity(negative);
     }
@@ -251,7 +292,7 @@ public final class LongDouble {
   @Override
   public String toString() {
     if (!finite) {
-      return negative ? "-inf" : "inf";
+      return this == NOT_A_NUMBER ? "nan" : negative ? "-inf" : "inf";
     }
     if (scale == 0) {
       return Long.toString(units);
@@ -260,18 +301,8 @@ public final class LongDouble {
       return decimal(units < 0, Long.toString(Math.abs(units)), scale);
     }
     BigInteger m = mantissa().abs().multiply(PRINTED_UNIT);
-    if (exponent >= 0) {
-      m = m.shiftLeft(exponent);
-    } else {
-      int drop = -exponent;
-      boolean half = m.testBit(drop - 1);
-      boolean rest = m.getLowestSetBit() < drop - 1;
-      m = m.shiftRight(drop);
-      if (half && (rest || m.testBit(0))) {
-        m = m.add(BigInteger.ONE);
-      }
-    }
-    return decimal(negative, m.toString(), PRINTED_DECIMALS);
+    return decimal(
+        negative, new BinaryNumber(m, exponent).inUnitsOf(0).toString(), PRINTED_DECIMALS);
   }
 
   private static String decimal(boolean negative, String digits, int decimals) {

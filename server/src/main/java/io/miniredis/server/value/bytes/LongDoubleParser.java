@@ -10,11 +10,8 @@ final class LongDoubleParser {
   private static final int SHORT_DIGITS = 18;
   private static final int SHORT_DECIMALS = 17;
 
-  /** With a larger power of ten, every number is infinite or 0. */
-  private static final int MAX_POWER_OF_TEN = 4940;
-
-  private static final int MIN_POWER_OF_TEN = -4970;
-  private static final int EXPONENT_CAP = 1_000_000;
+  /** With this exponent, every number of at most {@link #MAX_TEXT} digits is out of range. */
+  private static final int EXPONENT_CAP = 40_000;
 
   private final byte[] a;
   private final int end;
@@ -61,7 +58,9 @@ final class LongDoubleParser {
     if (digits == 0 || digits > SHORT_DIGITS || decimals > SHORT_DECIMALS) {
       return null;
     }
-    return LongDouble.ofDecimal(negative ? -units : units, decimals);
+    return units == 0
+        ? LongDouble.zero(negative)
+        : LongDouble.ofDecimal(negative ? -units : units, decimals);
   }
 
   private @Nullable LongDouble parseAny() {
@@ -100,9 +99,15 @@ final class LongDoubleParser {
       }
     }
     BigInteger n = new BigInteger(digits, radix);
-    LongDouble v = hex ? ofHex(n, exponent - 4 * fraction) : ofDecimal(n, exponent - fraction);
-    boolean outOfRange = v == null || !v.isFinite() || (v.isZero() && n.signum() != 0);
-    return outOfRange ? null : v;
+    if (n.signum() == 0) {
+      return LongDouble.zero(negative);
+    }
+    BinaryNumber exact =
+        hex
+            ? new BinaryNumber(n, exponent - 4 * fraction)
+            : BinaryNumber.ofDecimal(n, exponent - fraction);
+    LongDouble rounded = LongDouble.round(exact, negative);
+    return rounded.isFinite() && rounded.signum() != 0 ? rounded : null;
   }
 
   private void skipDigits(int radix) {
@@ -127,24 +132,5 @@ final class LongDoubleParser {
       e = Math.min(EXPONENT_CAP, e * 10 + (a[at] - '0'));
     }
     return below ? -e : e;
-  }
-
-  private @Nullable LongDouble ofDecimal(BigInteger digits, int exponent) {
-    BigInteger n = negative ? digits.negate() : digits;
-    if (n.signum() == 0) {
-      return LongDouble.ofDecimal(0, 0);
-    }
-    int tens = exponent + (int) (n.bitLength() * 0.30103);
-    if (tens > MAX_POWER_OF_TEN || tens < MIN_POWER_OF_TEN) {
-      return null;
-    }
-    return exponent >= 0
-        ? LongDouble.round(n.multiply(BigInteger.TEN.pow(exponent)), 0, false)
-        : LongDouble.ofRatio(n, BigInteger.TEN.pow(-exponent));
-  }
-
-  private LongDouble ofHex(BigInteger digits, int exponent) {
-    BigInteger n = negative ? digits.negate() : digits;
-    return LongDouble.round(n, n.signum() == 0 ? 0 : exponent, false);
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.LineTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ArrayCommandsTest extends LineTest {
   private static final String WRONGTYPE =
@@ -70,6 +72,30 @@ class ArrayCommandsTest extends LineTest {
     assertThat(send("AROP a 0 9 USED")).isEqualTo(":4");
     send("ARSET a 0 4000000000000000000 4000000000000000000 4000000000000000000 0.5");
     assertThat(send("AROP a 0 9 SUM")).isEqualTo("1.2e+19");
+  }
+
+  /** The replies are those of Redis 8.8 on x86-64. */
+  @ParameterizedTest
+  @CsvSource({
+    "1e30 1 -1e30,                 SUM, 0",
+    "1000.1 -1000,                 SUM, 0.099999999999999978",
+    "9223372036854775807 1 -2,     SUM, 9.2233720368547758e+18",
+    "1e4932 1e4932 -1e4932,        SUM, inf",
+    "inf 1 -inf 1,                 SUM, nan",
+    "inf 1,                        MIN, 1",
+    "1e4000 1e-4000,               MIN, 1e-4000",
+    "1e4000 1e-4000,               MAX, 1e+4000",
+    "1e-4940,                      MAX, 9.9999999999605325e-4941",
+    "-0.0 0,                       MAX, '''-0'''",
+    "46.703,                       MAX, 46.703000000000003",
+    "46.7030,                      MAX, 46.703",
+    "1e4000 1e-4000 -2.5,          OR,  :-2",
+    "9223372036854775807.5,        OR,  nil",
+    "-9223372036854775808.5,       OR,  :-9223372036854775808",
+  })
+  void numbersAreAggregatedAsLongDoubles(String elements, String operation, String reply) {
+    send("ARSET a 0 " + elements);
+    assertThat(send("AROP a 0 9 " + operation)).isEqualTo(reply);
   }
 
   @Test

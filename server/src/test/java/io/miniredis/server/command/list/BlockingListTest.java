@@ -68,6 +68,14 @@ class BlockingListTest extends LineTest {
   }
 
   @Test
+  void aTimeoutTooSmallForADoubleIsAMillisecondNotForever() {
+    TestClient waiter = waiter("BLPOP l 1e-4000");
+    server.advance(Duration.ofMillis(1));
+    server.tick();
+    assertThat(waiter.read()).isEqualTo("nil");
+  }
+
+  @Test
   void blmoveChecksEndsThenTimeoutThenSourceThenDestination() {
     send("SET s v");
     assertThat(send("BLMOVE s s UP LEFT x")).isEqualTo("-ERR syntax error");

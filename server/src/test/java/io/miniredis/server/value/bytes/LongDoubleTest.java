@@ -2,11 +2,16 @@ package io.miniredis.server.value.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,6 +22,8 @@ import java.util.Random;
 import java.util.zip.CRC32;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LongDoubleTest {
   /**
@@ -58,6 +65,112 @@ class LongDoubleTest {
         .isEqualTo(two64.add(BigInteger.valueOf(4)).toString());
     assertThat(sum("0.1", "0.2")).isEqualTo("0.3");
     assertThat(sum("1000.1", "0.2")).isEqualTo("1000.29999999999999999");
+  }
+
+  /** The operations, in exact arithmetic that is slow for large exponents. */
+  private static final class Reference {
+    private static final BigInteger FIVE = BigInteger.valueOf(5);
+
+    static BigDecimal powerOfTwo(int exponent) {
+      return exponent >= 0
+          ? new BigDecimal(BigInteger.TWO.pow(exponent))
+          : new BigDecimal(FIVE.pow(-exponent), -exponent);
+    }
+
+    /** The nearest multiple of 2^-16445 that has at most 64 significant bits. */
+    static BigDecimal rounded(BigDecimal exact) {
+      int unit = (int) ((exact.precision() - exact.scale() - 1) / Math.log10(2)) - 66;
+      for (unit = Math.max(unit, -16445); ; unit++) {
+        BigDecimal units = exact.multiply(powerOfTwo(-unit)).setScale(0, RoundingMode.HALF_EVEN);
+        if (units.toBigInteger().abs().bitLength() <= 64) {
+          return units.multiply(powerOfTwo(unit));
+        }
+      }
+    }
+
+    static BigDecimal fixed(BigDecimal number) {
+      return number.setScale(17, RoundingMode.HALF_EVEN);
+    }
+
+    static BigDecimal significant(BigDecimal number) {
+      return number.round(new MathContext(17, RoundingMode.HALF_EVEN));
+    }
+  }
+
+  @Test
+  void computesWhatExactArithmeticRoundsTo() {
+    long seed = Long.getLong("seed", 1);
+    Random random = new Random(seed);
+    for (int i = 0; i < 1500; i++) {
+      int unit = i % 50 == 0 ? random.nextInt(-16445, 16200) : random.nextInt(-500, 400);
+      BigDecimal a = nearATie(random, unit);
+      BigDecimal b = nearATie(random, Math.max(-16445, unit + random.nextInt(-70, 70)));
+      String what = "seed " + seed + ", pair " + i;
+      LongDouble x = parsed(a.toString());
+      LongDouble y = parsed(b.toString());
+      BigDecimal exactX = Reference.rounded(a);
+      BigDecimal exactY = Reference.rounded(b);
+      BigDecimal sum = Reference.rounded(exactX.add(exactY));
+
+      assertThat(x.isAbove(y)).as(what).isEqualTo(exactX.compareTo(exactY) > 0);
+      assertThat(new BigDecimal(x.binary().plus(y).toString()))
+          .as(what)
+          .isEqualByComparingTo(Reference.fixed(sum));
+      assertThat(new BigDecimal(x.binary().plus(y).toShortString()))
+          .as(what)
+          .isEqualByComparingTo(Reference.significant(sum));
+      // 17 digits do not show the last bits, but the difference from a neighbor does.
+      BigDecimal neighbor = a.round(new MathContext(16));
+      assertThat(
+              new BigDecimal(x.binary().plus(parsed(neighbor.negate().toString())).toShortString()))
+          .as(what)
+          .isEqualByComparingTo(
+              Reference.significant(exactX.subtract(Reference.rounded(neighbor))));
+    }
+  }
+
+  /**
+   * The first digits of a number halfway between two long doubles; often next to a power of two.
+   */
+  private static BigDecimal nearATie(Random random, int unit) {
+    BigInteger halves =
+        random.nextInt(4) == 0
+            ? BigInteger.ONE.shiftLeft(64).add(BigInteger.valueOf(random.nextInt(-3, 4)))
+            : new BigInteger(65, random).setBit(64).setBit(0);
+    BigDecimal tie = new BigDecimal(halves).multiply(Reference.powerOfTwo(unit - 1));
+    int digits = random.nextInt(1, random.nextBoolean() ? 45 : 500);
+    return (random.nextBoolean() ? tie : tie.negate()).round(new MathContext(digits));
+  }
+
+  /** Allocation stands for work here: BigInteger allocates every intermediate result. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"1e4000", "1e-4000", "-1e-4950", "0x1p16000", "0x1p-16445", "0e999999999"})
+  void aLargeExponentCostsLittle(String text) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    List<Object> results = new ArrayList<>();
+    long bytes = 0;
+    for (int round = 0; round < 2; round++) { // the first one loads classes
+      bytes = -threads.getCurrentThreadAllocatedBytes();
+      LongDouble number = parsed(text);
+      LongDouble other = parsed("1e2000");
+      results.add(number.toShortString());
+      results.add(number.plus(other));
+      results.add(number.isAbove(other));
+      results.add(number.fitsLong());
+      bytes += threads.getCurrentThreadAllocatedBytes();
+    }
+    assertThat(bytes).as("bytes for %d results", results.size()).isLessThan(16_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1e999999999", "1e-999999999", "0x1p999999999", "-0x1p-99999999999"})
+  void aHugeExponentIsOutOfRange(String text) {
+    assertThat(LongDouble.parse(Slice.of(text))).isNull();
+  }
+
+  private static LongDouble parsed(String text) {
+    return Objects.requireNonNull(LongDouble.parse(Slice.of(text)), text);
   }
 
   private static String sum(String a, String b) {
@@ -130,6 +243,6 @@ class LongDoubleTest {
   }
 
   private static double doubleOf(String text) {
-    return Objects.requireNonNull(LongDouble.parse(Slice.of(text))).doubleValue();
+    return parsed(text).doubleValue();
   }
 }
