@@ -9,6 +9,7 @@ final class LongDoubleParser {
   private static final int MAX_TEXT = 5 * 1024 - 1;
   private static final int SHORT_DIGITS = 18;
   private static final int SHORT_DECIMALS = 17;
+  private static final int FIRST_DIGITS = 32;
 
   /** With this exponent, every number of at most {@link #MAX_TEXT} digits is out of range. */
   private static final int EXPONENT_CAP = 40_000;
@@ -98,16 +99,34 @@ final class LongDoubleParser {
         return null;
       }
     }
-    BigInteger n = new BigInteger(digits, radix);
-    if (n.signum() == 0) {
+    int first = 0;
+    while (first < digits.length() && digits.charAt(first) == '0') {
+      first++;
+    }
+    if (first == digits.length()) {
       return LongDouble.zero(negative);
     }
-    BinaryNumber exact =
-        hex
-            ? new BinaryNumber(n, exponent - 4 * fraction)
-            : BinaryNumber.ofDecimal(n, exponent - fraction);
-    LongDouble rounded = LongDouble.round(exact, negative);
+    LongDouble rounded = round(digits.substring(first), hex, exponent - (hex ? 4 : 1) * fraction);
     return rounded.isFinite() && rounded.signum() != 0 ? rounded : null;
+  }
+
+  /** The first digits nearly always decide, and BigInteger takes quadratic time to read all. */
+  private LongDouble round(String digits, boolean hex, int exponent) {
+    for (int count = FIRST_DIGITS; count < digits.length(); count *= 4) {
+      BigInteger head = new BigInteger(digits.substring(0, count), hex ? 16 : 10);
+      int shifted = exponent + (hex ? 4 : 1) * (digits.length() - count);
+      LongDouble nearer = round(head, hex, shifted);
+      LongDouble further = round(head.add(BigInteger.ONE), hex, shifted);
+      if (!nearer.isAbove(further) && !further.isAbove(nearer)) {
+        return nearer;
+      }
+    }
+    return round(new BigInteger(digits, hex ? 16 : 10), hex, exponent);
+  }
+
+  private LongDouble round(BigInteger n, boolean hex, int exponent) {
+    return LongDouble.round(
+        hex ? new BinaryNumber(n, exponent) : BinaryNumber.ofDecimal(n, exponent), negative);
   }
 
   private void skipDigits(int radix) {
