@@ -29,7 +29,7 @@ public final class QueryRunner {
   private long start;
 
   /** Unwinds a query that is too long for an event loop. */
-  private static final class TooLong extends RuntimeException {
+  static final class TooLong extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     TooLong() {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.lucene.document.DoublePoint;
@@ -40,7 +41,6 @@ final class RangeSearch {
   private static final int POSITION_STEPS = 4;
   private static final int SHAPE_STEPS = 128;
   private static final int CORNER_STEPS = 16;
-  private static final int PAIR_STEPS = 4;
 
   /** A shape with so few corners is compared with another in linear time. */
   private static final int MAX_UNCOUNTED_CORNERS = 16;
@@ -110,15 +110,17 @@ final class RangeSearch {
   }
 
   BitSet shapes(QueryNode.Shape node) throws IOException {
-    deadline.spend((long) CORNER_STEPS * node.wkt().length());
     Geometry given = parse(node);
-    deadline.spend((long) CORNER_STEPS * given.getNumPoints());
+    long corners = given.getNumPoints();
     RelateNG prepared = RelateNG.prepare(given);
     Predicate<Geometry> related =
         shape ->
-            cross(given, shape)
+            cross(given, corners, shape)
                 ? node.relation() == QueryNode.Relation.INTERSECTS
-                : prepared.evaluate(shape, predicate(node.relation()));
+                : prepared.evaluate(
+                    shape,
+                    new InterruptiblePredicate(
+                        predicate(node.relation()), deadline, corners + shape.getNumPoints()));
     Envelope box = given.getEnvelopeInternal();
     // The smallest margin covers both 0 and -0, which Lucene distinguishes.
     box.expandBy(
@@ -136,13 +138,15 @@ final class RangeSearch {
         document -> related.test(Objects.requireNonNull(document.shape(node.field()))));
   }
 
-  private static Geometry parse(QueryNode.Shape node) {
+  private Geometry parse(QueryNode.Shape node) {
     Function<String, CommandError> error =
         reason -> SearchError.VALUE_BAD.of("Error querying geoshape index: " + reason);
     try {
-      return WellKnownText.parse(node.wkt(), node.field(), error);
+      return WellKnownText.parse(node.wkt(), node.field(), error, deadline::spend);
+    } catch (CommandError | Deadline.Exceeded | QueryRunner.TooLong | CancellationException e) {
+      throw e;
     } catch (RuntimeException e) {
-      throw e instanceof CommandError invalid ? invalid : error.apply(e.toString());
+      throw error.apply(e.toString());
     }
   }
 
@@ -156,18 +160,15 @@ final class RangeSearch {
     };
   }
 
-  /**
-   * Whether large polygons are found to cross. If not, the timeout has allowed their comparison.
-   */
-  private boolean cross(Geometry a, Geometry b) {
-    long cornersOfA = a.getNumPoints();
+  /** Whether large polygons are found to cross. JTS would keep all their crossings in memory. */
+  private boolean cross(Geometry a, long cornersOfA, Geometry b) {
     long cornersOfB = b.getNumPoints();
     if (Math.min(cornersOfA, cornersOfB) <= MAX_UNCOUNTED_CORNERS) {
       deadline.spend(cornersOfB > 1 ? cornersOfA + cornersOfB : 0);
       return false;
     }
     deadline.spend(CORNER_STEPS * (cornersOfA + cornersOfB));
-    return EdgePairs.cross(a, b, () -> deadline.spend(PAIR_STEPS));
+    return EdgePairs.cross(a, b, () -> deadline.spend(EdgePairs.STEPS));
   }
 
   private BitSet refine(BitSet found, int steps, Predicate<IndexedDocument> exact) {

@@ -323,7 +323,10 @@ final class DocumentAnalyzer {
   private void addShape(Field field, String text) {
     Geometry shape =
         WellKnownText.parse(
-            text, field, reason -> SearchError.VALUE_BAD.of("Error indexing geoshape: " + reason));
+            text,
+            field,
+            reason -> SearchError.VALUE_BAD.of("Error indexing geoshape: " + reason),
+            steps -> {});
     Envelope box = shape.getEnvelopeInternal();
     fields.add(
         new DoubleRange(

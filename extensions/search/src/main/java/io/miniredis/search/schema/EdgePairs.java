@@ -1,5 +1,6 @@
 package io.miniredis.search.schema;
 
+import java.util.Collection;
 import java.util.List;
 import org.locationtech.jts.algorithm.LineIntersector;
 import org.locationtech.jts.algorithm.RobustLineIntersector;
@@ -11,34 +12,38 @@ import org.locationtech.jts.noding.SegmentString;
 import org.locationtech.jts.noding.SegmentStringUtil;
 
 /**
- * Looks for edges that cross, and reports its work.
+ * Visits the pairs of edges whose bounding boxes overlap, and reports that work.
  *
- * <p>JTS compares all pairs of edges whose bounding boxes overlap. A border or a coast has few of
- * them for each edge, but in a star or a spiral all edges are such pairs, and JTS cannot be
- * interrupted. This search visits the same pairs first, and its caller can end it by an exception.
+ * <p>A border or a coast has few such pairs for each edge, but in a star or a spiral all edges are
+ * such pairs. The operations of JTS visit them too, and cannot be interrupted. Here the caller can
+ * end the search by an exception.
  */
 public final class EdgePairs implements SegmentIntersector {
 
-  private final LineIntersector lines = new RobustLineIntersector();
-  private final Runnable atEachPair;
-  private boolean cross;
+  /** The steps of a query's deadline that a pair costs. */
+  public static final int STEPS = 4;
 
-  private EdgePairs(Runnable atEachPair) {
+  private final SegmentIntersector visitor;
+  private final Runnable atEachPair;
+
+  private EdgePairs(SegmentIntersector visitor, Runnable atEachPair) {
+    this.visitor = visitor;
     this.atEachPair = atEachPair;
   }
 
-  /** Whether two edges of a shape cross at a point that is not one of their corners. */
-  static boolean cross(Geometry shape, Runnable atEachPair) {
-    EdgePairs pairs = new EdgePairs(atEachPair);
-    new MCIndexNoder(pairs).computeNodes(rings(shape));
-    return pairs.cross;
+  /** Visits the pairs among the edges of some lines. Returns the noder, which can split them. */
+  static MCIndexNoder visit(Collection<?> lines, SegmentIntersector visitor, Runnable atEachPair) {
+    MCIndexNoder noder = new MCIndexNoder(new EdgePairs(visitor, atEachPair));
+    noder.computeNodes(lines);
+    return noder;
   }
 
-  /** The same for an edge of one shape and an edge of another. */
+  /** Whether an edge of one shape crosses one of another, at a point that is not a corner. */
   public static boolean cross(Geometry a, Geometry b, Runnable atEachPair) {
-    EdgePairs pairs = new EdgePairs(atEachPair);
-    new MCIndexSegmentSetMutualIntersector(rings(a)).process(rings(b), pairs);
-    return pairs.cross;
+    Crossing crossing = new Crossing();
+    new MCIndexSegmentSetMutualIntersector(rings(a))
+        .process(rings(b), new EdgePairs(crossing, atEachPair));
+    return crossing.isDone();
   }
 
   private static List<?> rings(Geometry shape) {
@@ -48,15 +53,30 @@ public final class EdgePairs implements SegmentIntersector {
   @Override
   public void processIntersections(SegmentString a, int i, SegmentString b, int j) {
     atEachPair.run();
-    lines.computeIntersection(
-        a.getCoordinate(i), a.getCoordinate(i + 1), b.getCoordinate(j), b.getCoordinate(j + 1));
-    cross |= lines.isProper();
+    visitor.processIntersections(a, i, b, j);
   }
 
   /** JTS asks after each pair of monotone chains, which may have no pair of edges. */
   @Override
   public boolean isDone() {
     atEachPair.run();
-    return cross;
+    return visitor.isDone();
+  }
+
+  private static final class Crossing implements SegmentIntersector {
+    private final LineIntersector lines = new RobustLineIntersector();
+    private boolean isFound;
+
+    @Override
+    public void processIntersections(SegmentString a, int i, SegmentString b, int j) {
+      lines.computeIntersection(
+          a.getCoordinate(i), a.getCoordinate(i + 1), b.getCoordinate(j), b.getCoordinate(j + 1));
+      isFound |= lines.isProper();
+    }
+
+    @Override
+    public boolean isDone() {
+      return isFound;
+    }
   }
 }

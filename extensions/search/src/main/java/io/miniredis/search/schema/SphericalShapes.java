@@ -2,16 +2,23 @@ package io.miniredis.search.schema;
 
 import io.miniredis.backport.Lists;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
+import org.locationtech.jts.algorithm.LineIntersector;
+import org.locationtech.jts.algorithm.RobustLineIntersector;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.LinearRing;
 import org.locationtech.jts.geom.Polygon;
+import org.locationtech.jts.geom.TopologyException;
 import org.locationtech.jts.geom.util.AffineTransformation;
 import org.locationtech.jts.geom.util.PolygonExtracter;
+import org.locationtech.jts.noding.IntersectionAdder;
+import org.locationtech.jts.noding.Noder;
+import org.locationtech.jts.noding.NodingIntersectionFinder;
 import org.locationtech.jts.operation.overlayng.OverlayNG;
 import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
 
@@ -25,6 +32,8 @@ final class SphericalShapes {
 
   private static final int MAX_LINES_PER_EDGE = 256;
   private static final int MAX_LINES_PER_POLYGON = 1 << 14;
+  private static final int LINE_STEPS = 16;
+  private static final long MAX_SNAPPED_PAIRS_PER_CORNER = 16;
 
   /** The turns of a ring around a pole that cover the map, wherever the ring begins. */
   private static final int TURNS = 4;
@@ -37,20 +46,20 @@ final class SphericalShapes {
    * Bends the edges, and continues those that cross the antimeridian beyond 180 degrees. A shape
    * stays as it is if it has no single meaning on a sphere, such as a box around the world.
    */
-  static Geometry bend(Geometry shape) {
+  static Geometry bend(Geometry shape, LongConsumer work) {
     if (!(shape instanceof Polygon polygon) || !hasUniqueArcs(polygon)) {
       return shape;
     }
     int lines = Math.min(MAX_LINES_PER_EDGE, MAX_LINES_PER_POLYGON / polygon.getNumPoints());
-    LinearRing shell = bend(polygon.getExteriorRing(), 0, lines);
+    LinearRing shell = bend(polygon.getExteriorRing(), 0, lines, work);
     Envelope box = shell.getEnvelopeInternal();
     List<LinearRing> holes = new ArrayList<>();
     for (int i = 0; i < polygon.getNumInteriorRing(); i++) {
       LinearRing ring = polygon.getInteriorRingN(i);
       if (isAroundPole(box)) {
-        holes.addAll(copiesOnMap(bend(ring, 0, lines)));
+        holes.addAll(copiesOnMap(bend(ring, 0, lines, work)));
       } else {
-        holes.add(bend(ring, box.centre().x, lines));
+        holes.add(bend(ring, box.centre().x, lines, work));
       }
     }
     return polygon.getFactory().createPolygon(shell, holes.toArray(LinearRing[]::new));
@@ -72,22 +81,68 @@ final class SphericalShapes {
   }
 
   /** Cuts a valid result of {@link #bend} at the antimeridian, and moves its parts onto the map. */
-  static Geometry wrap(Geometry original, Geometry bent) {
+  static Geometry wrap(Geometry original, Geometry bent, LongConsumer work) {
     if (WORLD.covers(bent.getEnvelopeInternal()) || !WORLD.covers(original.getEnvelopeInternal())) {
       return bent;
     }
-    GeometryFactory factory = bent.getFactory();
     List<Polygon> parts = new ArrayList<>();
     int reach = isAroundPole(bent.getEnvelopeInternal()) ? 0 : 360;
     for (int shift = -reach; shift <= reach; shift += 360) {
       // The parts do not overlap, so they need no union, whose cost would be quadratic.
-      Geometry inside =
-          OverlayNGRobust.overlay(
-              moved(bent, shift), factory.toGeometry(WORLD), OverlayNG.INTERSECTION);
-      PolygonExtracter.getPolygons(inside, parts);
+      PolygonExtracter.getPolygons(partOnMap(moved(bent, shift), work), parts);
     }
     parts.removeIf(Polygon::isEmpty);
-    return factory.buildGeometry(parts);
+    return bent.getFactory().buildGeometry(parts);
+  }
+
+  private static Geometry partOnMap(Geometry shape, LongConsumer work) {
+    Geometry map = shape.getFactory().toGeometry(WORLD);
+    InterruptibleNoder noder = new InterruptibleNoder(work);
+    try {
+      return OverlayNG.overlay(shape, map, OverlayNG.INTERSECTION, noder);
+    } catch (TopologyException e) {
+      // Rounding has moved an edge across a corner. Snapping mends that, but cannot be interrupted.
+      if (noder.pairs
+          > MAX_SNAPPED_PAIRS_PER_CORNER * Math.max(shape.getNumPoints(), MAX_LINES_PER_POLYGON)) {
+        throw e;
+      }
+      return OverlayNGRobust.overlay(shape, map, OverlayNG.INTERSECTION);
+    }
+  }
+
+  /** Splits edges where they meet, and checks the result. */
+  private static final class InterruptibleNoder implements Noder {
+    private final LongConsumer work;
+    private Collection<?> split = List.of();
+    private long pairs;
+
+    InterruptibleNoder(LongConsumer work) {
+      this.work = work;
+    }
+
+    @Override
+    @SuppressWarnings("rawtypes") // as in the interface
+    public void computeNodes(Collection edges) {
+      LineIntersector lines = new RobustLineIntersector();
+      split =
+          EdgePairs.visit(edges, new IntersectionAdder(lines), this::count).getNodedSubstrings();
+      NodingIntersectionFinder remaining = new NodingIntersectionFinder(lines);
+      EdgePairs.visit(split, remaining, this::count);
+      if (remaining.hasIntersection()) {
+        throw new TopologyException(
+            "cannot cut the polygon at the antimeridian", remaining.getIntersection());
+      }
+    }
+
+    private void count() {
+      pairs++;
+      work.accept(EdgePairs.STEPS);
+    }
+
+    @Override
+    public Collection<?> getNodedSubstrings() {
+      return split;
+    }
   }
 
   private static boolean hasUniqueArcs(Polygon polygon) {
@@ -101,7 +156,8 @@ final class SphericalShapes {
     return WORLD.covers(polygon.getEnvelopeInternal());
   }
 
-  private static LinearRing bend(LinearRing ring, double nearLongitude, int lines) {
+  private static LinearRing bend(
+      LinearRing ring, double nearLongitude, int lines, LongConsumer work) {
     Coordinate[] corners = ring.getCoordinates();
     Coordinate first = near(corners[0], nearLongitude);
     List<Coordinate> path = new ArrayList<>(List.of(first));
@@ -109,7 +165,9 @@ final class SphericalShapes {
     double latitudes = 0;
     for (int i = 1; i < corners.length; i++) {
       Coordinate next = near(corners[i], last.x);
+      int before = path.size();
       addArc(last, next, lines, path);
+      work.accept((long) LINE_STEPS * (path.size() - before));
       latitudes += (last.y + next.y) * Math.abs(next.x - last.x);
       last = next;
     }
