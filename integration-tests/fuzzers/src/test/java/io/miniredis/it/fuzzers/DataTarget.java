@@ -3,56 +3,33 @@ package io.miniredis.it.fuzzers;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.Reply;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /**
- * A snapshot, an append-only file, or else a payload of RESTORE. What the server accepts must work
- * with the commands of its type, and survive a snapshot. The seeds have no checksums.
+ * A snapshot, an append-only file, or else payloads of RESTORE: one alone, or several after the
+ * names of their keys, as linked queues need. What the server accepts must work with the {@link
+ * Uses} of its type, and survive a snapshot. The seeds have no checksums.
  */
 final class DataTarget extends ServerTarget {
 
   private static final String NO_CHECKSUM = "\0".repeat(Long.BYTES);
+  private static final String SEPARATOR = "\n--\n";
   private static final int MAX_SEED_BYTES = 2000;
 
-  /** By type: commands that read and change the key {@code $}. */
-  private static final Map<String, String> USES =
-      Map.ofEntries(
-          Map.entry("string", "PFCOUNT $, PFADD $ a, INCR $, APPEND $ a"),
-          Map.entry("list", "LRANGE $ 0 -1, LINSERT $ AFTER a b, LREM $ 0 a, RPOP $ 2"),
-          Map.entry("set", "SMEMBERS $, SADD $ 7 z, SPOP $ 2"),
-          Map.entry("hash", "HGETALL $, HTTL $ FIELDS 1 name, HSET $ z 1, HDEL $ name"),
-          Map.entry("zset", "ZRANGE $ 0 -1 WITHSCORES, ZADD $ 1 z, ZRANK $ a, ZPOPMIN $ 2"),
-          Map.entry("array", "ARSCAN $ 0 2000000, ARINSERT $ a, ARDEL $ 1"),
-          Map.entry(
-              "stream",
-              "XINFO STREAM $ FULL, XREVRANGE $ + -, XADD $ * a 1, XAUTOCLAIM $ readers c 0 0,"
-                  + " XREADGROUP GROUP readers c STREAMS $ >, XTRIM $ MAXLEN 1"),
-          Map.entry(
-              "queue",
-              "Q.INFO $, Q.REPEATS $, Q.PEEK $ STATE READY, Q.PEEK $ STATE DELAYED,"
-                  + " Q.PEEK $ STATE LEASED, Q.PEEK $ STATE DEAD, Q.PEEK $ STATE FINISHED,"
-                  + " Q.GET $ NOWAIT, Q.PUT $ a NOWAIT"),
-          Map.entry("ReJSON-RL", "JSON.GET $, JSON.DEL $ ..name"),
-          Map.entry(
-              "TSDB-TYPE",
-              "TS.INFO $ DEBUG, TS.RANGE $ - + AGGREGATION avg 10, TS.ADD $ * 1, TS.DEL $ 0 2000"),
-          Map.entry("MBbloom--", "BF.INFO $, BF.MADD $ a b c"),
-          Map.entry("MBbloomCF", "CF.INFO $, CF.ADD $ a, CF.DEL $ a"),
-          Map.entry("CMSk-TYPE", "CMS.INFO $, CMS.INCRBY $ a 1"),
-          Map.entry("TopK-TYPE", "TOPK.LIST $ WITHCOUNT, TOPK.ADD $ a z"),
-          Map.entry("TDIS-TYPE", "TDIGEST.QUANTILE $ 0 0.5 1, TDIGEST.ADD $ 1, TDIGEST.CDF $ 1"),
-          Map.entry(
-              "vectorset", "VINFO $, VSIM $ ELE a, VEMB $ a, VADD $ VALUES 3 1 2 3 z, VREM $ a"),
-          Map.entry("trietype0", "FT.SUGGET $ he FUZZY, FT.SUGADD $ a 1"));
+  /** The time at which each input is loaded, so that the leases in a finding never grow old. */
+  private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 
   private final Path file;
 
@@ -62,7 +39,7 @@ final class DataTarget extends ServerTarget {
 
   /** The server loads the file at each reset. */
   private DataTarget(Path file) {
-    super(MiniRedis.builder().load(file));
+    super(MiniRedis.builder().clock(InstantSource.fixed(START)).load(file));
     this.file = file;
   }
 
@@ -81,7 +58,7 @@ final class DataTarget extends ServerTarget {
 
   @Override
   List<String> seeds() throws IOException {
-    List<String> seeds = new ArrayList<>();
+    List<String> seeds = queues();
     for (Path payloads : files(FIXTURES, "payloads.redis")) {
       commands(read(payloads)).stream()
           .filter(words -> words.get(0).equals("RESTORE"))
@@ -101,39 +78,88 @@ final class DataTarget extends ServerTarget {
     return seeds.stream().distinct().toList();
   }
 
+  /** What each scenario of the queue leaves: its payloads, and its append-only file. */
+  private static List<String> queues() throws IOException {
+    List<String> seeds = new ArrayList<>();
+    Path directory = Files.createTempDirectory("mini-redis-fuzzer");
+    try (CommandsTarget source =
+        new CommandsTarget(
+            MiniRedis.builder()
+                .clock(InstantSource.fixed(START))
+                .config("dir", directory.toString())
+                .config("appendonly", "yes")
+                .config("appendfsync", "always"))) {
+      Path log = files(directory, ".incr.aof").get(0);
+      for (String scenario : paragraphs("queues.txt")) {
+        source.require("FLUSHALL");
+        source.server.clock().set(START);
+        int logged = read(log).length();
+        Scenario.play(source, commands(scenario));
+        StringBuilder payloads = new StringBuilder();
+        for (String key : source.keys(0)) {
+          byte[] payload = source.server.execute("DUMP", key).bytes();
+          payloads.append(named(key, cutChecksum(new String(payload, ISO_8859_1))));
+        }
+        seeds.add(payloads.toString());
+        seeds.add(read(log).substring(logged).replaceAll("(?m)^#.*\r\n", "")); // no checksums
+      }
+    } finally {
+      try (Stream<Path> all = Files.walk(directory)) {
+        for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(each);
+        }
+      }
+    }
+    return seeds;
+  }
+
+  private static String named(String key, String payload) {
+    return SEPARATOR + key + SEPARATOR + payload;
+  }
+
   private static String cutChecksum(String bytes) {
     return bytes.substring(0, bytes.length() - Long.BYTES);
   }
 
   @Override
   void run(String input) throws IOException {
+    if (!load(input)) {
+      return;
+    }
+    reload();
+    Random random = new Random(input.hashCode());
+    List<List<String>> uses = new ArrayList<>();
+    for (String key : keys(0)) {
+      String type = server.execute("TYPE".getBytes(ISO_8859_1), key.getBytes(ISO_8859_1)).text();
+      uses.addAll(Uses.of(key, type, random));
+    }
+    Scenario.play(this, uses);
+    server.clock().advance(Duration.ofHours(1)); // for the timers of values
+    reload();
+  }
+
+  /** Replaces the data, and returns whether the server has accepted the input. */
+  boolean load(String input) throws IOException {
     boolean isSnapshot = input.startsWith("REDIS") || input.startsWith("VALKEY");
     boolean isLog = input.startsWith("*");
     Files.writeString(file, isSnapshot ? input + NO_CHECKSUM : isLog ? input : "", ISO_8859_1);
+    server.clock().set(START);
     try {
       server.reset();
     } catch (UncheckedIOException refused) {
-      return;
+      return false;
     }
-    if (!isSnapshot
-        && !isLog
-        && send(List.of(List.of("RESTORE", "k", "0", input + NO_CHECKSUM)))
-            .get(0)
-            .startsWith("-")) {
-      return;
+    return isSnapshot || isLog || restore(input);
+  }
+
+  /** Returns whether the server has accepted any of the payloads. */
+  private boolean restore(String input) {
+    String[] parts = (input.startsWith(SEPARATOR) ? input : named("k", input)).split(SEPARATOR, -1);
+    List<List<String>> commands = new ArrayList<>();
+    for (int i = 1; i + 1 < parts.length; i += 2) {
+      commands.add(List.of("RESTORE", parts[i], "0", parts[i + 1] + NO_CHECKSUM, "REPLACE"));
     }
-    reload();
-    List<List<String>> uses = new ArrayList<>();
-    for (Reply reply : server.execute("KEYS", "*").list()) {
-      String type = server.execute("TYPE".getBytes(ISO_8859_1), reply.bytes()).text();
-      String key = new String(reply.bytes(), ISO_8859_1);
-      for (List<String> words : commands(USES.getOrDefault(type, "").replace(", ", "\n"))) {
-        uses.add(words.stream().map(word -> word.equals("$") ? key : word).toList());
-      }
-    }
-    send(uses);
-    server.clock().advance(Duration.ofHours(1)); // for the timers of values
-    reload();
+    return send(commands).subList(0, commands.size()).contains("+OK");
   }
 
   @Override

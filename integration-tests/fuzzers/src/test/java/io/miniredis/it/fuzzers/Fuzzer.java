@@ -19,6 +19,19 @@ public final class Fuzzer {
 
   private Fuzzer() {}
 
+  /** Runs each input in a directory once, for the script {@code coverage}. */
+  public static void main(String[] arguments) throws IOException {
+    try (Target replayed = Target.BY_NAME.get(arguments[0]).get()) {
+      for (Path file : Target.files(Path.of(arguments[1]), "")) {
+        try {
+          replayed.check(Files.readAllBytes(file));
+        } catch (Finding finding) {
+          System.err.println(file + ": " + finding.getMessage());
+        }
+      }
+    }
+  }
+
   /** Starts the target, and writes its seeds and a dictionary of their words. */
   public static void fuzzerInitialize(String[] arguments) throws IOException {
     target = Target.BY_NAME.get(arguments[0]).get();

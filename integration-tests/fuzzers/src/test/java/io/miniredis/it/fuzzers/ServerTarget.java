@@ -27,6 +27,7 @@ abstract class ServerTarget extends Target {
   final MiniRedis server;
 
   private final String marker = UUID.randomUUID().toString();
+  private final String adminName = UUID.randomUUID().toString();
   private final ScheduledExecutorService interrupter = Executors.newSingleThreadScheduledExecutor();
   private final TestClient admin;
   private TestClient client;
@@ -39,9 +40,17 @@ abstract class ServerTarget extends Target {
             .config("io-threads", "1")
             .config("proto-max-bulk-len", "1mb")
             .config("busy-reply-threshold", Integer.toString(INTERRUPT_MILLIS))
+            .config("user " + adminName + " on nopass ~* &* +@all")
             .start();
-    admin = new TestClient(server.port()).timeout(FOREVER);
+    admin = connectAdmin();
     connect();
+  }
+
+  /** A connection that keeps its rights, whatever happens to those of the default user. */
+  final TestClient connectAdmin() {
+    TestClient connection = new TestClient(server.port()).timeout(FOREVER);
+    connection.call("AUTH", adminName, "any");
+    return connection;
   }
 
   private void connect() {
@@ -121,6 +130,14 @@ abstract class ServerTarget extends Target {
       }
     }
     return replies;
+  }
+
+  /** The keys of a database, in order. */
+  final List<String> keys(int database) {
+    return server.execute(database, "KEYS", "*").list().stream()
+        .map(key -> new String(key.bytes(), ISO_8859_1))
+        .sorted()
+        .toList();
   }
 
   /** Checks that the data can be saved and loaded again. */

@@ -28,6 +28,7 @@ abstract class Target implements AutoCloseable {
   static final Map<String, Supplier<Target>> BY_NAME =
       Map.of(
           "commands", CommandsTarget::new,
+          "permissions", PermissionsTarget::new,
           "documents", DocumentsTarget::new,
           "queries", QueriesTarget::new,
           "data", DataTarget::new,
