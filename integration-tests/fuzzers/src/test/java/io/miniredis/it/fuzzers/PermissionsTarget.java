@@ -65,12 +65,12 @@ final class PermissionsTarget extends ServerTarget {
       XGROUP CREATE a:stream readers 0
       Q.MPUT a:queue VALUES 2 SECRET b
       JSON.SET a:json $ '{"name":"SECRET"}'
-      TS.ADD a:series 1 1 LABELS k v name SECRET
-      TS.CREATE a:sums LABELS k v
-      BF.ADD a:bloom a
-      CF.ADD a:cuckoo a
+      TS.ADD a:series 1 1 CHUNK_SIZE 48 LABELS k v name SECRET
+      TS.CREATE a:sums CHUNK_SIZE 48 LABELS k v
+      BF.INSERT a:bloom CAPACITY 5 ITEMS a
+      CF.INSERT a:cuckoo CAPACITY 8 ITEMS a
       CMS.INITBYDIM a:counts 10 3
-      TOPK.RESERVE a:top 2
+      TOPK.RESERVE a:top 2 4 2 0.9
       TDIGEST.CREATE a:digest
       VADD a:vectorset VALUES 3 1 2 3 SECRET
       FT.SUGADD a:suggestions SECRET 1
@@ -89,7 +89,10 @@ final class PermissionsTarget extends ServerTarget {
   private record Key(int database, String name) {}
 
   PermissionsTarget() {
-    super(MiniRedis.builder().config("databases", Integer.toString(DATABASES)));
+    super(
+        MiniRedis.builder()
+            .config("databases", Integer.toString(DATABASES))
+            .config("rdbcompression", "no"));
     server.clock().freeze();
     require(DATA);
     require(DATA.replace(OWN, "r:"));

@@ -84,7 +84,7 @@ class TargetsTest {
           tenant | ~x:*          | FT.CREATE t TEMPORARY 9 PREFIX 1 x: SCHEMA name TEXT  | x:hash
           tenant | %R~x:*        | GET a:string                                          | was read
           reader | +append       | APPEND a:string x                                     | :string
-          reader | +ft.dropindex | FT.DROPINDEX x:index DD                               | x:hash
+          reader | +sort         | SORT a:list ALPHA STORE a:new                         | :new
           """)
   void anEffectBeyondTheRightsOfAUserIsAFinding(
       String role, String extraRule, String input, String finding) throws IOException {
