@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The program behind {@code integration-tests/full-disks}: a replication group with the default
+ * The program behind {@code integration-tests/scripts/full-disks}: a replication group with the default
  * settings, on three equal disks that fill up.
  */
 public final class FullDisks implements Closeable {

@@ -55,7 +55,7 @@ final class CompatibilityDoc {
 
         ## Redis's test suite
 
-        `integration-tests/redis-suite` runs the suite of Redis 8.8 against Redis 8.8 and against this server, with its default settings. It leaves out the tests that are tagged
+        `integration-tests/scripts/redis-suite` runs the suite of Redis 8.8 against Redis 8.8 and against this server, with its default settings. It leaves out the tests that are tagged
         `slow`, `cluster` or `defrag`, the fuzzer, and the units `psync2*`, `replication-buffer` and `failover`. A test that is not run counts as a failure.
 
         | units | Redis 8.8 passes | this server passes |

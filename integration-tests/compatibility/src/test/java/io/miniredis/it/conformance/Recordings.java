@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** The {@linkplain Recording recordings} of all cases: one file for each case file. */
 final class Recordings {
-  static final String SCRIPT = "integration-tests/record-replies";
+  static final String SCRIPT = "integration-tests/scripts/record-replies";
 
   private static final String SUFFIX = ".replies";
   private static final String HEADER =

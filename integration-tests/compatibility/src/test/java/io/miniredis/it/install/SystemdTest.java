@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The setting {@code supervised}, and the unit file. {@code integration-tests/systemd-service} runs
+ * The setting {@code supervised}, and the unit file. {@code integration-tests/scripts/systemd-service} runs
  * both under a real systemd.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "systemd is for Linux")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code integration-tests/connection-flood}. */
+/** The short form of {@code integration-tests/scripts/connection-flood}. */
 @Tag("external")
 @EnabledOnOs(OS.LINUX)
 class ConnectionFloodTest {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code integration-tests/full-server}. */
+/** The short form of {@code integration-tests/scripts/full-server}. */
 @Tag("external")
 class FullServerFuzzerTest {
   /** The heap of a container of 128 MiB. */

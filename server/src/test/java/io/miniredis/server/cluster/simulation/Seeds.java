@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs consecutive seeds, for {@code SimulationTest} and {@code integration-tests/simulation}. */
+/** Runs consecutive seeds, for {@code SimulationTest} and {@code integration-tests/scripts/simulation}. */
 final class Seeds {
 
   final Map<String, Long> counts = new TreeMap<>();
@@ -62,7 +62,7 @@ final class Seeds {
         + seed
         + " fails "
         + failure.getMessage()
-        + "\n  For its trace: integration-tests/simulation 1 "
+        + "\n  For its trace: integration-tests/scripts/simulation 1 "
         + seed;
   }
 
