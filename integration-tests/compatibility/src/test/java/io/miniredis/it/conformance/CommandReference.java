@@ -71,7 +71,7 @@ final class CommandReference {
   private static final String BY_HAND = "<!-- by hand -->\n";
 
   /** What our own commands declare as their first version. */
-  private static final String OWN_VERSION = "1.0.0";
+  private static final String OWN_VERSION = "0.1.0";
 
   /**
    * redis.io has no page for these commands, nor yet for those of {@link #UNDOCUMENTED_VERSION}.

@@ -183,7 +183,7 @@ final class ClusterChanges {
   static final CommandSpec CLUSTER_VERIFY =
       ClusterCommands.change("CLUSTER VERIFY", 2, "")
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N bytes of data, in the background",
               "Compares the data of all members of this shard or replication group.");
 
@@ -195,7 +195,7 @@ final class ClusterChanges {
   static final CommandSpec CLUSTER_REPAIR =
       ClusterCommands.change("CLUSTER REPAIR", 3, "member")
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N bytes of data, for each member that differs",
               "Replaces the data of the members that differ by that of the named member.");
 

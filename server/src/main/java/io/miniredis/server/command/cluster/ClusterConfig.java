@@ -21,7 +21,7 @@ final class ClusterConfig {
           .admin()
           .secretReply()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N users",
               "Lists the users and shared settings in which the files of this node differ.");
 
@@ -55,7 +55,7 @@ final class ClusterConfig {
           .admin()
           .changesConfig()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N users",
               "Returns to the users and shared settings in the files of the majority.");
 

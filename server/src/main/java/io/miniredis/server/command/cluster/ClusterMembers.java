@@ -20,7 +20,7 @@ final class ClusterMembers {
           .anytime()
           .flags(CommandFlag.NO_MULTI, CommandFlag.NOSCRIPT)
           .tips("nondeterministic_output")
-          .docs("1.0.0", "O(N) for N nodes", "Lists the members with their role, state and lag.");
+          .docs("0.1.0", "O(N) for N nodes", "Lists the members with their role, state and lag.");
 
   private ClusterMembers() {}
 

@@ -20,7 +20,7 @@ final class QAlter implements Command {
               KeySpec.readWrite(2, KeySpec.Use.INSERT).afterKeyword("DEADLETTER"))
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(1); O(N log N) for N jobs with another ORDER, or N groups with other GROUP options",
               "Changes options of a queue.");
 

@@ -20,7 +20,7 @@ final class QApply implements Command {
           .flags(CommandFlag.DENYOOM, CommandFlag.ADMIN)
           .acl() // not @queue, which workers have
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N jobs",
               "Replays a change of a queue, for the append-only file and replicas.");
 

@@ -20,7 +20,7 @@ final class QCancel implements Command {
           .deletesFrom(1)
           .fast()
           .followsLinks()
-          .docs("1.0.0", "O(N) for N ids", "Removes jobs from a queue in any state.");
+          .docs("0.1.0", "O(N) for N ids", "Removes jobs from a queue in any state.");
 
   @Override
   public void execute(Call call) {

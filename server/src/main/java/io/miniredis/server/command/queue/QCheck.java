@@ -19,7 +19,7 @@ final class QCheck implements Command {
       CommandSpec.queue("Q.CHECK", -4, "key id delivery [id delivery ...]")
           .reads(1)
           .fast()
-          .docs("1.0.0", "O(N) for N ids", "Checks whether a consumer still holds its jobs.");
+          .docs("0.1.0", "O(N) for N ids", "Checks whether a consumer still holds its jobs.");
 
   @Override
   public void execute(Call call) {

@@ -28,7 +28,7 @@ final class QConsumers implements Command {
   static final CommandSpec Q_CONSUMERS =
       CommandSpec.queue("Q.CONSUMERS", 2, "key")
           .reads(1)
-          .docs("1.0.0", "O(N log N) for N consumers", "Lists the consumers of a queue.");
+          .docs("0.1.0", "O(N log N) for N consumers", "Lists the consumers of a queue.");
 
   @Override
   public void execute(Call call) {

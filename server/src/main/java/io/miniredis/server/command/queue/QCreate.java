@@ -44,7 +44,7 @@ final class QCreate implements Command {
               KeySpec.readWrite(1, KeySpec.Use.INSERT),
               KeySpec.readWrite(2, KeySpec.Use.INSERT).afterKeyword("DEADLETTER"))
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .docs("1.0.0", "O(1)", "Creates a queue.");
+          .docs("0.1.0", "O(1)", "Creates a queue.");
 
   @Override
   public void execute(Call call) {

@@ -51,7 +51,7 @@ final class QDone implements Command {
           .deletesFrom(1)
           .fast()
           .followsLinks()
-          .docs("1.0.0", "O(N) for N ids", "Acknowledges leased jobs.");
+          .docs("0.1.0", "O(N) for N ids", "Acknowledges leased jobs.");
 
   @Override
   public void execute(Call call) {

@@ -24,7 +24,7 @@ final class QExtend implements Command {
           .frees()
           .updates(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Extends the lease of a job.");
+          .docs("0.1.0", "O(1)", "Extends the lease of a job.");
 
   @Override
   public void execute(Call call) {

@@ -30,7 +30,7 @@ final class QFail implements Command {
           .fast()
           .followsLinks()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(1), O(log N) in a priority queue",
               "Reports a job as failed, so that it is retried or becomes a dead letter.");
 

@@ -23,7 +23,7 @@ final class QFollow implements Command {
       CommandSpec.queue("Q.FOLLOW", -4, "key id reports [TIMEOUT ms]")
           .reads(1)
           .flags(CommandFlag.BLOCKING, CommandFlag.FAST)
-          .docs("1.0.0", "O(1)", "Blocks until a job reports progress or finishes.");
+          .docs("0.1.0", "O(1)", "Blocks until a job reports progress or finishes.");
 
   @Override
   public void execute(Call call) {

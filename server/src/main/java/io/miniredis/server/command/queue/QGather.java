@@ -65,7 +65,7 @@ final class QGather implements Command {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.MOVABLEKEYS) // not adjacent
           .followsLinks()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N children",
               "Enqueues the children of a leased job, and suspends it until they have ended.");
 

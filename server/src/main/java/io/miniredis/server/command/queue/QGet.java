@@ -80,7 +80,7 @@ final class QGet implements Command {
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.FAST)
           .followsLinks()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(K+N) for K keys and N jobs, O(K+N log M) in queues of M priorities",
               "Dequeues jobs from one or more queues; blocks until one is ready.");
 

@@ -41,7 +41,7 @@ final class QGroups implements Command {
               "Q.GROUPS", -3, "key cursor [MATCH pattern] [WAITSFOR " + CHOICE + "] [COUNT count]")
           .reads(1)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(1) for a step, O(N) for all of N groups",
               "Lists the job groups of a queue, and why they wait.");
 

@@ -38,7 +38,7 @@ final class QInfo implements Command {
           .reads(1)
           .followsLinks()
           .fast()
-          .docs("1.0.0", "O(1)", "Returns the options and statistics of a queue.");
+          .docs("0.1.0", "O(1)", "Returns the options and statistics of a queue.");
 
   @Override
   public void execute(Call call) {

@@ -19,7 +19,7 @@ final class QJob implements Command {
       CommandSpec.queue("Q.JOB", 3, "key id")
           .reads(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Describes a job.");
+          .docs("0.1.0", "O(1)", "Describes a job.");
 
   @Override
   public void execute(Call call) {

@@ -22,7 +22,7 @@ final class QJoin implements Command {
       CommandSpec.queue("Q.JOIN", -2, "key [TIMEOUT ms]")
           .reads(1)
           .flags(CommandFlag.BLOCKING, CommandFlag.FAST)
-          .docs("1.0.0", "O(1)", "Waits until all jobs of a queue are done.");
+          .docs("0.1.0", "O(1)", "Waits until all jobs of a queue are done.");
 
   @Override
   public void execute(Call call) {

@@ -19,7 +19,7 @@ final class QLen implements Command {
       CommandSpec.queue("Q.LEN", -2, "key [GROUP name]")
           .inspects(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Counts the ready and delayed jobs of a queue.");
+          .docs("0.1.0", "O(1)", "Counts the ready and delayed jobs of a queue.");
 
   @Override
   public void execute(Call call) {

@@ -44,7 +44,7 @@ final class QMPut implements Command {
           .insertsInto(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N jobs, O(N log M) in a queue of M jobs with priorities",
               "Enqueues several jobs atomically; blocks until there is room for all.");
 

@@ -28,7 +28,7 @@ final class QPause {
           .frees()
           .updates(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Pauses the delivery of jobs.");
+          .docs("0.1.0", "O(1)", "Pauses the delivery of jobs.");
 
   static void qPause(Call call) {
     Slice group = null;
@@ -67,7 +67,7 @@ final class QPause {
           .frees()
           .updates(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Resumes the delivery of jobs.");
+          .docs("0.1.0", "O(1)", "Resumes the delivery of jobs.");
 
   static void qResume(Call call) {
     Slice group = QueueArguments.group(call, 2);

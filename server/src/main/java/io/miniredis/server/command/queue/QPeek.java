@@ -25,7 +25,7 @@ final class QPeek implements Command {
               "key [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
           .reads(1)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones",
               "Lists jobs of a queue without dequeuing them.");
 

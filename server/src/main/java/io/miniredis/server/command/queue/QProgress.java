@@ -28,7 +28,7 @@ final class QProgress implements Command {
       CommandSpec.queue("Q.PROGRESS", -4, "key id percent [MESSAGE text] [DELIVERY n]")
           .updates(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Reports the progress of a leased job.");
+          .docs("0.1.0", "O(1)", "Reports the progress of a leased job.");
 
   @Override
   public void execute(Call call) {

@@ -24,7 +24,7 @@ final class QPurge implements Command {
           .deletesFrom(1)
           .followsLinks()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for all N jobs of the queue, or of the group",
               "Deletes jobs of a queue.");
 

@@ -60,7 +60,7 @@ final class QPut implements Command {
           .insertsInto(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(1), O(log N) in a priority queue",
               "Enqueues a job; blocks while the queue is full.");
 

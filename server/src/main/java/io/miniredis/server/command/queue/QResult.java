@@ -29,7 +29,7 @@ final class QResult implements Command {
           .reads(1)
           .followsLinks()
           .flags(CommandFlag.BLOCKING, CommandFlag.FAST)
-          .docs("1.0.0", "O(1)", "Returns the result of a job; blocks until it is done.");
+          .docs("0.1.0", "O(1)", "Returns the result of a job; blocks until it is done.");
 
   @Override
   public void execute(Call call) {

@@ -31,7 +31,7 @@ final class QRetry implements Command {
       CommandSpec.queue("Q.RETRY", -3, "key <id [PAYLOAD payload] | ALL>")
           .updates(1)
           .locksAll() // letters come from any queue
-          .docs("1.0.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
+          .docs("0.1.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
 
   @Override
   public void execute(Call call) {

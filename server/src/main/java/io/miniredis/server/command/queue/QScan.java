@@ -48,7 +48,7 @@ final class QScan implements Command {
               "key cursor [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]")
           .reads(1)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(1) for a step, O(N) for all of N jobs",
               "Searches the jobs of a queue without dequeuing them.");
 

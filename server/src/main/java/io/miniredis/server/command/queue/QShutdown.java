@@ -23,7 +23,7 @@ final class QShutdown implements Command {
           .frees()
           .updates(1)
           .followsLinks()
-          .docs("1.0.0", "O(1); O(N) for N jobs with IMMEDIATE", "Closes a queue to new jobs.");
+          .docs("0.1.0", "O(1); O(N) for N jobs with IMMEDIATE", "Closes a queue to new jobs.");
 
   @Override
   public void execute(Call call) {

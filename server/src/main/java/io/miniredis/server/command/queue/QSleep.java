@@ -25,7 +25,7 @@ final class QSleep implements Command {
           .denyOom()
           .fast()
           .followsLinks()
-          .docs("1.0.0", "O(1)", "Suspends a leased job for a time, as one of its steps.");
+          .docs("0.1.0", "O(1)", "Suspends a leased job for a time, as one of its steps.");
 
   @Override
   public boolean mayUseReserve(Call call) {

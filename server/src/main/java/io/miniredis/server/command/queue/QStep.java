@@ -23,7 +23,7 @@ final class QStep implements Command {
           .updates(1)
           .denyOom()
           .fast()
-          .docs("1.0.0", "O(1)", "Stores the value of a step of a leased job.");
+          .docs("0.1.0", "O(1)", "Stores the value of a step of a leased job.");
 
   @Override
   public boolean mayUseReserve(Call call) {

@@ -29,7 +29,7 @@ final class QSteps implements Command {
       CommandSpec.queue("Q.STEPS", -3, "key id [name start count] [DELIVERY n]")
           .reads(1)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N steps or children",
               "Returns the steps of a job, or the children of one of them.");
 

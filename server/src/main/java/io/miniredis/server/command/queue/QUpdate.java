@@ -28,7 +28,7 @@ final class QUpdate implements Command {
           .denyOom()
           .fast()
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(1), O(log N) in a priority queue",
               "Changes a job that is ready or delayed.");
 

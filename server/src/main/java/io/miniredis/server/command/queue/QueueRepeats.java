@@ -28,7 +28,7 @@ final class QueueRepeats {
                   + " [GROUP name] [PRIORITY p] [NX] payload")
           .insertsInto(1)
           .denyOom()
-          .docs("1.0.0", "O(1)", "Enqueues a job on a schedule.");
+          .docs("0.1.0", "O(1)", "Enqueues a job on a schedule.");
 
   /**
    * Schedules a repeating job: at a fixed interval, for the first time after one interval, or at
@@ -125,7 +125,7 @@ final class QueueRepeats {
   static final CommandSpec Q_REPEATS =
       CommandSpec.queue("Q.REPEATS", 2, "key")
           .reads(1)
-          .docs("1.0.0", "O(N) for N of them", "Lists the repeating jobs of a queue.");
+          .docs("0.1.0", "O(N) for N of them", "Lists the repeating jobs of a queue.");
 
   /**
    * Replies with the repeating jobs of a queue, in no defined order: an array of maps, each of
@@ -182,7 +182,7 @@ final class QueueRepeats {
           .updates(1)
           .denyOom()
           .fast()
-          .docs("1.0.0", "O(1)", "Runs a repeating job now.");
+          .docs("0.1.0", "O(1)", "Runs a repeating job now.");
 
   /**
    * Runs a repeating job now, and replies with the id of its job. The schedule stays as it is. As
@@ -220,7 +220,7 @@ final class QueueRepeats {
       CommandSpec.queue("Q.UNREPEAT", 3, "key name")
           .deletesFrom(1)
           .fast()
-          .docs("1.0.0", "O(1)", "Deletes a repeating job.");
+          .docs("0.1.0", "O(1)", "Deletes a repeating job.");
 
   /**
    * Deletes a repeating job, and replies with 1; 0 if there is none of that name. A job that was

@@ -81,7 +81,7 @@ final class BackupCommands {
   private static final CommandSpec BACKUP_CREATE =
       spec("BACKUP CREATE", CommandFlag.NOSCRIPT)
           .usesData()
-          .docs("1.0.0", "O(N) for N keys", "Writes and verifies a backup, and returns its path.");
+          .docs("0.1.0", "O(N) for N keys", "Writes and verifies a backup, and returns its path.");
 
   private void create(Call call) {
     call.reply().bulk(offload(call, scheduler::create).toString().getBytes(UTF_8));

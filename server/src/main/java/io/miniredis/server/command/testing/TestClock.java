@@ -20,7 +20,7 @@ final class TestClock {
 
   static final CommandSpec TEST_CLOCK_ADVANCE =
       TestAccess.spec("TEST.CLOCK ADVANCE", 3, "milliseconds")
-          .docs("1.0.0", "O(N) for N events that fall due", "Advances the server's clock.");
+          .docs("0.1.0", "O(N) for N events that fall due", "Advances the server's clock.");
 
   /** Replies with the new Unix time in milliseconds, when everything that was due has happened. */
   void advance(Call call) {
@@ -32,7 +32,7 @@ final class TestClock {
   static final CommandSpec TEST_CLOCK_SET =
       TestAccess.spec("TEST.CLOCK SET", 3, "unix-time-milliseconds")
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N events that fall due",
               "Sets the server's clock to a time in the future or the past.");
 
@@ -56,7 +56,7 @@ final class TestClock {
 
   static final CommandSpec TEST_CLOCK_FREEZE =
       TestAccess.spec("TEST.CLOCK FREEZE", 2, "")
-          .docs("1.0.0", "O(1)", "Freezes the server's clock.");
+          .docs("0.1.0", "O(1)", "Freezes the server's clock.");
 
   void freeze(Call call) {
     setFrozen(call, true);
@@ -64,7 +64,7 @@ final class TestClock {
 
   static final CommandSpec TEST_CLOCK_UNFREEZE =
       TestAccess.spec("TEST.CLOCK UNFREEZE", 2, "")
-          .docs("1.0.0", "O(1)", "Unfreezes the server's clock.");
+          .docs("0.1.0", "O(1)", "Unfreezes the server's clock.");
 
   void unfreeze(Call call) {
     setFrozen(call, false);

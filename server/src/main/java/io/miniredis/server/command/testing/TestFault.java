@@ -28,7 +28,7 @@ final class TestFault {
                   + " [PROBABILITY chance [SEED seed]] [OPTIONAL] <DELAY milliseconds | ERROR message"
                   + " | LOADING | READONLY | MASTERDOWN | DROPCOMMAND | DROPREPLY | CUTBEFORE | CUTAFTER"
                   + " | CUTREPLY bytes | SLOWREPLY bytes milliseconds>")
-          .docs("1.0.0", "O(N) for N clients", "Injects a fault into commands.");
+          .docs("0.1.0", "O(N) for N clients", "Injects a fault into commands.");
 
   /** Replies with the id of the new fault. It applies to all commands that are sent afterwards. */
   void add(Call call) {
@@ -37,7 +37,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_REFUSE =
       TestAccess.spec("TEST.FAULT REFUSE", -3, "count [PROBABILITY chance [SEED seed]] [OPTIONAL]")
-          .docs("1.0.0", "O(N) for N clients", "Resets the next connections.");
+          .docs("0.1.0", "O(N) for N clients", "Resets the next connections.");
 
   /** Replies with the id of the new fault. The count keeps a later client from being locked out. */
   void refuse(Call call) {
@@ -53,7 +53,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_ASSERTFIRED =
       TestAccess.spec("TEST.FAULT ASSERTFIRED", 2, "")
-          .docs("1.0.0", "O(N) for N faults", "Asserts that each fault has fired.");
+          .docs("0.1.0", "O(N) for N faults", "Asserts that each fault has fired.");
 
   void assertFired(Call call) {
     access.require(call);
@@ -62,7 +62,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_HITS =
       TestAccess.spec("TEST.FAULT HITS", 3, "id")
-          .docs("1.0.0", "O(log N) for N faults", "Returns how often a fault has fired.");
+          .docs("0.1.0", "O(log N) for N faults", "Returns how often a fault has fired.");
 
   /** A deleted fault keeps its hits until TEST.RESET. */
   void hits(Call call) {
@@ -81,7 +81,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_LIST =
       TestAccess.spec("TEST.FAULT LIST", 2, "")
-          .docs("1.0.0", "O(N) for N faults", "Lists the faults with their hits.");
+          .docs("0.1.0", "O(N) for N faults", "Lists the faults with their hits.");
 
   /** Replies with a map for each fault that was not deleted: id, hits and description. */
   void list(Call call) {
@@ -102,7 +102,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_DEL =
       TestAccess.spec("TEST.FAULT DEL", 3, "id")
-          .docs("1.0.0", "O(N) for N clients", "Removes a fault.");
+          .docs("0.1.0", "O(N) for N clients", "Removes a fault.");
 
   /** Replies with 1, or with 0 if there is no such fault. */
   void delete(Call call) {
@@ -122,7 +122,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_CLEAR =
       TestAccess.spec("TEST.FAULT CLEAR", 2, "")
-          .docs("1.0.0", "O(N) for N clients", "Removes all faults.");
+          .docs("0.1.0", "O(N) for N clients", "Removes all faults.");
 
   void clear(Call call) {
     access.require(call);
@@ -131,7 +131,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_CUT =
       TestAccess.spec("TEST.FAULT CUT", -2, "[CLIENT pattern]")
-          .docs("1.0.0", "O(N) for N clients", "Closes the connections of the other clients.");
+          .docs("0.1.0", "O(N) for N clients", "Closes the connections of the other clients.");
 
   /** Replies with their number, or with an error if there is none. */
   void cut(Call call) {

@@ -21,7 +21,7 @@ final class TestJournal {
 
   static final CommandSpec TEST_JOURNAL_LIST =
       TestAccess.spec("TEST.JOURNAL LIST", -2, "[MATCH pattern] [CLIENT name-pattern]")
-          .docs("1.0.0", "O(N) for N entries", "Lists the commands that clients have sent.");
+          .docs("0.1.0", "O(N) for N entries", "Lists the commands that clients have sent.");
 
   /** Replies with a map for each command, the oldest first. */
   void list(Call call) {
@@ -51,7 +51,7 @@ final class TestJournal {
 
   static final CommandSpec TEST_JOURNAL_ASSERTCOUNT =
       TestAccess.spec("TEST.JOURNAL ASSERTCOUNT", -4, "count pattern [CLIENT name-pattern]")
-          .docs("1.0.0", "O(N) for N entries", "Asserts how many commands match a pattern.");
+          .docs("0.1.0", "O(N) for N entries", "Asserts how many commands match a pattern.");
 
   void assertCount(Call call) {
     access.require(call);
@@ -68,7 +68,7 @@ final class TestJournal {
               "TEST.JOURNAL ASSERTORDER",
               -4,
               "numpatterns pattern [pattern ...] [CLIENT name-pattern]")
-          .docs("1.0.0", "O(N) for N entries", "Asserts that commands were sent in an order.");
+          .docs("0.1.0", "O(N) for N entries", "Asserts that commands were sent in an order.");
 
   void assertOrder(Call call) {
     access.require(call);
@@ -85,7 +85,7 @@ final class TestJournal {
   static final CommandSpec TEST_JOURNAL_DROPPED =
       TestAccess.spec("TEST.JOURNAL DROPPED", 2, "")
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N entries",
               "Returns the number of commands that did not fit the journal.");
 
@@ -97,7 +97,7 @@ final class TestJournal {
 
   static final CommandSpec TEST_JOURNAL_CLEAR =
       TestAccess.spec("TEST.JOURNAL CLEAR", 2, "")
-          .docs("1.0.0", "O(N) for N entries", "Empties the journal.");
+          .docs("0.1.0", "O(N) for N entries", "Empties the journal.");
 
   void clear(Call call) {
     access.require(call);

@@ -25,7 +25,7 @@ final class TestState {
       TestAccess.spec("TEST.RESET", -1, "[KEEP | RESET | CLOSE]")
           .flags(CommandFlag.ALLOW_BUSY)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N keys",
               "Returns the server to its baseline, with real time and without faults.");
 
@@ -40,7 +40,7 @@ final class TestState {
 
   static final CommandSpec TEST_REPORT =
       TestAccess.spec("TEST.REPORT", 1, "")
-          .docs("1.0.0", "O(N) for N keys", "Describes the keys and the last commands.");
+          .docs("0.1.0", "O(N) for N keys", "Describes the keys and the last commands.");
 
   void report(Call call) {
     access.require(call);
@@ -50,7 +50,7 @@ final class TestState {
 
   static final CommandSpec TEST_SNAPSHOT_SAVE =
       TestAccess.spec("TEST.SNAPSHOT SAVE", 3, "name")
-          .docs("1.0.0", "O(N) for N keys", "Captures the server's state in memory.");
+          .docs("0.1.0", "O(N) for N keys", "Captures the server's state in memory.");
 
   void save(Call call) {
     String name = name(call);
@@ -60,7 +60,7 @@ final class TestState {
   static final CommandSpec TEST_SNAPSHOT_RESTORE =
       TestAccess.spec("TEST.SNAPSHOT RESTORE", 3, "name")
           .flags(CommandFlag.ALLOW_BUSY)
-          .docs("1.0.0", "O(N) for N keys", "Returns the server to the state of a snapshot.");
+          .docs("0.1.0", "O(N) for N keys", "Returns the server to the state of a snapshot.");
 
   void restore(Call call) {
     String name = name(call);
@@ -69,7 +69,7 @@ final class TestState {
 
   static final CommandSpec TEST_SNAPSHOT_BASELINE =
       TestAccess.spec("TEST.SNAPSHOT BASELINE", 3, "name")
-          .docs("1.0.0", "O(1)", "Makes a snapshot the state that TEST.RESET returns to.");
+          .docs("0.1.0", "O(1)", "Makes a snapshot the state that TEST.RESET returns to.");
 
   void baseline(Call call) {
     String name = name(call);
@@ -77,7 +77,7 @@ final class TestState {
   }
 
   static final CommandSpec TEST_SNAPSHOT_DEL =
-      TestAccess.spec("TEST.SNAPSHOT DEL", 3, "name").docs("1.0.0", "O(1)", "Deletes a snapshot.");
+      TestAccess.spec("TEST.SNAPSHOT DEL", 3, "name").docs("0.1.0", "O(1)", "Deletes a snapshot.");
 
   /** Replies with 1, or with 0 if there is no such snapshot. The baseline stays. */
   void delete(Call call) {
@@ -95,7 +95,7 @@ final class TestState {
       TestAccess.spec("TEST.OUTAGE START", -3, "milliseconds [DISCARD] [SKIPME]")
           .flags(CommandFlag.ALLOW_BUSY)
           .docs(
-              "1.0.0",
+              "0.1.0",
               "O(N) for N clients",
               "Closes the server's ports and connections for a real time.");
 
@@ -123,7 +123,7 @@ final class TestState {
   }
 
   static final CommandSpec TEST_OUTAGE_STOP =
-      TestAccess.spec("TEST.OUTAGE STOP", 2, "").docs("1.0.0", "O(1)", "Ends an outage early.");
+      TestAccess.spec("TEST.OUTAGE STOP", 2, "").docs("0.1.0", "O(1)", "Ends an outage early.");
 
   /** Replies with 1 when the ports are open again, or with 0 if there is no outage. */
   void stopOutage(Call call) {

@@ -779,7 +779,7 @@ public final class CommandSpec {
     /**
      * Ends the specification with its documentation for COMMAND DOCS.
      *
-     * @param since the first version of Redis that has the command
+     * @param since the first version of Redis that has the command; for our own, of Mini-Redis
      */
     public CommandSpec docs(String since, String complexity, String summary) {
       this.since = since;
