@@ -293,7 +293,7 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-cluster</artifactId>
+        <artifactId>mini-redis-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -320,7 +320,7 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-cluster</artifactId>
+        <artifactId>mini-redis-raft</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -69,7 +69,7 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-cluster</artifactId>
+        <artifactId>mini-redis-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -43,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
-      <artifactId>mini-redis-cluster</artifactId>
+      <artifactId>mini-redis-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

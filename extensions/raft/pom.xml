@@ -10,8 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>mini-redis-cluster</artifactId>
-  <name>Mini-Redis cluster</name>
+  <artifactId>mini-redis-raft</artifactId>
+  <name>Mini-Redis Raft</name>
   <description>Raft and the cluster bus, for a cluster of several processes.</description>
 
   <properties>

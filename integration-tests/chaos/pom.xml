@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
-      <artifactId>mini-redis-cluster</artifactId>
+      <artifactId>mini-redis-raft</artifactId>
       <scope>test</scope>
       <type>test-jar</type>
     </dependency>

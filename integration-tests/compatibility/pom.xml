@@ -10,8 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>mini-redis-integration-tests</artifactId>
-  <name>Mini-Redis integration tests</name>
+  <artifactId>mini-redis-compatibility-tests</artifactId>
+  <name>Mini-Redis compatibility tests</name>
   <description>Real clients, a real redis-server as the reference, and the Docker image.</description>
 
   <properties>

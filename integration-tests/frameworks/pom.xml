@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>mini-redis-framework-tests</artifactId>
+  <artifactId>mini-redis-frameworks-tests</artifactId>
   <name>Mini-Redis framework tests</name>
   <description>Other frameworks on an embedded server. Redis OM Spring and LangChain4j need older versions of Jedis and Spring than the other tests.</description>
 

@@ -46,7 +46,7 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
-      <artifactId>mini-redis-cluster</artifactId>
+      <artifactId>mini-redis-raft</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -165,7 +165,7 @@ final class ClusterBootstrap {
           .orElseThrow(
               () ->
                   new ConfigException(
-                      "cluster-enabled and cluster-nodes need io.miniredis:mini-redis-cluster on the class path; MiniRedis.cluster(n) and MiniRedis.replicationGroup(n) do not"));
+                      "cluster-enabled and cluster-nodes need io.miniredis:mini-redis-raft on the class path; MiniRedis.cluster(n) and MiniRedis.replicationGroup(n) do not"));
     }
     if (!layout.seeds().stream().allMatch(layout.self()::equals)) {
       throw new ConfigException(

@@ -1,6 +1,6 @@
 /**
  * The services that a cluster node needs: the replicated log of its group, and messages to other
- * nodes. The module {@code mini-redis-cluster} provides them with Raft, {@code cluster.local} in
+ * nodes. The module {@code mini-redis-raft} provides them with Raft, {@code cluster.local} in
  * memory.
  */
 @NullMarked
