@@ -69,6 +69,12 @@ public final class MiniRedisProcess implements AutoCloseable {
     return launch(arguments).answering();
   }
 
+  /** Like {@link #start}, without the archive of classes, which pays off only for many starts. */
+  static MiniRedisProcess startCold() throws IOException {
+    Path directory = Files.createTempDirectory("mini-redis-it");
+    return new MiniRedisProcess(Launcher.of(java()), FreePorts.next(), directory).answering();
+  }
+
   /** Like {@link #start}, with a configuration file before the other arguments. */
   public static MiniRedisProcess startWithFile(Path file, String... arguments) {
     return launchWithFile(file, arguments).answering();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the standalone server: its output, its exit, and its errors for a wrong command line. */
 class StandaloneTest {
   @Test
-  void oneLineReportsReadinessAndThereAreNoWarnings() {
-    try (MiniRedisProcess server = MiniRedisProcess.start()) {
+  void oneLineReportsReadinessAndThereAreNoWarnings() throws IOException {
+    try (MiniRedisProcess server = MiniRedisProcess.startCold()) {
       assertThat(server.log().lines().filter(line -> line.contains("eady")))
           .singleElement()
           .asString()

@@ -78,8 +78,17 @@ public final class ReplyText {
         !text.isEmpty()
             && !text.equals("nil")
             && "+-:,#(_$=!*~>%|[{".indexOf(text.charAt(0)) < 0
-            && text.chars().noneMatch(c -> " '[]{}".indexOf(c) >= 0);
+            && !containsAny(text, " '[]{}");
     return plain ? text : "'" + text + "'";
+  }
+
+  private static boolean containsAny(String text, String characters) {
+    for (int i = 0; i < characters.length(); i++) {
+      if (text.indexOf(characters.charAt(i)) >= 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private String items(String count, int each) throws IOException {

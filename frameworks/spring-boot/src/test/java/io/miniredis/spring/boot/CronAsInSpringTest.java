@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.SpringVersion;
 
 /** Six fields and macros mean to a repeating job what they mean to Spring, which is the oracle. */
 class CronAsInSpringTest {
@@ -31,11 +30,6 @@ class CronAsInSpringTest {
           "Australia/Lord_Howe",
           "Pacific/Chatham");
 
-  /** Spring 6 skips the whole day whose midnight is missing. Spring 7 has mended that. */
-  private static final List<String> WRONG_IN_SPRING_6 =
-      List.of("America/Santiago", "America/Havana", "Africa/Cairo");
-
-  private static final boolean IS_SPRING_6 = SpringVersion.getVersion().startsWith("6.");
   private static final List<String> MONTHS = List.of("JAN", "feb", "Mar", "JUL", "OCT", "DEC");
   private static final List<String> DAYS = List.of("MON", "tue", "WED", "FRI", "SAT", "SUN");
 
@@ -192,10 +186,7 @@ class CronAsInSpringTest {
       ZonedDateTime actual = ours(expression, time);
       boolean springFails = expected == null || !expected.isAfter(time);
       if (springFails ? actual != null && !actual.isAfter(time) : !expected.equals(actual)) {
-        if (!(IS_SPRING_6 && WRONG_IN_SPRING_6.contains(zone.getId()))) {
-          differences.add(
-              "%n%s after %s: %s, not %s".formatted(expression, time, actual, expected));
-        }
+        differences.add("%n%s after %s: %s, not %s".formatted(expression, time, actual, expected));
         return;
       }
       time = actual;

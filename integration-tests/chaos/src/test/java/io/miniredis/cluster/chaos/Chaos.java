@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The program behind {@code integration-tests/scripts/cluster-chaos}, which describes its arguments. */
+/**
+ * The program behind {@code integration-tests/scripts/cluster-chaos}, which describes its
+ * arguments.
+ */
 public final class Chaos {
   private static final int DISK_MEGABYTES = 256;
 

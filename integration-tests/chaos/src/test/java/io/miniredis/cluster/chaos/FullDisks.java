@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The program behind {@code integration-tests/scripts/full-disks}: a replication group with the default
- * settings, on three equal disks that fill up.
+ * The program behind {@code integration-tests/scripts/full-disks}: a replication group with the
+ * default settings, on three equal disks that fill up.
  */
 public final class FullDisks implements Closeable {
   private static final int VALUE_BYTES = 48_000;

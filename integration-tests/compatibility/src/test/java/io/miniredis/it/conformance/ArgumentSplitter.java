@@ -50,7 +50,7 @@ final class ArgumentSplitter {
           if (c >= ' ' && c < 127) {
             out.append(c);
           } else {
-            out.append(String.format("\\x%02x", (int) c));
+            out.append(c < 16 ? "\\x0" : "\\x").append(Integer.toHexString(c));
           }
         }
       }

@@ -7,6 +7,7 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,10 +16,16 @@ import java.util.stream.Stream;
 
 /** Finds all case files on the class path. */
 final class CaseFiles {
+  private static final Map<String, List<Case>> ALL = Collections.unmodifiableMap(read());
+
   private CaseFiles() {}
 
   /** The cases by file, {@code string/set}, in alphabetical order. */
   static Map<String, List<Case>> all() {
+    return ALL;
+  }
+
+  private static Map<String, List<Case>> read() {
     Path root = root();
     Map<String, List<Case>> out = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(root)) {

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -95,24 +94,21 @@ class CommandCatalogueTest {
 
   @Test
   void everyCommandOfAModuleHasTheMetadataOfTheTable() {
-    SoftAssertions softly = new SoftAssertions();
     for (String row : CommandCatalogue.modules()) {
       String[] c = row.split("\t", -1);
       CommandMetadata ours = ofModules.get(CommandCatalogue.Row.of(row).fullName());
       if (ours != null) {
-        softly.assertThat(ours.arity()).as(c[0]).isEqualTo(c[3]);
+        assertThat(ours.arity()).as(c[0]).isEqualTo(c[3]);
         // a command locks all its keys, also those that Redis does not declare
-        softly
-            .assertThat(ours.flags().replace(" movablekeys", ""))
+        assertThat(ours.flags().replace(" movablekeys", ""))
             .as(c[0])
             .isEqualTo(c[4].replace(" movablekeys", ""));
-        softly.assertThat(ours.tips()).as(c[0]).isEqualTo(c[6]);
+        assertThat(ours.tips()).as(c[0]).isEqualTo(c[6]);
         if (!c[0].equals("FT.CONFIG") && !c[0].equals("FT.CURSOR")) { // containers run nothing
-          softly.assertThat(ours.acl().split(" ", -1)).as(c[0]).containsOnly(c[5].split(" ", -1));
+          assertThat(ours.acl().split(" ", -1)).as(c[0]).containsOnly(c[5].split(" ", -1));
         }
       }
     }
-    softly.assertAll();
   }
 
   @Test

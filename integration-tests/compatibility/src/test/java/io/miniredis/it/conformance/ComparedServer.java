@@ -25,6 +25,23 @@ final class ComparedServer implements AutoCloseable {
   private static final int MAX_SCAN_STEPS = 10_000;
   private static final long MAX_WAIT_NANOS = 5_000_000_000L;
 
+  /** How many repetitions of a command are sent before their replies are read. */
+  private static final int PIPELINE_LENGTH = 50;
+
+  private static final List<List<String>> RESET =
+      Stream.of(
+              "CLIENT UNPAUSE",
+              "FLUSHALL",
+              "ACL SETUSER default reset on nopass ~* &* +@all",
+              "ACL LOG RESET",
+              "SLOWLOG RESET",
+              "LATENCY RESET",
+              "FUNCTION FLUSH",
+              "SCRIPT FLUSH",
+              "ACL USERS")
+          .map(ArgumentSplitter::split)
+          .toList();
+
   private final Optional<ServerClock> clock;
   private final int port;
   private final Map<String, RawConnection> connections = new HashMap<>();
@@ -100,9 +117,7 @@ final class ComparedServer implements AutoCloseable {
    */
   private void begin(int respVersion, Map<String, String> settings) throws IOException {
     protocol = respVersion;
-    admin.call("CLIENT", "UNPAUSE");
-    requireOk("FLUSHALL");
-    resetPersistentState();
+    reset();
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       Reply now = admin.call("CONFIG", "GET", setting.getKey()).reply();
       if (now.items() == null || now.list().isEmpty()) {
@@ -113,20 +128,20 @@ final class ComparedServer implements AutoCloseable {
     }
   }
 
-  /** Removes users, functions, scripts and statistics, which survive FLUSHALL. */
-  private void resetPersistentState() throws IOException {
-    List<Reply> users = admin.call("ACL", "USERS").reply().list();
-    for (Reply user : users) {
+  /** Removes the data, and the users, functions, scripts and statistics, which survive FLUSHALL. */
+  private void reset() throws IOException {
+    List<RawConnection.Answer> answers = admin.callAll(RESET);
+    for (int i = 0; i < RESET.size(); i++) {
+      if (answers.get(i).reply().type() == '-') {
+        throw new IOException(
+            "the server replies " + answers.get(i).reply() + " to " + RESET.get(i));
+      }
+    }
+    for (Reply user : answers.getLast().reply().list()) {
       if (!user.string().equals("default")) {
         admin.call("ACL", "DELUSER", user.string());
       }
     }
-    requireOk("ACL", "SETUSER", "default", "reset", "on", "nopass", "~*", "&*", "+@all");
-    requireOk("ACL", "LOG", "RESET");
-    requireOk("SLOWLOG", "RESET");
-    admin.call("LATENCY", "RESET");
-    admin.call("FUNCTION", "FLUSH");
-    admin.call("SCRIPT", "FLUSH");
   }
 
   /** Closes the connections of the case and restores the settings. */
@@ -242,9 +257,16 @@ final class ComparedServer implements AutoCloseable {
       return List.of(scan(rawConnection, command.words()));
     }
     List<RawConnection.Answer> answers = new ArrayList<>();
+    List<List<String>> pipeline = new ArrayList<>();
     for (int i = 0; i < modifiers.repeat(); i++) {
       variables.put("i", Integer.toString(i));
-      answers.add(kept(modifiers, rawConnection.call(filled(command.words()))));
+      pipeline.add(filled(command.words()));
+      if (pipeline.size() == PIPELINE_LENGTH
+          || i == modifiers.repeat() - 1
+          || modifiers.save() != null) {
+        rawConnection.callAll(pipeline).forEach(answer -> answers.add(kept(modifiers, answer)));
+        pipeline.clear();
+      }
     }
     variables.remove("i");
     Matcher sleep = SLEEP.matcher(String.join(" ", command.words()));
@@ -288,12 +310,14 @@ final class ComparedServer implements AutoCloseable {
     return words.stream()
         .map(
             word ->
-                VARIABLE
-                    .matcher(word)
-                    .replaceAll(
-                        found ->
-                            Matcher.quoteReplacement(
-                                variables.getOrDefault(found.group(1), found.group()))))
+                word.indexOf('$') < 0
+                    ? word
+                    : VARIABLE
+                        .matcher(word)
+                        .replaceAll(
+                            found ->
+                                Matcher.quoteReplacement(
+                                    variables.getOrDefault(found.group(1), found.group()))))
         .toList();
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code shape}: compares only types and lengths of arrays
  *   <li>{@code ignore}: only requires a reply
  *   <li>{@code save name}: saves this server's reply; {@code $name} inserts it in later commands
- *   <li>{@code repeat N}: sends the command N times; {@code $i} counts from 0
+ *   <li>{@code repeat N}: sends the command N times, in pipelines; {@code $i} counts from 0
  *   <li>{@code scan}: repeats with {@code $cursor} until the cursor is 0, and compares all elements
  *       as a set
  * </ul>

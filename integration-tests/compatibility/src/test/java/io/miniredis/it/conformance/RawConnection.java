@@ -51,6 +51,16 @@ final class RawConnection implements AutoCloseable {
     return call(List.of(words));
   }
 
+  /** Sends requests in one write, and reads a reply for each. */
+  List<Answer> callAll(List<List<String>> requests) throws IOException {
+    sendAll(requests);
+    List<Answer> answers = new ArrayList<>();
+    while (answers.size() < requests.size()) {
+      answers.add(read());
+    }
+    return answers;
+  }
+
   void send(List<String> words) throws IOException {
     sendAll(List.of(words));
   }

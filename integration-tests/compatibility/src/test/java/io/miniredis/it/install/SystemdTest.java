@@ -20,8 +20,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The setting {@code supervised}, and the unit file. {@code integration-tests/scripts/systemd-service} runs
- * both under a real systemd.
+ * The setting {@code supervised}, and the unit file. {@code
+ * integration-tests/scripts/systemd-service} runs both under a real systemd.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "systemd is for Linux")
 @Tag("external")

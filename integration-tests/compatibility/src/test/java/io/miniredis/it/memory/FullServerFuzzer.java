@@ -27,7 +27,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The program behind {@code integration-tests/scripts/full-server}: many clients at once on a full server.
+ * The program behind {@code integration-tests/scripts/full-server}: many clients at once on a full
+ * server.
  *
  * <p>Large writers, an ordinary client, crowds of slow readers and subscribers, and users of the
  * console run side by side. An operator rewrites the append-only file again and again, and switches

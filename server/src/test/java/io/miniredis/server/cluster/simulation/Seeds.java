@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs consecutive seeds, for {@code SimulationTest} and {@code integration-tests/scripts/simulation}. */
+/**
+ * Runs consecutive seeds, for {@code SimulationTest} and {@code
+ * integration-tests/scripts/simulation}.
+ */
 final class Seeds {
 
   final Map<String, Long> counts = new TreeMap<>();

@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.zip.CRC32;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 class LongDoubleTest {
@@ -28,13 +27,11 @@ class LongDoubleTest {
   void addsAsARealServerDoes() throws IOException {
     List<String[]> lines = recorded();
     assertThat(lines).hasSizeGreaterThan(3000);
-    SoftAssertions all = new SoftAssertions();
     for (String[] line : lines) {
-      all.assertThat(abridged(sum(operand(line[0]), operand(line[1]))))
+      assertThat(abridged(sum(operand(line[0]), operand(line[1]))))
           .as(line[0] + " + " + line[1])
           .isEqualTo(line[2]);
     }
-    all.assertAll();
   }
 
   @Test

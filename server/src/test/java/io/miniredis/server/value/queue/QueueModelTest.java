@@ -217,9 +217,14 @@ class QueueModelTest {
   }
 
   private void check(boolean thoroughly) {
+    int[] counts = new int[JobState.values().length];
+    for (Job job : model.values()) {
+      counts[job.state.ordinal()]++;
+    }
     for (JobState state : JobState.values()) {
-      long count = model.values().stream().filter(job -> job.state == state).count();
-      assertThat(queue.count(state)).as("seed %s: %s", seed, state).isEqualTo((int) count);
+      assertThat(queue.count(state))
+          .as("seed %s: %s", seed, state)
+          .isEqualTo(counts[state.ordinal()]);
     }
     assertThat(queue.unfinished())
         .isEqualTo(
