@@ -59,10 +59,8 @@
     <module>frameworks/queue-spring-boot-starter</module>
     <module>async</module>
     <module>examples</module>
-    <module>examples/spring-queue</module>
     <module>integration-tests/architecture</module>
     <module>integration-tests/compatibility</module>
-    <module>benchmarks</module>
   </modules>
 
   <properties>
@@ -73,9 +71,13 @@
     <!-- The jars run on Java 17. Tests are Java 21, except in the modules that CI also tests on JDK 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
-    <jdk17.skip>true</jdk17.skip>
+    <!-- The phase from which on a module needs JDK 21: see the profile own-javac. -->
+    <java21.phase>process-classes</java21.phase>
+    <toolchain.phase>validate</toolchain.phase>
+    <jdk17.phase>none</jdk17.phase>
     <jdk17.excluded>slow,external</jdk17.excluded>
     <slow-and-external.phase>integration-test</slow-and-external.phase>
+    <spring-boot-3.phase>none</spring-boot-3.phase>
     <!-- For the jars that bundle libraries: where the licences go, and the group that stays outside the jar. -->
     <licenses.directory>${project.build.outputDirectory}/META-INF/licenses</licenses.directory>
     <licenses.unbundled>org.slf4j</licenses.unbundled>
@@ -678,6 +680,8 @@
             <systemPropertyVariables>
               <!-- Otherwise Netty logs a warning on a machine without a network interface. -->
               <io.netty.machineId>02:00:00:00:00:00</io.netty.machineId>
+              <!-- Key stores in memory need no protection, which by default takes 10,000 hashes for each use. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- A leak is reported with the stack of its allocation; a stack for each access is slow. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
@@ -704,12 +708,13 @@
         </configuration>
       </plugin>
 
-      <!-- Maven itself may run on JDK 17; the code is compiled and tested with a JDK 21 or newer. -->
+      <!-- Maven itself may run on JDK 17; the tests, and the code that needs it, get a JDK 21 or newer. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.2.0</version>
         <executions>
           <execution>
+            <phase>${toolchain.phase}</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -723,6 +728,23 @@
   </build>
 
   <profiles>
+    <!--
+      Maven runs on a JDK 17 to 20. Its own javac, which stays warm, compiles the sources that are
+      Java 17. The toolchain's javac is a new process each time, so it is selected only for the rest.
+    -->
+    <profile>
+      <id>own-javac</id>
+      <activation>
+        <jdk>[17,21)</jdk>
+        <file>
+          <exists>${java.home}/bin/javac</exists>
+        </file>
+      </activation>
+      <properties>
+        <toolchain.phase>${java21.phase}</toolchain.phase>
+      </properties>
+    </profile>
+
     <!--
       The tests of `mvn verify`: all but those that are tagged slow or external. They need only the
       JDK, and the build keeps it so: they find no program and no Docker client, and with CI=true a
@@ -764,10 +786,12 @@
       </build>
     </profile>
 
-    <!-- `mvn verify -Pfull` adds the static checks, the other tests, and the modules that have only such tests. -->
+    <!-- `mvn verify -Pfull` adds the static checks, the other tests, and the modules that have no short tests. -->
     <profile>
       <id>full</id>
       <modules>
+        <module>benchmarks</module>
+        <module>examples/spring-queue</module>
         <module>integration-tests/chaos</module>
         <module>integration-tests/client-failover</module>
         <module>integration-tests/console</module>
@@ -776,6 +800,11 @@
         <module>integration-tests/orders</module>
         <module>integration-tests/spring-boot-boms</module>
       </modules>
+      <properties>
+        <!-- Error Prone needs the javac of JDK 21 or newer. -->
+        <toolchain.phase>validate</toolchain.phase>
+        <spring-boot-3.phase>integration-test</spring-boot-3.phase>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -1003,15 +1032,12 @@
       </build>
     </profile>
 
-    <!-- A test that -Dtest names runs once, whatever its tags and its module. -->
+    <!-- The modules of the full run without its checks, for bin/build, bin/test and other scripts. -->
     <profile>
-      <id>named-tests</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
+      <id>all-modules</id>
       <modules>
+        <module>benchmarks</module>
+        <module>examples/spring-queue</module>
         <module>integration-tests/chaos</module>
         <module>integration-tests/client-failover</module>
         <module>integration-tests/console</module>
@@ -1020,9 +1046,109 @@
         <module>integration-tests/orders</module>
         <module>integration-tests/spring-boot-boms</module>
       </modules>
+    </profile>
+
+    <!-- A test that -Dtest names runs once, whatever its tags. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
         <slow-and-external.phase>none</slow-and-external.phase>
       </properties>
+    </profile>
+
+    <!-- A module without resources leaves these steps out of the output. -->
+    <profile>
+      <id>no-resources</id>
+      <activation>
+        <file>
+          <missing>src/main/resources</missing>
+        </file>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-resources</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <id>no-test-resources</id>
+      <activation>
+        <file>
+          <missing>src/test/resources</missing>
+        </file>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testResources</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
+    <!-- A module that has only tests gets an empty target/classes: without it, the compiler plugin warns. -->
+    <profile>
+      <id>only-tests</id>
+      <activation>
+        <file>
+          <missing>src/main</missing>
+        </file>
+      </activation>
+      <build>
+        <resources>
+          <resource>
+            <directory>src</directory>
+            <excludes>
+              <exclude>**</exclude>
+            </excludes>
+          </resource>
+        </resources>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-resources</id>
+                  <phase>process-resources</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
 
     <!-- `-Djdk17=HOME` runs the short tests of some modules again, on that JDK. CI does so. -->
@@ -1040,12 +1166,11 @@
             <executions>
               <execution>
                 <id>jdk17</id>
-                <phase>integration-test</phase>
+                <phase>${jdk17.phase}</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <skip>${jdk17.skip}</skip>
                   <jvm>${jdk17}/bin/java</jvm>
                   <excludedGroups>${jdk17.excluded}</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports-jdk17</reportsDirectory>
@@ -1060,6 +1185,9 @@
     <!-- The Javadoc of the public API as one set of pages, for docs/site. -->
     <profile>
       <id>site</id>
+      <properties>
+        <toolchain.phase>validate</toolchain.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1138,6 +1266,8 @@
       <properties>
         <!-- An SBOM would call them optional too. The published POM does not name them either way. -->
         <bundled.optional>false</bundled.optional>
+        <!-- One javac for all classes, whichever JDK runs Maven. -->
+        <toolchain.phase>validate</toolchain.phase>
       </properties>
       <build>
         <plugins>

@@ -15,6 +15,7 @@
 
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <java21.phase>validate</java21.phase>
   </properties>
 
   <dependencies>

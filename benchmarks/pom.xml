@@ -15,6 +15,7 @@
 
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <java21.phase>validate</java21.phase>
     <!-- Programs to run, not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -91,6 +92,8 @@
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/NOTICE.txt</exclude>
                     <exclude>**/module-info.class</exclude>
                   </excludes>
                 </filter>

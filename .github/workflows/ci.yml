@@ -79,7 +79,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B -DskipTests -pl frameworks/spring-boot -am install
-      - run: mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot
+      - run: mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot -Dspring-boot-3.phase=integration-test
 
   coverage:
     runs-on: ubuntu-latest

@@ -18,6 +18,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <licenses.unbundled>none</licenses.unbundled>
+    <!-- For the Disruptor of Raft, as bin/mini-redis does. -->
+    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow</module.jvm.flags>
   </properties>
 
   <dependencies>

@@ -2,7 +2,7 @@
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
-RUN mvn -B -q -pl examples/spring-queue -am -Dmaven.test.skip=true package
+RUN mvn -B -q -Pall-modules -pl examples/spring-queue -am -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:25-jre
 COPY --from=build /src/examples/spring-queue/target/spring-queue.jar /app.jar

@@ -14,6 +14,11 @@
   <name>Mini-Redis search</name>
   <description>A part of mini-redis-embedded: the FT.* commands for full-text, numeric, geographic and vector search.</description>
 
+  <properties>
+    <!-- The classes of Lucene are Java 21. -->
+    <java21.phase>validate</java21.phase>
+  </properties>
+
   <dependencies>
     <!-- The program brings the server: this one, or mini-redis-embedded. -->
     <dependency>

@@ -16,7 +16,7 @@
 
   <properties>
     <!-- Its tests are in integration-tests/applications/micronaut. -->
-    <maven.test.skip>true</maven.test.skip>
+    <slow-and-external.phase>none</slow-and-external.phase>
     <japicmp.skip>false</japicmp.skip>
   </properties>
 
@@ -84,6 +84,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

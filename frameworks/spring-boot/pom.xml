@@ -16,7 +16,8 @@
 
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <jdk17.skip>false</jdk17.skip>
+    <java21.phase>process-test-classes</java21.phase>
+    <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
   </properties>
 
@@ -84,6 +85,11 @@
           <artifactId>spring-boot-starter-logging</artifactId>
         </exclusion>
         <!-- They have classes of org.json, which Jedis brings along. -->
+        <!-- No test uses it, but Spring would attach its agent. -->
+        <exclusion>
+          <groupId>org.mockito</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>org.skyscreamer</groupId>
           <artifactId>jsonassert</artifactId>
@@ -166,9 +172,9 @@
             <phase>integration-test</phase>
           </execution>
           <execution>
-            <!-- The same test classes again, with Spring Boot 3 and what it brings along. -->
+            <!-- The same test classes again, with Spring Boot 3 and what it brings along: in the full run. -->
             <id>spring-boot-3</id>
-            <phase>integration-test</phase>
+            <phase>${spring-boot-3.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>

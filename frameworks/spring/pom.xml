@@ -15,7 +15,8 @@
   <description>A part of mini-redis-junit and mini-redis-spring-boot: the Spring properties that they share.</description>
 
   <properties>
-    <maven.test.skip>true</maven.test.skip>
+    <!-- Its tests are in the two modules that use it. -->
+    <slow-and-external.phase>none</slow-and-external.phase>
     <japicmp.skip>false</japicmp.skip>
   </properties>
 
@@ -36,6 +37,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

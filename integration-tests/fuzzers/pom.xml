@@ -16,7 +16,6 @@
 
   <properties>
     <!-- Only tests live here. -->
-    <maven.main.skip>true</maven.main.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- For Protocol Buffers. -->
