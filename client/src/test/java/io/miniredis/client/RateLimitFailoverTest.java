@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,6 +20,7 @@ class RateLimitFailoverTest {
   private static final Duration WINDOW = Duration.ofMillis(400);
 
   @Test
+  @Tag("slow")
   void everyJobIsAccountedFor() throws Exception {
     List<Job<String>> delivered = new CopyOnWriteArrayList<>();
     try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start();

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -121,6 +122,7 @@ class ReconnectTest {
   }
 
   @Test
+  @Tag("slow")
   void connectingToAnUnresponsiveServerTimesOut() {
     String impatient = network.uri() + "?timeout=2s"; // also limits the handshake
 

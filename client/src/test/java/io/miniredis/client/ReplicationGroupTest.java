@@ -113,6 +113,7 @@ class ReplicationGroupTest {
   }
 
   @Test
+  @Tag("slow")
   void aPutThatNoNodeAcceptsFailsWithTheLastRefusal() {
     try (MiniRedis server = MiniRedis.builder().port(0).start();
         MiniRedisQueues queues = MiniRedisQueues.connect(server.uri() + "?timeout=3s")) {

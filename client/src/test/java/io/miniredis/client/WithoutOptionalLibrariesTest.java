@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a program without Jackson and Micrometer, which are optional. */
 class WithoutOptionalLibrariesTest {
   @Test
+  @Tag("slow")
   void aWorkerRunsWithoutJacksonAndMicrometer() {
     String classPath = Launcher.classPathWithout("jackson", "micrometer");
     assertThat(Launcher.java("-cp", classPath, Program.class.getName()).run())

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ class HostileInputTest {
           string.find(('a'):rep(2 * n) .. 'b', ('a'):rep(n) .. 'b') - n  | 1
           tonumber('2.' .. ('0'):rep(n))                                 | 2
           """)
+  @Tag("slow")
   void stringsAreScannedInLinearTime(String expression, double result) {
     assertThat(run("local n = 500000 return " + expression)).isEqualTo(result);
   }
@@ -132,6 +134,7 @@ class HostileInputTest {
 
   /** McIlroy's adversary (1999) constructs the input on which this quicksort is quadratic. */
   @Test
+  @Tag("slow")
   void sortingResistsAKillerInput() {
     Object comparisons =
         run(

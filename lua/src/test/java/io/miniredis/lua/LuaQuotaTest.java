@@ -105,6 +105,7 @@ class LuaQuotaTest {
         "local t = {} local s = string.rep('x=1 ', 5000) for i = 1, 1e3 do t[i] ="
             + " assert(loadstring(s)) end"
       })
+  @Tag("slow")
   void excessiveMemoryIsAnError(String program) {
     assertThatThrownBy(() -> run(program)).hasMessageContaining("not enough memory");
     assertThat(run("return 1")).isEqualTo(1.0);
@@ -128,6 +129,7 @@ class LuaQuotaTest {
   }
 
   @Test
+  @Tag("slow")
   void garbageDoesNotCount() {
     assertThat(run("for i = 1, 100 do local s = string.rep('x', 1e6) end return 'done'"))
         .hasToString("done");

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the chunks and marks of a writer, and aggregates that end in another chunk. */
@@ -147,6 +148,7 @@ class ReplyWriterChunksTest {
   }
 
   @Test
+  @Tag("slow")
   void agreesWithAPlainStreamOnRandomReplies() {
     long first = Long.getLong("seed", 1);
     System.out.println("ReplyWriterChunksTest: first seed " + first);

@@ -3,6 +3,7 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An embedding program works without Netty's native jars and without JVM flags. */
@@ -19,6 +20,7 @@ class EmbeddedStartTest {
   }
 
   @Test
+  @Tag("slow")
   void theJvmPrintsNoWarnings() {
     String withoutNatives =
         Launcher.classPathWithout(

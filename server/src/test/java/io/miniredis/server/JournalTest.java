@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JournalTest {
@@ -193,6 +194,7 @@ class JournalTest {
   }
 
   @Test
+  @Tag("slow")
   void isBoundedInBytesAndShortensLargeCommands() {
     restartWith(MiniRedis.builder().journal().config("journal-max-bytes", "100kb"));
     shop.send("SET", "k", "v".repeat(200_000));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ class LongKeywordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"~", "&", "+select|"})
+  @Tag("slow")
   void manyRulesAreReadInLinearTime(String prefix) {
     Stream<String> rules = IntStream.range(0, 200_000).mapToObj(i -> prefix + i);
     SERVER.execute(

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -64,6 +65,7 @@ class OutOfMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyTheCommandFailsAndNotTheServer() {
     long seed = Long.getLong("seed", 1);
     System.out.println("OutOfMemoryTest: seed " + seed);

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ class ServerClockTest {
   }
 
   @Test
+  @Tag("slow")
   void largeNumbersOfKeysExpire() {
     start(2);
     TestClient client = client();
@@ -216,6 +218,7 @@ class ServerClockTest {
   }
 
   @Test
+  @Tag("slow")
   void aWorkerGetsAMomentToAcknowledgeItsJobBeforeTheClockAdvances() throws Exception {
     TestClient worker = client();
     worker.send("Q.PUT", "q", "job");

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -305,6 +306,7 @@ class ServerResetTest {
   }
 
   @Test
+  @Tag("slow")
   void aThousandResetsDoNotLeak() {
     TestClient client = client();
     for (int i = 0; i < 1000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.testkit.Launcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An embedding program needs mini-redis-monitoring only if it enables the metrics endpoint. */
@@ -30,6 +31,7 @@ class WithoutMonitoringTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyTheMetricsEndpointNeedsIt() {
     assertThat(Launcher.mainClass(Program.class).run())
         .contains("serves true", "refused: metrics-port needs io.miniredis:mini-redis-monitoring")

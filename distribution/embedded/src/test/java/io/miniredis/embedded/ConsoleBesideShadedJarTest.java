@@ -26,6 +26,7 @@ class ConsoleBesideShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutItTheErrorNamesTheArtifact() throws Exception {
     assertThat(ChildJvm.run(JDK, List.of(), ConsoleProgram.class))
         .contains("needs io.miniredis:mini-redis-console");

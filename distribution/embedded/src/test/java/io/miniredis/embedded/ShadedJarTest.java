@@ -109,6 +109,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void noClassRefersToALibraryUnderItsOwnName() throws IOException {
     List<String> referring = new ArrayList<>();
     try (JarFile jar = new JarFile(JAR.toFile())) {
@@ -167,6 +168,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void aServerThatNeverSearchesLoadsNoLibraryOfSearch(@TempDir Path directory) throws Exception {
     assertThat(run(List.of("-verbose:class"), Program.class, directory.resolve("s").toString()))
         .contains("io.miniredis.shaded.netty.")
@@ -175,6 +177,7 @@ class ShadedJarTest {
 
   /** The time of a first start is mostly that of loading classes. */
   @Test
+  @Tag("slow")
   void aFirstStartLoadsOnlyWhatItsFirstCommandNeeds(@TempDir Path directory) throws Exception {
     String log = run(List.of("-verbose:class"), Program.class, directory.resolve("s").toString());
     List<String> loaded = loaded(log);
@@ -196,6 +199,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void aSmallTestLoadsOnlyTheCommonCommandGroups() throws Exception {
     String log =
         run(List.of("-verbose:class"), SmallTestProgram.class, "SET k v", "HSET h f v", "DBSIZE");
@@ -210,6 +214,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void aScriptLoadsOnlyTheLuaLibrariesThatItUses() throws Exception {
     String log =
         run(List.of("-verbose:class"), SmallTestProgram.class, "EVAL return(math.abs(-7)) 0");
@@ -224,6 +229,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void mostClassesOfAStartAreNotCompressed() throws Exception {
     List<String> loaded = loaded(run(List.of("-verbose:class"), SmallTestProgram.class, "PING"));
     try (JarFile jar = new JarFile(JAR.toFile())) {

@@ -13,6 +13,7 @@ import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class DataDigestTest {
       """;
 
   @Test
+  @Tag("slow")
   void theDigestChangesWithTheContentButNotByASnapshot(@TempDir Path directory) throws IOException {
     try (MiniRedis server =
         MiniRedis.builder()

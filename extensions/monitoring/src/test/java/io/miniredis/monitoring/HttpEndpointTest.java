@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -102,6 +103,7 @@ class HttpEndpointTest {
   }
 
   @Test
+  @Tag("slow")
   void aReplyIsWholeAndEndsTheConnection() throws IOException {
     assertThat(ask(REQUEST))
         .startsWith("HTTP/1.1 200 OK\r\n")

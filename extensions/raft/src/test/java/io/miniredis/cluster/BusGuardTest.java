@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ class BusGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void theFirstPasswordWaitsForTheLastOpenNode() throws IOException {
     NodeAddress other = Addresses.next();
     members = List.of(self, other);
@@ -182,6 +184,7 @@ class BusGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void aStrangerGivesAnEmptyMemberNoSecretAndNoAddress() throws IOException {
     members = List.of(self, Addresses.next());
     MiniRedis empty = node(self, "cluster-secret bus").start();

@@ -6,6 +6,7 @@ import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
+  @Tag("slow")
   void theAppendOnlyFileHasARestoredIndexThatWasStillBeingBuilt(@TempDir Path directory) {
     MiniRedis.Builder builder =
         MiniRedis.builder().config("dir", directory.toString()).config("appendonly", "yes");

@@ -6,6 +6,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of docs/reference/search.md. The fuzzers' findings check the time of such inputs. */
@@ -27,6 +28,7 @@ class WorkLimitsTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void onlyALargeAndTangledPolygonIsTooComplex() {
     send("HSET", "small", "plane", slantedComb(1499));
     send("HSET", "large", "plane", slantedComb(8000));
@@ -55,6 +57,7 @@ class WorkLimitsTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void thePathsForOneDocumentShareTheBoundOnWork() {
     given("FT.CREATE json ON JSON SCHEMA $.n NUMERIC");
     send(

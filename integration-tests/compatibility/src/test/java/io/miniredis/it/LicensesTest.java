@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,6 +49,7 @@ class LicensesTest {
 
   @ParameterizedTest
   @MethodSource("jars")
+  @Tag("slow")
   void allForeignCodeIsFromAListedLibrary(Path jar) throws IOException {
     Set<String> listed = new HashSet<>();
     for (Library library : libraries(jar)) {

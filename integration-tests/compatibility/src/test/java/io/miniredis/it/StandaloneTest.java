@@ -27,6 +27,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aClusterNodeLogsTheLineThatScriptsWaitFor() {
     String busPort = Integer.toString(FreePorts.next());
     try (MiniRedisProcess server =
@@ -63,6 +64,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void settingsThatCannotBeMetAreOneWarningEach() {
     try (MiniRedisProcess server =
         MiniRedisProcess.start(
@@ -81,6 +83,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void sigtermEndsItCleanly() {
     try (MiniRedisProcess server = MiniRedisProcess.start()) {
       assertThat(server.terminate()).isZero();
@@ -89,6 +92,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aTakenPortIsOneClearLine() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(taken.getLocalPort());
@@ -128,6 +132,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void anUnknownSettingIsNamedAndRefused() {
     try (MiniRedisProcess server = MiniRedisProcess.launch("--no-such-setting", "1")) {
       assertThat(server.awaitExit()).isEqualTo(1);
@@ -136,6 +141,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aBadValueIsNamedAndRefused() {
     try (MiniRedisProcess server = MiniRedisProcess.launch("--maxclients", "many")) {
       assertThat(server.awaitExit()).isEqualTo(1);
@@ -144,6 +150,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aMissingConfigurationFileIsNamed() {
     Path absent = Path.of("no-such-directory", "redis.conf");
     try (MiniRedisProcess server = MiniRedisProcess.launchWithFile(absent)) {
@@ -153,6 +160,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aConfigurationFileOfRedisIsReadAndTheCommandLineWins(@TempDir Path directory)
       throws IOException {
     Path file =

@@ -9,6 +9,7 @@ import io.miniredis.server.engine.spec.KeySpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,6 +75,7 @@ class KeywordKeysTest {
 
   @ParameterizedTest
   @MethodSource("cases")
+  @Tag("slow")
   void noSequenceOfOptionsReachesAForbiddenKey(Case each) {
     LocalEngine local = new LocalEngine();
     LocalEngine.Client admin = local.client();

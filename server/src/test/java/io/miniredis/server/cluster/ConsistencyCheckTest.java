@@ -15,6 +15,7 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -102,6 +103,7 @@ class ConsistencyCheckTest {
   }
 
   @Test
+  @Tag("slow")
   void aMajorityThatOnlyASnapshotHasDelayedStillRepairs() {
     EmbeddedReplicationGroup group = groups.start();
     group.execute("SET", "k", "right");
@@ -131,6 +133,7 @@ class ConsistencyCheckTest {
   }
 
   @Test
+  @Tag("slow")
   void eachShardOfAClusterChecksAndRepairsItsOwnMembers() {
     EmbeddedCluster cluster = clusters.start(2, 2);
     cluster.execute("SET", "a", "right");

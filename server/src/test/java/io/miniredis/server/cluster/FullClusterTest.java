@@ -8,6 +8,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.LiveHeap;
 import io.miniredis.testkit.TestClient;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +20,7 @@ class FullClusterTest {
   private final Random random = new Random(30);
 
   @Test
+  @Tag("slow")
   void theLogAndItsSnapshotStayOffTheHeapAndRestoreANode() {
     EmbeddedCluster cluster = nodes.start(1, 1, "cluster-snapshot-log-size 30mb");
     TestClient client = nodes.client(0);
@@ -35,6 +37,7 @@ class FullClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void aValueThatCannotBeCopiedStaysAtItsSource() {
     nodes.start(MiniRedis.cluster(2).heapLimit(64 * MB));
     TestClient client = nodes.client(0);

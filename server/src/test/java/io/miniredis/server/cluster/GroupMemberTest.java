@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +145,7 @@ class GroupMemberTest {
   }
 
   @Test
+  @Tag("slow")
   void aWriteIsRefusedIfTheHeapHasNoRoomForItsEntries() {
     MemoryBudget memory = server.engine().memory();
     int size = 4 << 20;

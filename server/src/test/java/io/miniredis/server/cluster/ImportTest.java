@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class ImportTest {
   private final ManualLog log = new ManualLog();
 
   @Test
+  @Tag("slow")
   void aBackupNeedsNoRoomBesideItsKeys() throws IOException {
     Random random = new Random(34);
     byte[] bytes = new byte[5000];

@@ -302,6 +302,7 @@ class ReadGateTest {
   }
 
   @Test
+  @Tag("slow")
   void soHasItsFinalSave() throws IOException {
     followALeader();
     write("SET k new");

@@ -9,6 +9,7 @@ import io.miniredis.testkit.ConcurrentChanges;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ class SharedSettingsTest {
   }
 
   @Test
+  @Tag("slow")
   void everyOneOfAThousandConcurrentChangesOfAUserIsInForce() {
     EmbeddedReplicationGroup group = nodes.start();
 
@@ -172,6 +174,7 @@ class SharedSettingsTest {
   }
 
   @Test
+  @Tag("slow")
   void aMemberThatWasCutOffDisconnectsWhoeverUsedTheRevokedPassword() {
     EmbeddedReplicationGroup group = nodes.start();
     group.execute("ACL", "SETUSER", "app", "on", ">leaked", "+@all");
@@ -188,6 +191,7 @@ class SharedSettingsTest {
   }
 
   @Test
+  @Tag("slow")
   void aShardThatWasCutOffDisconnectsWhoeverUsedTheRevokedPassword() {
     EmbeddedCluster cluster = shards.start(2, 0);
     shards.send(0, "ACL SETUSER app on >leaked +@all");

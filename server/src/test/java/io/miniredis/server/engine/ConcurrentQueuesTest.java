@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,6 +23,7 @@ class ConcurrentQueuesTest {
   @RegisterExtension final TestServer server = new TestServer("io-threads 4");
 
   @Test
+  @Tag("slow")
   void everyJobIsDeliveredOnceAndThoseOfAProducerInOrder() {
     server.client().send("Q.CREATE", "a", "MAXSIZE", "5");
     server.client().send("Q.CREATE", "b", "MAXSIZE", "3");
@@ -63,6 +65,7 @@ class ConcurrentQueuesTest {
   }
 
   @Test
+  @Tag("slow")
   void everyJobIsDoneOrDeadThoughManyFailAndDeadOnesGoToOtherShards() {
     String[] queues = {"q1", "q2", "q3"};
     for (String queue : queues) {

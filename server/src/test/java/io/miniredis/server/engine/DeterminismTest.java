@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Engines under a simulated scheduler depend on nothing but its seed. */
@@ -33,6 +34,7 @@ class DeterminismTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedRepeatsARunInAnotherJvm() {
     String output = Launcher.mainClass(DeterminismTest.class, SEED).separateErrors().run();
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -35,6 +36,7 @@ class LinearizabilityTest {
   private Set<Map<String, String>> states = Set.of(Map.of());
 
   @Test
+  @Tag("slow")
   void everyHistoryHasAnOrder() {
     CyclicBarrier rounds = new CyclicBarrier(CLIENTS, this::check);
     new ConcurrentClients(server)

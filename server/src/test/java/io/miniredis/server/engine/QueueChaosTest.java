@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,6 +46,7 @@ class QueueChaosTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"FIFO", "LIFO", "PRIORITY"})
+  @Tag("slow")
   void noJobIsLostAndNoneIsWithTwo(String order) {
     operator.send("Q.CREATE q0 MAXSIZE 3 LEASE 50 MAXDELIVERIES 0 BACKOFF 0 ORDER " + order);
     operator.send(

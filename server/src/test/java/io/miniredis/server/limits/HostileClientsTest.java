@@ -9,6 +9,7 @@ import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -57,6 +58,7 @@ class HostileClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void idleConnectionsCostLittle() {
     List<TestClient> idle = new ArrayList<>();
     for (int i = 0; i < SOME; i++) {
@@ -113,6 +115,7 @@ class HostileClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatReadsNoRepliesIsNotReadFromAnyMore() throws InterruptedException {
     TestClient greedy = server.clientWithSmallBuffer();
     String batch = TestClient.encode("GET", "large").repeat(1000);

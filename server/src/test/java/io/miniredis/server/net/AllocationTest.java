@@ -63,6 +63,7 @@ class AllocationTest {
   }
 
   @Test
+  @Tag("slow")
   void commandsCostNothing() {
     Map<String, Double> costs = new LinkedHashMap<>();
     for (String command :
@@ -136,12 +137,14 @@ class AllocationTest {
   }
 
   @Test
+  @Tag("slow")
   void queuesCostTheirJobs() {
     server.client().send("Q.CREATE", "q", "RESULTS", "0");
     assertEachJobCosts(JOB);
   }
 
   @Test
+  @Tag("slow")
   void theHistoryOfAQueueCostsItsRecords() {
     server.client().send("Q.CREATE", "q", "HISTORYBYTES", "10000");
     assertEachJobCosts(
@@ -159,6 +162,7 @@ class AllocationTest {
   }
 
   @Test
+  @Tag("slow")
   void anExpiredKeyCostsNothing() {
     TestClient client = server.client();
     for (int i = 0; i < 50_000; i++) {
@@ -188,6 +192,7 @@ class AllocationTest {
    * number. The lookup, the call and its commands cost nothing.
    */
   @Test
+  @Tag("slow")
   void aKnownScriptCostsItsValues() {
     assertThat(loop.bytesFor(ROUNDS, FEW, "EVAL", "return 1", "0")).isLessThan(STRAY);
     double keys = loop.bytesFor(ROUNDS, FEW, "EVAL", "return 1", "1", "number");

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,6 +31,7 @@ class BackPressureTest {
   @RegisterExtension final TestServer server = new TestServer();
 
   @Test
+  @Tag("slow")
   void aPeerThatReadsNothingIsNotReadFromAndGetsAllRepliesInTheEnd() throws Exception {
     int gets = 200_000;
     int values = 10;
@@ -84,6 +86,7 @@ class BackPressureTest {
   }
 
   @Test
+  @Tag("slow")
   void aThousandHalfCommandsAreHeldInLittleMemory() throws IOException {
     int peers = 1_000;
     byte[] command = TestClient.encode("SET", "key", "value").getBytes(StandardCharsets.US_ASCII);
@@ -125,6 +128,7 @@ class BackPressureTest {
 
   @Test
   @SuppressWarnings("UnusedVariable") // emptied, so that the test itself holds nothing large
+  @Tag("slow")
   void largeBuffersAreReleased() {
     TestClient client = server.client();
     client.send("PING");

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,6 +23,7 @@ class ClientsUnderLoadTest {
   private final AtomicInteger killed = new AtomicInteger();
 
   @Test
+  @Tag("slow")
   void nothingIsLostDoubledOrLeftBehind() {
     AtomicInteger finished = new AtomicInteger();
     new ConcurrentClients(server)

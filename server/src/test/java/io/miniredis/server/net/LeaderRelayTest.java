@@ -25,6 +25,7 @@ class LeaderRelayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"auto", "nio"})
+  @Tag("slow")
   void everyNodeServesTheLeadersDataWithTheStateOfAConnection(String transport) {
     group = fixture.start("transport " + transport, "requirepass secret");
     String large = "x".repeat(3_000_000);

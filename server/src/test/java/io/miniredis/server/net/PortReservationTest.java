@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -64,6 +65,7 @@ class PortReservationTest {
 
   /** A process that is starting has a copy of the socket, which goes on listening. */
   @Test
+  @Tag("slow")
   void aPortCanBeOpenedAgainWhileTheJvmStartsProcesses() throws IOException {
     CompletableFuture<Void> processes =
         CompletableFuture.runAsync(

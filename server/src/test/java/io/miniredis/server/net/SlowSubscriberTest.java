@@ -9,6 +9,7 @@ import io.miniredis.testkit.TestClient;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow subscribers are disconnected, without any effect on publishers and other clients. */
@@ -76,6 +77,7 @@ class SlowSubscriberTest {
   }
 
   @Test
+  @Tag("slow")
   void isNotCutWhileItReads() {
     try (TestServer server = server("2000000 300000 1")) {
       TestClient reader = server.client();
@@ -135,6 +137,7 @@ class SlowSubscriberTest {
    * A busy event loop keeps its mailbox; publishers to it wait when it is full, and others do not.
    */
   @Test
+  @Tag("slow")
   void publishersWaitForALoopThatIsFarBehind() throws Exception {
     try (TestServer server = new TestServer("io-threads 2").start()) {
       TestClient subscriber = server.client();

@@ -21,6 +21,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class TlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  @Tag("slow")
   void largeRepliesAndPipelinesGoThrough(String protocol) {
     String large = "x".repeat(400_000);
     try (TestServer server = server("tls-protocols " + protocol)) {
@@ -133,6 +135,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatReadsNothingIsPausedAndCanBeKilled() {
     try (TestServer server = server()) {
       TestClient admin = server.client();

@@ -61,6 +61,7 @@ class UnixSocketTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nio", "auto"})
+  @Tag("slow")
   void largeRepliesAndPipelinesGoThrough(String transport) {
     String large = "x".repeat(3_000_000);
     try (TestServer server = server("transport " + transport);

@@ -50,6 +50,7 @@ class AbortedSnapshotTest {
   }
 
   @Test
+  @Tag("slow")
   void saveTriesAgainWhileWritesWait() throws IOException {
     startSlow();
     CompletableFuture<Boolean> saved = CompletableFuture.supplyAsync(persistence::saveInTurn);

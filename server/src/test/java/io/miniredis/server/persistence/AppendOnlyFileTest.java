@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -256,6 +257,7 @@ class AppendOnlyFileTest {
 
   /** Each command reserves memory before it allocates, and releases it. */
   @Test
+  @Tag("slow")
   void loadingLeavesNoMemoryReserved() throws Exception {
     MiniRedis server = start();
     TestClient client = client(server);
@@ -470,6 +472,7 @@ class AppendOnlyFileTest {
 
   /** Clients may send that many, and the effects of one command may be as long. */
   @Test
+  @Tag("slow")
   void aCommandWithMoreThanAMillionArgumentsIsReplayed() {
     TestClient client = client(start());
     String[] push = new String[2 + (1 << 20)];

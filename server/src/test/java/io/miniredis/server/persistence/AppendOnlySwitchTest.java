@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -141,6 +142,7 @@ class AppendOnlySwitchTest {
   }
 
   @Test
+  @Tag("slow")
   void switchingLosesNoData() throws Exception {
     System.out.println("seed " + seed);
     persistence.start();

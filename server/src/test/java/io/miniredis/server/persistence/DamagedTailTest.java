@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -167,6 +168,7 @@ class DamagedTailTest {
   }
 
   @Test
+  @Tag("slow")
   void eachFlippedBitOfTheLastBatchIsRefusedAlthoughItsValueHasZeros() throws IOException {
     String file = run("SET a 1", "SETRANGE b 0 x@x" + "\0".repeat(40) + "x");
     assertThat(file).contains("\0".repeat(40));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ class EvictionWhileLoadingTest {
           volatile-lru | SET k# y                            | STRLEN k# | :1
           volatile-lru | PERSIST k#;PEXPIREAT k# 4102444800000 | STRLEN k# | :0 :20000
           """)
+  @Tag("slow")
   void laterCommandsLeaveNoWrongValue(String policy, String commands, String query, String replies)
       throws IOException {
     writeCommands(commands);

@@ -1,11 +1,13 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.testing.ExtremePayloads;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Files load again, whatever numbers RESTORE has put into a value. */
 class ExtremeNumbersTest {
   @Test
+  @Tag("slow")
   void queues() {
     ExtremePayloads.check(
         "Q.CREATE k DEADLETTER d DEDUP 5 BACKOFF 0; Q.MPUT k VALUES 2 a b; Q.PUT k c ID j; Q.GET k; Q.PUT k d DELAY 500; Q.REPEAT k r EVERY 900 p",
@@ -13,6 +15,7 @@ class ExtremeNumbersTest {
   }
 
   @Test
+  @Tag("slow")
   void streams() {
     ExtremePayloads.check(
         "XADD k 1-1 f v; XADD k 2-1 f v; XADD k IDMP p m * f v; XGROUP CREATE k g 0; XREADGROUP GROUP g c COUNT 1 STREAMS k >",

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -134,6 +135,7 @@ class FailingOperationsTest {
   }
 
   @Test
+  @Tag("slow")
   void aSingleFailureLosesNoAcknowledgedChange() throws Exception {
     System.out.println("seed " + seed);
     int operation = 1;

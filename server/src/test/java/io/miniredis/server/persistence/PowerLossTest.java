@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,7 @@ class PowerLossTest {
   }
 
   @Test
+  @Tag("slow")
   void withAlwaysNoAcknowledgedChangeIsLost() throws Exception {
     System.out.println("seed " + seed);
     client.send("CONFIG SET appendfsync always");
@@ -161,6 +163,7 @@ class PowerLossTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"everysec", "no"})
+  @Tag("slow")
   void withoutAlwaysTheFilesStillHaveTheStateOfOneMoment(String policy) throws Exception {
     System.out.println("seed " + seed);
     client.send("CONFIG SET appendfsync " + policy);
@@ -186,6 +189,7 @@ class PowerLossTest {
 
   /** The guarantee of everysec, with a disk that is fast enough. */
   @Test
+  @Tag("slow")
   void withEverysecAtMostTwoSecondsAreLost() throws Exception {
     System.out.println("seed " + seed);
     client.send("CONFIG SET appendfsync everysec");
@@ -286,6 +290,7 @@ class PowerLossTest {
 
   /** A second power failure, while the server starts after the first. */
   @Test
+  @Tag("slow")
   void aPowerFailureWhileLoadingLosesNothing() throws Exception {
     System.out.println("seed " + seed);
     digests.add(digest(client));
@@ -331,6 +336,7 @@ class PowerLossTest {
 
   /** The snapshot is the old one or the new one, and the new one after the reply to SAVE. */
   @Test
+  @Tag("slow")
   void aSnapshotIsTheOldOneOrTheNewOne() throws Exception {
     System.out.println("seed " + seed);
     Persistence persistence = local.persistenceOn(disk);

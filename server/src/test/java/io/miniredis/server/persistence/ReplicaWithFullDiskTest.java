@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -68,6 +69,7 @@ class ReplicaWithFullDiskTest {
   }
 
   @Test
+  @Tag("slow")
   void itFollowsWithinItsHeapAcknowledgesNoFsyncAndRewritesTheFileWhenThereIsRoom()
       throws IOException {
     persistence.start();

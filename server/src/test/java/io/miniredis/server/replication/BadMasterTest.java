@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,7 @@ class BadMasterTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aMasterThatHangsIsTriedAgainWithoutAnotherLine() throws IOException {
     FakeMaster master = fakeMaster(FULL + "$100\r\nREDIS", "");
     MiniRedis replica = replicaWithOldData(master.port(), "repl-timeout 1");
@@ -176,6 +178,7 @@ class BadMasterTest extends ReplicationTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"appendonly yes", "save 3600 1"})
+  @Tag("slow")
   void aSnapshotThatExceedsTheHeapOnlyWhenLoadedLeavesTheOldDataAndItsFiles(
       String files, @TempDir Path directory) {
     MiniRedis master = server();

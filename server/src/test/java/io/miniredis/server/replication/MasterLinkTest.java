@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -238,6 +239,7 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void withFsyncAlwaysTheLinkIsUpOnlyWhenTheFilesHaveTheNewData(@TempDir Path directory) {
     run(master, "DEBUG POPULATE 20");
     MiniRedis replica =
@@ -250,6 +252,7 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaTakesAllThatAMasterWithTheSameHeapTakes() {
     MiniRedis small = closing(builder().heapLimit(16 << 20).start());
     MiniRedis replica = closing(builder().heapLimit(16 << 20).replicaOf(small).start());

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +125,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aNewLimitOfTheLagHoldsForTheNextWrite() {
     MiniRedis master = server("min-replicas-to-write 1", "min-replicas-max-lag 1");
     foreignReplica(master); // it acknowledges nothing
@@ -228,6 +230,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void theBacklogCountsForTheHeapAndYieldsToData() {
     MiniRedis master = closing(builder("repl-backlog-size 1gb").heapLimit(32 << 20).start());
     MiniRedis replica = closing(builder().heapLimit(32 << 20).replicaOf(master).start());
@@ -283,6 +286,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void theLeaderOfAGroupFeedsAReplicaUntilItsLeadershipEnds() {
     EmbeddedReplicationGroup group =
         closing(MiniRedis.replicationGroup(3).config("enable-debug-command", "yes").start());

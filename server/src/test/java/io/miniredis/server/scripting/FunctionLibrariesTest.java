@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Function libraries without a server. */
@@ -176,6 +177,7 @@ class FunctionLibrariesTest {
   }
 
   @Test
+  @Tag("slow")
   void failedLibrariesAreReleased() {
     for (int i = 0; i < 100; i++) {
       assertThatThrownBy(

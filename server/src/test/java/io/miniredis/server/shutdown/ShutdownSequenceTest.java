@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ class ShutdownSequenceTest {
   }
 
   @Test
+  @Tag("slow")
   void changesOfAnEndlessScriptAreNotSaved() {
     for (String append : List.of("no", "yes")) {
       boolean[] failed = {false};

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,6 +147,7 @@ class TcpBusTest {
   }
 
   @Test
+  @Tag("slow")
   void aNewAuthorityFailsNoRequestAndClosesTheConnectionsOfTheOldOne() throws Exception {
     X509Bundle old = authority("old");
     X509Bundle next = authority("next");
@@ -177,6 +179,7 @@ class TcpBusTest {
   }
 
   @Test
+  @Tag("slow")
   void aConnectionThatIsNeverIdleIsRenewedToo() throws Exception {
     X509Bundle authority = authority("ours");
     Config config = tls(authority, authority);
@@ -200,6 +203,7 @@ class TcpBusTest {
   }
 
   @Test
+  @Tag("slow")
   void aConnectionStaysIfThePeerRefusesTheNewCertificate() throws Exception {
     X509Bundle ours = authority("ours");
     Config config = tls(ours, ours);
@@ -254,6 +258,7 @@ class TcpBusTest {
   }
 
   @Test
+  @Tag("slow")
   void tlsDemandsATrustedCertificateEvenIfClientsNeedNone() throws Exception {
     X509Bundle ours = authority("ours");
     assertRefused(tls(ours, ours), tls(authority("theirs"), ours));

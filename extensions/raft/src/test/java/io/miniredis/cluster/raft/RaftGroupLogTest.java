@@ -86,6 +86,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aPowerCutOfAllMembersLosesNoCommittedEntry() throws IOException {
     Random random = new Random(Long.getLong("seed", 21));
     Set<String> committed = new HashSet<>();
@@ -144,6 +145,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void anEmptiedMemberCopiesTheSnapshotWhileTheLeaderKeepsItsLog() throws IOException {
     startGroup();
     snapshot(1);
@@ -169,6 +171,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aCopiedSnapshotIsDeletedOnceThereIsANewerOne() throws IOException {
     startGroup();
     snapshot(1);
@@ -206,6 +209,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aMemberRefusesASnapshotThatWasDamagedOnTheLeader() throws IOException {
     startGroup();
     snapshot(1);
@@ -244,6 +248,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeaderWithoutAMajorityConfirmsNothing() throws IOException {
     startGroup();
     long term = makeLeader(a);
@@ -273,6 +278,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeAtANewAddressReplacesADeadOne() throws IOException {
     startGroup();
     commit(group, "one");
@@ -293,6 +299,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void forcedRecoveryGoesOnWithTheLastCopy() throws IOException {
     startGroup();
     commit(group, "one");
@@ -327,6 +334,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void membersWhoseDisksHangAcrossAnElectionStillAnswerOnTheBus() throws IOException {
     startGroup();
     for (TestMember stalled : List.of(a, c)) { // the leader, and then a follower
@@ -357,6 +365,7 @@ class RaftGroupLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeaderWithAFailingDiskLeavesAndTheOthersGoOn() throws IOException {
     startGroup();
     makeLeader(a);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ class SegmentedLogTest {
   private final NavigableMap<Long, String> allowed = new TreeMap<>();
 
   @Test
+  @Tag("slow")
   void aPowerCutAtAnyMomentKeepsSyncedRecordsAndRevivesNoDroppedOne() throws IOException {
     VolatileDisk disk = new VolatileDisk();
     SegmentedLog.create(disk, directory);

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster of three shards replies as the single server of the base class does. */
@@ -177,6 +178,7 @@ class SearchInClusterTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aReplyMayBeLargerThanAMessageOfTheBus() {
     for (String key : List.of("h:{a}", "h:{b}", "h:{c}")) {
       cluster.execute("HSET", key, "g", "large", "other", key.repeat(300_000));

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +55,7 @@ class WorkingMemoryTest extends SearchTestBase {
 
   @ParameterizedTest(name = "{index}")
   @MethodSource
+  @Tag("slow")
   void tooLarge(String query) {
     assertThat(send(query)).startsWith(OOM);
     assertThat(send("FT.SEARCH idx aa LIMIT 0 0")).isEqualTo("[:100]");
@@ -82,6 +84,7 @@ class WorkingMemoryTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void pagesOfACursorDoNotAddUp() {
     String page = send("FT.AGGREGATE idx * LOAD 1 big WITHCURSOR COUNT 10");
     String id = page.substring(page.lastIndexOf(':') + 1, page.length() - 1);

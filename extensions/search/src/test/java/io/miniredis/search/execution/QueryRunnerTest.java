@@ -137,6 +137,7 @@ class QueryRunnerTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatDisconnectsEndsItsQuery() {
     String longer = WORD_COUNT + " TIMEOUT 0";
     send(longer.split(" "));
@@ -281,6 +282,7 @@ class QueryRunnerTest extends SearchTestBase {
         "FT.SEARCH vectors @v:[VECTOR_RANGE~1~$q] DIALECT 2",
         "FT.HYBRID vectors SEARCH * VSIM @v $q"
       })
+  @Tag("slow")
   void aTimeoutEndsTheSearchOfVectors(String query) {
     given(
         "FT.CREATE vectors PREFIX 1 v SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 8192 DISTANCE_METRIC L2");

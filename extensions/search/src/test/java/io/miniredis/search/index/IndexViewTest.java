@@ -8,6 +8,7 @@ import io.miniredis.testkit.Await;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ class IndexViewTest extends SearchTestBase {
           "* SORTBY g DESC LIMIT 3 4");
 
   @Test
+  @Tag("slow")
   void aQueryCostsItsPageIfTheCountIsKnownOrNotWanted() {
     given("FT.CREATE idx SCHEMA t TEXT g TAG SORTABLE n NUMERIC SORTABLE");
     givenDocuments(20_000);

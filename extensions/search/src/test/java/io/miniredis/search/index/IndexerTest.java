@@ -11,6 +11,7 @@ import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -160,6 +161,7 @@ class IndexerTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void otherClientsRunWhileTheDocumentsAreDeleted() {
     restart("appendonly yes", "io-threads 2"); // the gate stops only the loop of the dropper
     givenDocuments(10_000);

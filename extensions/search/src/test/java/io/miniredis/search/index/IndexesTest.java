@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class IndexesTest extends SearchTestBase {
@@ -219,6 +220,7 @@ class IndexesTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void resultsEqualAModelThroughMergesAndPurges() {
     given(CREATE);
     Map<String, Integer> model = new LinkedHashMap<>();

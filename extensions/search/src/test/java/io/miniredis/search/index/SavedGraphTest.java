@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ class SavedGraphTest extends SearchTestBase {
     "60, restored the graph",
     "1000, 'has lost too many of its vectors, so it is rebuilt'"
   })
+  @Tag("slow")
   void vectorsThatHaveExpiredAreDroppedFromTheGraph(int expired, String line) {
     indexVectors();
     given("EVAL \"for i=0," + expired + "-1 do redis.call('EXPIRE',i,10) end\" 0", "SAVE");
@@ -128,6 +130,7 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aDamagedGraphIsRebuiltWithALineInTheLog() throws IOException {
     restart(PLAIN_FILES);
     indexVectors();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class VectorFieldTest extends SearchTestBase {
 
   @ParameterizedTest
   @ValueSource(floats = {0, 0.1f})
+  @Tag("slow")
   void manyEqualVectorsHideNoOthers(float placeholder) {
     given(
         "FT.CREATE idx SCHEMA v VECTOR HNSW 8 TYPE FLOAT32 DIM 16 DISTANCE_METRIC L2 EF_CONSTRUCTION 40");

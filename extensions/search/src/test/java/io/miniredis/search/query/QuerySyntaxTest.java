@@ -6,6 +6,7 @@ import io.miniredis.search.SearchTestBase;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QuerySyntaxTest extends SearchTestBase {
@@ -170,6 +171,7 @@ class QuerySyntaxTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void randomQueriesGetAResultOrASearchError() {
     String[] parts =
         ("(,),(,),{,},[,],|,-,~,*,%,\",',w',\\, , , ,red,the,sho,1,inf,$n,@title:,@tags:{,"

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class CompactionRulesWhileLoadingTest {
         "TS.MADD source 1 1 first 1 1;TS.ADD source 11 1",
         "TS.CREATERULE source first AGGREGATION sum 10;TS.ADD source 1 1;TS.ADD source 11 1"
       })
+  @Tag("slow")
   void theLoadFailsIfASkippedCommandTakesTheSourceOfARule(String commands) throws IOException {
     List<String> log = new ArrayList<>(List.of("TS.CREATE first", "PEXPIREAT first 4000000000000"));
     for (int i = 0; i < 300; i++) {

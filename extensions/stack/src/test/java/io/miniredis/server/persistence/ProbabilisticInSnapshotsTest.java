@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class ProbabilisticInSnapshotsTest {
     "TOPK.RESERVE k 1 99999 2 0.9, TOPK.ADD k y",
     "TOPK.RESERVE k 1 99999 2 0.9, TOPK.INCRBY k y 1"
   })
+  @Tag("slow")
   void aWriteLeavesTheTablesOfAFilterOrSketchToTheSnapshot(String creation, String change)
       throws IOException {
     send(creation);

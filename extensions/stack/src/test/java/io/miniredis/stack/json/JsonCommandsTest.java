@@ -8,6 +8,7 @@ import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JsonCommandsTest extends TranscriptTest {
@@ -144,6 +145,7 @@ class JsonCommandsTest extends TranscriptTest {
   }
 
   @Test
+  @Tag("slow")
   void thePathsOfOneCommandShareTheBoundOnWork() {
     send("JSON.SET k $ [" + ("[\"" + "x".repeat(1000) + "\"],").repeat(99) + "0]");
     assertThat(send("JSON.GET k" + paths(100, "$..a"))).contains("\"$..a99\":[]");
@@ -155,6 +157,7 @@ class JsonCommandsTest extends TranscriptTest {
   }
 
   @Test
+  @Tag("slow")
   void aComparisonCountsAtEveryLevelOfNesting() {
     String nested = "[".repeat(120) + "1" + ",1,1,1]".repeat(120);
     send("JSON.SET k $ [" + nested + "]");
@@ -168,6 +171,7 @@ class JsonCommandsTest extends TranscriptTest {
 
   /** Searching each time would take minutes. */
   @Test
+  @Tag("slow")
   void aRepeatedKeyOrArrayIsSearchedOnlyOnceMore() {
     send("JSON.SET k $ [[" + "0,".repeat(300_000) + "1],[1]]");
     send("JSON.SET other $ [[2]]");

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -84,6 +85,7 @@ class JsonWorkingMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void readsOfAScriptOrTransactionDoNotAddUp() {
     String script = "for\ti=1,10\tdo\tredis.call('JSON.TYPE','j','.a[:20000]')end";
     assertThat(client.send("EVAL " + script + " 0")).isEqualTo("nil");

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ class TimeSeriesExchangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"COMPRESSED", "UNCOMPRESSED"})
+  @Tag("slow")
   void aReloadAfterEveryFewWritesChangesNothing(String encoding) {
     Random random = new Random(Long.getLong("seed", 1));
     try (TestServer reloaded = start();

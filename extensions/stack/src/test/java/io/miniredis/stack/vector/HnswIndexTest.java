@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +57,7 @@ class HnswIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void recallSurvivesTheReplacementOfAllVectorsAndTheRemovalOfMost() {
     for (int id = 0; id < SIZE; id++) {
       index.remove(id);
@@ -97,6 +99,7 @@ class HnswIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void removalsFreeAllMemoryAndLeaveACopyAlone() {
     assertThat(index.heapBytes() / SIZE).isBetween(130L, 180L);
     IntStream.range(0, SIZE).forEach(index::remove);

@@ -9,6 +9,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +70,7 @@ class CronAsInSpringTest {
         " @yearly ",
         "@annually"
       })
+  @Tag("slow")
   void documentedExpressionsHaveSpringsTimes(String expression) {
     for (String zone : ZONES) {
       for (int i = 0; i < 10; i++) {
@@ -79,6 +81,7 @@ class CronAsInSpringTest {
   }
 
   @Test
+  @Tag("slow")
   void randomExpressionsHaveSpringsTimes() {
     for (int i = 0; i < 3000; i++) {
       String ofMonth =

@@ -46,6 +46,7 @@ class RandomAppendOnlyTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
+  @Tag("slow")
   void loadedAgainItGivesTheSameData(String kind) throws Exception {
     checkSequences(kind, null);
   }

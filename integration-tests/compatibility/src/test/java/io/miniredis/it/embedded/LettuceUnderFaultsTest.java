@@ -30,6 +30,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -140,6 +141,7 @@ class LettuceUnderFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void aLostReplyIsATimeoutUntilTheFaultEnds() {
     StatefulRedisConnection<String, String> connection = impatient();
     RedisCommands<String, String> redis = connection.sync();

@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.engine.memory.DiskQuota;
 import java.util.Base64;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replication group on disks of 8 MiB, which have room for about 1.5 MiB of data. */
@@ -69,6 +70,7 @@ class DiskSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void overwritesGoOnSinceTheLogIsCompactedEarly() {
     onSmallDisks(
         simulation -> {
@@ -81,6 +83,7 @@ class DiskSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void fullDisksRefuseOnlyWhatAddsDataAlsoAfterARestart() {
     onSmallDisks(
         simulation -> {
@@ -109,6 +112,7 @@ class DiskSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void aFloodOfDeletionsWaitsForSnapshots() {
     onSmallDisks(
         simulation -> {
@@ -163,6 +167,7 @@ class DiskSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeaderHandsOverForAWriteThatFitsOnlyOnTheOthers() {
     Scenario.play(
         simulation -> {
@@ -184,6 +189,7 @@ class DiskSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void aSmallFollowerCatchesUpWhenTheDataFitsAgain() {
     Scenario.play(
         simulation -> {
@@ -204,6 +210,7 @@ class DiskSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutRoomForASnapshotDeletionsUseUpTheReserveAndThenOnlyReadsWork() {
     Scenario.play(
         simulation -> {

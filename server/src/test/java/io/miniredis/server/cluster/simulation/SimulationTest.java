@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ class SimulationTest {
   private static final int SECONDS = 22;
 
   @Test
+  @Tag("slow")
   void everySeedHolds() {
     long first = Long.getLong("seed", 1);
     Seeds seeds = new Seeds();
@@ -34,6 +36,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedRepeatsItsTraceAlsoInAnotherJvm() throws IOException, InterruptedException {
     long seed = 2; // a cluster
     Process other =

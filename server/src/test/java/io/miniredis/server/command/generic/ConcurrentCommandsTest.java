@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -74,6 +75,7 @@ class ConcurrentCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void aMovedKeyIsInOneDatabase() throws Exception {
     server.client().send("SET", "k", "v");
     TestClient mover = server.client();
@@ -108,6 +110,7 @@ class ConcurrentCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void copiesInBothDirectionsNeverWaitForEachOther() throws Exception {
     server.client().pipeline("SADD x 1 2 3", "SADD y 4 5 6");
     together(
@@ -119,6 +122,7 @@ class ConcurrentCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void nobodyIsForgottenInAPause() throws Exception {
     AtomicBoolean done = new AtomicBoolean();
     TestClient pausing = server.client();

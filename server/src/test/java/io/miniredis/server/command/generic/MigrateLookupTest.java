@@ -12,6 +12,7 @@ import io.miniredis.testkit.TestClient;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,6 +42,7 @@ class MigrateLookupTest {
   }
 
   @Test
+  @Tag("slow")
   void theTimeoutEndsALookupThatHangs() {
     try (MiniRedis server =
             EngineAccess.scheduler(MiniRedis.builder().port(0), new SlowDns()).start();

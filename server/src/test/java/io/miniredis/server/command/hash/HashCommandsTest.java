@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.testing.LineTest;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HashCommandsTest extends LineTest {
@@ -65,6 +66,7 @@ class HashCommandsTest extends LineTest {
   }
 
   @Test
+  @Tag("slow")
   void aShortRequestCannotMakeAReplyOfAnySize() {
     client.send("HSET", "h", "a", "v".repeat(1 << 20));
     assertThat(send("HRANDFIELD h -9000000 WITHVALUES"))
@@ -73,6 +75,7 @@ class HashCommandsTest extends LineTest {
   }
 
   @Test
+  @Tag("slow")
   void aScanReturnsEveryFieldOfALargeHashDespiteChanges() {
     for (int i = 0; i < 1000; i++) {
       send("HSET h f" + i + " " + i);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,6 +31,7 @@ class ConcurrentPubSubTest {
    * and only between their two confirmations.
    */
   @Test
+  @Tag("slow")
   void eachPublishersMessagesArriveInOrderAndNoneIsLost() {
     AtomicInteger ready = new AtomicInteger();
     AtomicInteger names = new AtomicInteger();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -346,6 +347,7 @@ class QueueStepsTest extends QueueTestBase {
   }
 
   @Test
+  @Tag("slow")
   void stepsHaveLimits() {
     String half = "x".repeat(JobFlow.MAX_SIZE / 2);
     assertThat(gather("c VALUES 10001" + " a".repeat(10_001))).contains("at most 10000 children");

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SetCommandsTest extends LineTest {
@@ -62,6 +63,7 @@ class SetCommandsTest extends LineTest {
   }
 
   @Test
+  @Tag("slow")
   void combinationsAreThoseOfSets() {
     long seed = Long.getLong("seed", 1);
     System.out.println("SetCommandsTest: -Dseed=" + seed);

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -56,6 +57,7 @@ class ZRandMemberTest {
   }
 
   @Test
+  @Tag("slow")
   void aShortRequestCannotMakeAReplyOfAnySize() {
     client.send("ZADD", "long", "1", "v".repeat(1 << 20));
     assertThat(send("ZRANDMEMBER long -9000000")).isEqualTo("-ERR the reply would be too large");

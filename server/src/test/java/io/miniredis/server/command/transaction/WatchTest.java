@@ -8,6 +8,7 @@ import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -224,6 +225,7 @@ class WatchTest {
   }
 
   @Test
+  @Tag("slow")
   void oneWatchesManyKeys() {
     String[] keys = new String[100_001];
     keys[0] = "WATCH";

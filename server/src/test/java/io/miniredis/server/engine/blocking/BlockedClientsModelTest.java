@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,11 +32,13 @@ class BlockedClientsModelTest {
   private int next = 9; // smaller numbers are scores
 
   @Test
+  @Tag("slow")
   void everyElementOfAListIsPoppedOnce() {
     play(this::waitForLists, this::pushToLists, List.of("LRANGE %s 0 -1"));
   }
 
   @Test
+  @Tag("slow")
   void everyElementOfASortedSetIsPoppedOnce() {
     play(this::waitForSortedSets, this::addToSortedSets, List.of("ZRANGE %s 0 -1"));
   }

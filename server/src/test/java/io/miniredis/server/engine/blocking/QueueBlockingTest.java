@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -281,6 +282,7 @@ class QueueBlockingTest {
   }
 
   @Test
+  @Tag("slow")
   void aResultCostsTheSameHoweverManyWaitForOthers() {
     double few = nanosAResult(100);
     double many = nanosAResult(10_000);

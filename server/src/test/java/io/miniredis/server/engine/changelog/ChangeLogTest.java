@@ -8,6 +8,7 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -386,6 +387,7 @@ class ChangeLogTest extends ChangeLogTestBase {
 
   /** The result of the script is small, but all its effects are logged. */
   @Test
+  @Tag("slow")
   void aScriptCannotExceedTheRoomForItsEffects() {
     MemoryBudget memory = local.engine.memory();
     memory.takeAnyway(memory.room() - (64 << 20));

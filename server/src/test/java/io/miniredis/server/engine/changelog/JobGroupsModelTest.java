@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -53,6 +54,7 @@ class JobGroupsModelTest {
 
   @ParameterizedTest
   @CsvSource({"FIFO,1", "FIFO,3", "FIFO,0", "PRIORITY,1", "PRIORITY,2", "LIFO,1", "LIFO,0"})
+  @Tag("slow")
   void groupsFollowTheModel(QueueOrder order, int limit) throws Exception {
     model = new JobGroupsModel(order, limit);
     newReplica();

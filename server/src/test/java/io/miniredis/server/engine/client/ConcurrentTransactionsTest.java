@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -102,6 +103,7 @@ class ConcurrentTransactionsTest {
   }
 
   @Test
+  @Tag("slow")
   void watchedTransfersKeepTheSum() {
     giveMoney();
     new ConcurrentClients(server)
@@ -157,6 +159,7 @@ class ConcurrentTransactionsTest {
   }
 
   @Test
+  @Tag("slow")
   void noneWaitsForAnotherForEver() {
     String[] commands = {
       "MSET a1 1 a2 2 a5 5",

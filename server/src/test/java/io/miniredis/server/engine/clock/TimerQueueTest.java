@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimerQueueTest {
@@ -53,6 +54,7 @@ class TimerQueueTest {
   }
 
   @Test
+  @Tag("slow")
   void othersMayDoWhatIsDueWhileItIsAdded() throws Exception {
     AtomicInteger ran = new AtomicInteger();
     AtomicBoolean over = new AtomicBoolean();

@@ -10,6 +10,7 @@ import io.miniredis.testkit.Await;
 import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DatabaseShardTest {
@@ -31,6 +32,7 @@ class DatabaseShardTest {
   }
 
   @Test
+  @Tag("slow")
   void aTableOfSeveralSegmentsGrowsAndShrinksWithAllItsKeys() {
     int count = 800_000;
     for (int i = 0; i < count; i++) {

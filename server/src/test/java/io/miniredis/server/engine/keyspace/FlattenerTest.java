@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients cannot distinguish a flattened collection from one that is made of objects. */
@@ -63,6 +64,7 @@ class FlattenerTest {
   }
 
   @Test
+  @Tag("slow")
   void repliesEqualThoseOfAServerThatFlattensNothing() {
     for (int round = 0; round < 20; round++) {
       sendRandomCommands(3000);

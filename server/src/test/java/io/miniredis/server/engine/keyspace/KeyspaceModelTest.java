@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,7 @@ class KeyspaceModelTest {
   }
 
   @Test
+  @Tag("slow")
   void aScanFindsEveryKeyWhileTheTableGrowsBeyondOneSegmentAndKeysExpireInOrder() {
     for (int i = 0; i < 1000; i++) {
       put("old" + i, "", NO_EXPIRY);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -124,6 +125,7 @@ class ClientEvictionTest {
 
   /** Event loops change the clients and their memory during the check. */
   @Test
+  @Tag("slow")
   void theMemoryOfClientsMayChangeDuringTheCheck() throws InterruptedException {
     LocalEngine local = new LocalEngine("maxmemory-clients 1mb");
     List<LocalEngine.Client> clients = Stream.generate(local::client).limit(1000).toList();

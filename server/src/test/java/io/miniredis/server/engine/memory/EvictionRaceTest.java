@@ -107,6 +107,7 @@ class EvictionRaceTest {
   }
 
   @Test
+  @Tag("slow")
   void aScanSeesEveryKeyThatStays() {
     int staying = 500;
     TestClient client = server.client();

@@ -274,6 +274,7 @@ class KeyEvictionTest {
   }
 
   @Test
+  @Tag("slow")
   void aCacheThatIsFullStaysFullAndTakesWhatIsNew() {
     set("maxmemory-policy", "allkeys-lru");
     fill();

@@ -7,6 +7,7 @@ import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -45,6 +46,7 @@ class LargeAllocationTest {
   }
 
   @Test
+  @Tag("slow")
   void noStringIsMadeLongForWhichThereIsNoRoom() {
     fillTheHeap();
     String far = Integer.toString(4 * MB);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -76,6 +77,7 @@ class MemoryLimitTest {
   }
 
   @Test
+  @Tag("slow")
   void withOneEventLoopTheCommandThatPassesTheLimitIsTheLast() {
     TestClient client = server.client();
     limit(client, used(client) + 100_000);
@@ -111,6 +113,7 @@ class MemoryLimitTest {
   }
 
   @Test
+  @Tag("slow")
   void inputAndRepliesThatWaitCount() {
     TestClient client = server.client();
     client.send("SET", "large", "v".repeat(LARGE));
@@ -183,6 +186,7 @@ class MemoryLimitTest {
 
   /** A postponed command reserves its memory again with each attempt. */
   @Test
+  @Tag("slow")
   void aLargeCommandThatIsHeldBackTakesItsMemoryOnce() {
     LocalEngine local = engineWithRoomFor(32 << 20);
     LocalEngine.Client client = local.client();

@@ -7,6 +7,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MonitorClientsTest {
@@ -29,6 +30,7 @@ class MonitorClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void alsoWhenATransactionShowsTooMuchAtOnce() {
     try (TestServer server = new TestServer("client-output-buffer-limit pubsub 1mb 0 0").start()) {
       TestClient monitor = server.clientWithSmallBuffer();

@@ -12,6 +12,7 @@ import io.miniredis.server.value.queue.QueueValue;
 import java.io.IOException;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Decoding restores encoded queues. */
@@ -63,6 +64,7 @@ class QueueCodingTest {
   }
 
   @Test
+  @Tag("slow")
   void damagedQueuesCauseNoOtherException() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);

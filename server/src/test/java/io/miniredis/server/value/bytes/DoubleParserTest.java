@@ -9,6 +9,7 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,6 +126,7 @@ class DoubleParserTest {
   }
 
   @Test
+  @Tag("slow")
   void agreesWithJavaOnRandomNumbers() {
     Random random = SeededRandom.random("DoubleParserTest");
     for (int i = 0; i < 200_000; i++) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HashValueTest {
@@ -265,6 +266,7 @@ class HashValueTest {
   private record Timed(String value, long expiry) {}
 
   @Test
+  @Tag("slow")
   void behavesAsAMapWithExpiries() {
     Random random = SeededRandom.random("HashValueTest.model");
     for (int round = 0; round < 150; round++) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,6 +44,7 @@ class QueueModelTest {
 
   @ParameterizedTest
   @EnumSource(QueueOrder.class)
+  @Tag("slow")
   void agreesWithTheModel(QueueOrder order) {
     options =
         QueueOptions.DEFAULT

@@ -8,6 +8,7 @@ import io.miniredis.server.value.table.SnapshotIterator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QueueSnapshotIteratorTest {
@@ -20,6 +21,7 @@ class QueueSnapshotIteratorTest {
   }
 
   @Test
+  @Tag("slow")
   void showsAQueueInItsInitialStateWhileItChanges() {
     Random random = SeededRandom.random("steps over a queue that changes");
     for (int round = 0; round < 200; round++) {

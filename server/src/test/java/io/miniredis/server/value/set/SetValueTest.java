@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SetValueTest {
@@ -255,6 +256,7 @@ class SetValueTest {
   }
 
   @Test
+  @Tag("slow")
   void behavesAsASetOfStrings() {
     Random random = SeededRandom.random("SetValueTest.model");
     for (int round = 0; round < 300; round++) {

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the search in a node with a linear one. */
@@ -30,6 +31,7 @@ class SortedSetNodeTest {
   };
 
   @Test
+  @Tag("slow")
   void findsWhereAScoreBelongsWhateverTheScoresAre() {
     Random random = SeededRandom.random("scores of a node");
     for (int round = 0; round < 5_000; round++) {

@@ -11,6 +11,7 @@ import io.miniredis.server.value.bytes.ByteArrayViews;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class VectorSetCodecTest {
 
   @ParameterizedTest
   @CsvSource({"Q8,no", "NOQUANT,no", "BIN,no", "Q8,yes"})
+  @Tag("slow")
   void aRestartKeepsTheGraphAndItGrowsOnAsBefore(String quantization, String appendOnly) {
     try (MiniRedis server = start(appendOnly)) {
       change(server, "k", quantization, 0, 300);
@@ -45,6 +47,7 @@ class VectorSetCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void aDamagedPayloadIsRefusedOrGivesAUsableSet() {
     try (MiniRedis server = start("no")) {
       change(server, "k", "Q8", 0, 5);
