@@ -30,7 +30,7 @@ final class Repository {
         }
       }
     }
-    return sources.stream();
+    return sources.stream().distinct(); // several profiles may list a module
   }
 
   static String read(Path file) {
