@@ -19,6 +19,8 @@
     <java21.phase>process-test-classes</java21.phase>
     <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
+    <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
+    <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
   </properties>
 
   <dependencyManagement>
