@@ -30,6 +30,7 @@ class LongKeywordsTest {
     "CONFIG SET maxmemory 1Σ, ERR CONFIG SET failed",
     "CONFIG SET shutdown-on-sigint Σ, ERR CONFIG SET failed"
   })
+  @Tag("slow")
   void aLongKeywordIsReadInLinearTime(String command, String error) {
     byte[][] words =
         Stream.of(command.split(" "))

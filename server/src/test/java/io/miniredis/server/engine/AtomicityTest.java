@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -93,6 +94,7 @@ class AtomicityTest {
   }
 
   @Test
+  @Tag("slow")
   void smoveNeitherLosesNorDoublesMembers() {
     TestClient setup = server.client();
     for (int i = 0; i < TOKENS; i++) {
@@ -144,6 +146,7 @@ class AtomicityTest {
   }
 
   @Test
+  @Tag("slow")
   void renameAndCopyMoveWholeValues() {
     TestClient setup = server.client();
     for (int i = 0; i < PLACES / 2; i++) {
@@ -163,6 +166,7 @@ class AtomicityTest {
   }
 
   @Test
+  @Tag("slow")
   void keysAreInOneDatabaseWhileTheyMoveAndDatabasesSwap() {
     TestClient setup = server.client();
     for (int i = 0; i < TOKENS; i++) {

@@ -152,6 +152,7 @@ class BackPressureTest {
   }
 
   @Test
+  @Tag("slow")
   void aPeerMaySendItsWholePipelineBeforeItReads() {
     TestClient client = server.client();
     String text = "x".repeat(100_000);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -42,6 +43,7 @@ class BadInputTest {
   }
 
   @Test
+  @Tag("slow")
   void randomBytesHarmNobody() {
     long seed = Long.getLong("seed", 1);
     System.out.println("BadInputTest seed " + seed);

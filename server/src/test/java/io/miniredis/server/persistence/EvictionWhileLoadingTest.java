@@ -40,6 +40,7 @@ class EvictionWhileLoadingTest {
     "allkeys-lfu, yes",
     "volatile-lru, yes"
   })
+  @Tag("slow")
   void keepsQueuesAndWhatThePolicySpares(String policy, String appendonly) throws IOException {
     run(
         LARGE,
@@ -108,6 +109,7 @@ class EvictionWhileLoadingTest {
           allkeys-lru  | EVAL return 0            | a script in the file may read them
           noeviction   | APPEND k# y              | that this server may use; raise
           """)
+  @Tag("slow")
   void failsRatherThanLoseAKeyThatThePolicyKeeps(String policy, String commands, String problem)
       throws IOException {
     writeCommands(commands);

@@ -218,6 +218,7 @@ class BadMasterTest extends ReplicationTestBase {
         "SETRANGE k%d 20000000 x",
         "BITOP NOT k%d big"
       })
+  @Tag("slow")
   void aMasterThatOutgrowsTheHeapEndsTheLinkAtDataThatLoadsAgain(
       String write, @TempDir Path directory) throws IOException {
     StringBuilder bytes = new StringBuilder(FULL + bulk(RDB));

@@ -44,6 +44,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaWhoseSocketWasFullGetsTheRestOfTheSnapshotAndOfTheStream() {
     MiniRedis master = server("rdbcompression no", "repl-ping-replica-period 600");
     String value = "v".repeat(8 << 20); // twice the largest send buffer of Linux
@@ -214,6 +215,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     "client-output-buffer-limit replica 2mb 0 0, output buffer limits",
     "client-output-buffer-limit replica 0 0 0, not enough memory"
   })
+  @Tag("slow")
   void aReplicaThatDoesNotReadIsDroppedAndNoWriteFails(String setting, String reason) {
     MiniRedis master = closing(builder(setting).heapLimit(32 << 20).start());
     foreignReplica(master);

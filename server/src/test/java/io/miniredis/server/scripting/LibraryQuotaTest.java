@@ -7,6 +7,7 @@ import io.miniredis.lua.LuaLibrary;
 import io.miniredis.lua.LuaState;
 import io.miniredis.lua.LuaString;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +42,7 @@ class LibraryQuotaTest {
             + " s, s, s, s)",
         "return struct.unpack(string.rep('b', 1e6), string.rep('x', 1e6))"
       })
+  @Tag("slow")
   void excessiveMemoryIsAnError(String program) {
     assertThatThrownBy(() -> run(program)).hasMessageContaining("not enough memory");
     assertThat(run("return 1")).isEqualTo(1.0);

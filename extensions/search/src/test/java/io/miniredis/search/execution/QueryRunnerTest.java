@@ -321,6 +321,7 @@ class QueryRunnerTest extends SearchTestBase {
     "LOAD * SORTBY 1 @t LIMIT 5 2500, \\[t , 2500",
     "LOAD * LIMIT 5 2500, \\[t , 2500"
   })
+  @Tag("slow")
   void aCursorGoesOnAfterATimeout(String steps, String row, int rows) {
     time.slowQueriesDown();
 

@@ -121,6 +121,7 @@ class IndexerTest extends SearchTestBase {
     "FT.ALTER idx SCHEMA ADD g TAG SORTABLE, FT.AGGREGATE idx * GROUPBY 1 @g LIMIT 0 0, [:3]",
     "FT.SYNUPDATE idx group all each, FT.SEARCH idx each LIMIT 0 0, [:1500]"
   })
+  @Tag("slow")
   void duringAChangeOnlyTheQueriesWaitThatNeedIt(String change, String needs, String reply) {
     given(CREATE);
     try (TestClient caller = stoppedIn(change);

@@ -80,6 +80,7 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aRewrittenAppendOnlyFileHasTheGraph() {
     restart("appendonly yes");
     indexVectors();
@@ -97,6 +98,7 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aGraphThatIsNotRestoredYetIsSavedAgain() {
     indexVectors();
     given("SAVE");

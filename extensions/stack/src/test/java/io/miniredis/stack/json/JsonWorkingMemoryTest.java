@@ -50,6 +50,7 @@ class JsonWorkingMemoryTest {
 
   @ParameterizedTest(name = "{index}")
   @MethodSource
+  @Tag("slow")
   void tooLarge(String command) {
     assertThat(replyAfterAnyWait(command)).startsWith("-OOM");
     assertThat(client.send("JSON.ARRLEN j .a")).isEqualTo(":200001");

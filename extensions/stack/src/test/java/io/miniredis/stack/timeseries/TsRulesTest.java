@@ -7,6 +7,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.server.testing.TranscriptTest;
 import io.miniredis.testkit.TestClient;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TsRulesTest extends TranscriptTest {
@@ -101,6 +102,7 @@ class TsRulesTest extends TranscriptTest {
   }
 
   @Test
+  @Tag("slow")
   void concurrentWritersAndReadersSeeSourceAndDestinationsAgree() {
     try (TestServer parallel = new TestServer("io-threads 4").start()) {
       TestClient admin = parallel.client();

@@ -3,11 +3,13 @@ package io.miniredis.server.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Both followers have the same wrong value, so the leader has no majority. */
 class DisputeTest {
   @Test
+  @Tag("slow")
   void repairWaitsForTheOperatorThroughAFailoverAndARestart() {
     Scenario.play(
         simulation -> {

@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node does that has missed the last change of the members, or was removed by it. */
@@ -26,6 +27,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("slow")
   void meetDoesNotTakeARemovedNodeForAMember() {
     Scenario.play(
         FIVE,
@@ -41,6 +43,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("slow")
   void meetDoesNotTakeTheSettingsForTheMembersBeforeTheLogIsReplayed() {
     Scenario.play(
         FIVE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class RevocationTest {
   /** The other shard reaches only one follower of the shard with slot 0. */
   @ParameterizedTest(name = "the follower lags: {0}")
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aShardThatLearnsOfARevocationLateDisconnectsWhoeverUsedThePassword(boolean lags) {
     Scenario.play(
         Shape.cluster(2, 3),

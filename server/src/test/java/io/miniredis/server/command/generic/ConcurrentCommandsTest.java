@@ -64,6 +64,7 @@ class ConcurrentCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void aRenamedKeyIsNeverMissingNorDouble() throws Exception {
     server.client().send("RPUSH", "a", "1", "2");
     together(

@@ -7,6 +7,7 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -118,6 +119,7 @@ class ExecTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredThousandCommands() {
     StringBuilder bytes = new StringBuilder(TestClient.encode("MULTI"));
     for (int i = 0; i < 100_000; i++) {

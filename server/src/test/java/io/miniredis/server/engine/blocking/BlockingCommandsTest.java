@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -333,6 +334,7 @@ class BlockingCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void aPushCostsTheSameHoweverManyWait() {
     double few = nanosAPush(200);
     double many = nanosAPush(20_000);

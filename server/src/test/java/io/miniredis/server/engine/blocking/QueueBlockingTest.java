@@ -256,6 +256,7 @@ class QueueBlockingTest {
   }
 
   @Test
+  @Tag("slow")
   void aPutCostsTheSameHoweverManyWaitToGet() {
     double few = nanosAPut(200);
     double many = nanosAPut(20_000);

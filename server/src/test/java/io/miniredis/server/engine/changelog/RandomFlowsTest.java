@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Jobs gather children in any queue and sleep, among everything that can end a job: no job stays
@@ -25,6 +26,7 @@ class RandomFlowsTest extends ChangeLogTestBase {
   private final List<MatchResult> held = new ArrayList<>();
 
   @RepeatedTest(30)
+  @Tag("slow")
   void everyParentEnds() throws Exception {
     for (String queue : List.of("a", "b", "c")) {
       send(

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 /** All features of a queue at random: no job gets stuck, and a replay restores the same data. */
 class RandomQueueCommandsTest extends ChangeLogTestBase {
@@ -19,6 +20,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
   private final List<MatchResult> held = new ArrayList<>();
 
   @RepeatedTest(50)
+  @Tag("slow")
   void everyJobThatIsLeftCanBeTaken() {
     send(
         "Q.CREATE q LEASE 20 BACKOFF 5 ORDER PRIORITY"

@@ -32,6 +32,7 @@ class KeyspaceModelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 100, 3000})
+  @Tag("slow")
   void snapshotsHoldTheKeysOfTheirMomentWhileRecordsChangeAndMove(int names) {
     for (int round = 0; round < 30; round++) {
       Map<String, Contents> expected = Map.copyOf(model);
@@ -54,6 +55,7 @@ class KeyspaceModelTest {
   }
 
   @Test
+  @Tag("slow")
   void gapsStayBelowAQuarterWhileValuesGrowAndKeysAreDeleted() {
     int count = 20_000;
     for (int length = 20; length < 300; length += 40) {

@@ -43,6 +43,7 @@ class EvictionRaceTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutEvictionEveryLoopFindsTheLimit() {
     AtomicInteger refused = new AtomicInteger();
     limit(MaxmemoryPolicy.NOEVICTION);

@@ -140,6 +140,7 @@ class KeyEvictionTest {
   }
 
   @Test
+  @Tag("slow")
   void lfuForgetsWhatWasUsedOftenLongAgo() {
     set("maxmemory-policy", "allkeys-lfu");
     fill();
@@ -159,6 +160,7 @@ class KeyEvictionTest {
   }
 
   @Test
+  @Tag("slow")
   void ttlTakesWhatExpiresNext() {
     Random random = random();
     set("maxmemory-policy", "volatile-ttl");
@@ -184,6 +186,7 @@ class KeyEvictionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-random", "volatile-random"})
+  @Tag("slow")
   void randomPoliciesTreatAllKeysAlike(String policy) {
     set("maxmemory-policy", policy);
     fill("EX", "1000000");
@@ -231,6 +234,7 @@ class KeyEvictionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl"})
+  @Tag("slow")
   void volatilePoliciesLeaveWhatDoesNotExpire(String policy) {
     set("maxmemory-policy", policy);
     fill();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ class SubscriptionMemoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "P", "S"})
+  @Tag("slow")
   void subscriptionsCountInFullForMaxmemoryUntilTheyEnd(String kind) {
     TestClient subscriber = server.client();
     TestClient writer = server.client();

@@ -3,6 +3,7 @@ package io.miniredis.server.engine.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.value.bytes.Slice;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyCounterTest {
@@ -20,6 +21,7 @@ class KeyCounterTest {
   }
 
   @Test
+  @Tag("slow")
   void aHotKeyIsFoundAmongManyOthers() {
     for (int i = 0; i < 200_000; i++) {
       counter.add(Slice.of("key " + i), 1);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class MonitorClientsTest {
   @Test
+  @Tag("slow")
   void aSlowOneIsCutAtTheLimitOfSubscribers() {
     try (TestServer server = new TestServer("client-output-buffer-limit pubsub 1mb 0 0").start()) {
       TestClient monitor = server.clientWithSmallBuffer();

@@ -3,6 +3,7 @@ package io.miniredis.server.engine.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MonitorLineTest {
@@ -42,6 +43,7 @@ class MonitorLineTest {
   }
 
   @Test
+  @Tag("slow")
   void cutsWhatIsVeryLong() {
     String whole = "x".repeat(MonitorLine.SHOWN_BYTES);
     assertThat(line(whole)).endsWith("x\"\r\n");

@@ -12,6 +12,7 @@ import java.nio.channels.Channels;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,6 +84,7 @@ class RdbCodingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 5, 256}) // the first two compress, to blocks longer than the buffer
+  @Tag("slow")
   void aStringLongerThanAllBuffersIsReadInSlicesWithoutACopy(int letters) throws IOException {
     byte[] a = new byte[3 << 20];
     Random random = new Random(Long.getLong("seed", 3));

@@ -118,6 +118,7 @@ class GlobPatternTest {
   }
 
   @Test
+  @Tag("slow")
   void agreesWithASlowReference() {
     Random random = SeededRandom.random("GlobPatternTest");
     for (int i = 0; i < 500_000; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class TimerWheelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -5, 1_700_000_000_000L, Long.MIN_VALUE / 2, Long.MAX_VALUE / 4})
+  @Tag("slow")
   void everyTimerIsDueExactlyAtItsTime(long origin) {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);

@@ -8,6 +8,7 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ class RegexPatternTest {
   }
 
   @Test
+  @Tag("slow")
   void agreesWithTheJavaLibrary() {
     Random random = SeededRandom.random("RegexPatternTest");
     for (int i = 0; i < 20_000; i++) {

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -226,6 +227,7 @@ class SortedSetValueTest {
   }
 
   @Test
+  @Tag("slow")
   void scanReportsEveryElementThatStays() {
     fill(3_000, 0);
     TreeSet<String> seen = new TreeSet<>();

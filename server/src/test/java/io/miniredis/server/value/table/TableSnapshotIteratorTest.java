@@ -11,6 +11,7 @@ import io.miniredis.server.value.sortedset.SortedSetValue;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ class TableSnapshotIteratorTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 100, 3000})
+  @Tag("slow")
   void visitsEachElementOnceInItsInitialState(int size) {
     Random random = SeededRandom.random("walk over a table that changes");
     for (int round = 0; round < 20; round++) {

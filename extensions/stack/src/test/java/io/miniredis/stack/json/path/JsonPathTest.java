@@ -10,6 +10,7 @@ import io.miniredis.stack.json.value.JsonNode;
 import io.miniredis.stack.json.value.JsonNodes;
 import io.miniredis.stack.json.value.JsonParser;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,6 +100,7 @@ class JsonPathTest {
           $.a[?($.b[?(@ < 2)] && @ < 3)]        | 3
           $.a[?(@ nin $.b[?(@ >= 0)] && @ < 5)] | 2
           """)
+  @Tag("slow")
   void whatDoesNotDependOnTheElementIsEvaluatedOnce(String path, int matches) {
     String all = IntStream.range(0, 20_000).boxed().toList().toString();
     String even = IntStream.range(0, 20_000).mapToObj(i -> 2.0 * i).toList().toString();

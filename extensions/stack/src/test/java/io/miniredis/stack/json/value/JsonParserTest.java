@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ class JsonParserTest {
 
   @ParameterizedTest
   @CsvSource({"1023", "1024", "1025", "100000"})
+  @Tag("slow")
   void theLastOfTwoEqualNamesWinsInAnObjectOfAnySize(int members) {
     StringBuilder rest = new StringBuilder();
     for (int i = 1; i < members; i++) {
