@@ -69,10 +69,9 @@ public final class MiniRedisProcess implements AutoCloseable {
     return launch(arguments).answering();
   }
 
-  /** Like {@link #start}, without the archive of classes, which pays off only for many starts. */
-  static MiniRedisProcess startCold() throws IOException {
-    Path directory = Files.createTempDirectory("mini-redis-it");
-    return new MiniRedisProcess(Launcher.of(java()), FreePorts.next(), directory).answering();
+  /** Like {@link #start}, for the short run: too few starts to pay for an archive of classes. */
+  public static MiniRedisProcess startCold(String... arguments) {
+    return launch(Launcher.of(java()), arguments).answering();
   }
 
   /** Like {@link #start}, with a configuration file before the other arguments. */
@@ -101,9 +100,13 @@ public final class MiniRedisProcess implements AutoCloseable {
       List<String> flags,
       List<String> first,
       String... arguments) {
+    return launch(
+        Launcher.of(WITH_DEFAULT_SIGINT, quickJava(flags), first).environment(environment),
+        arguments);
+  }
+
+  private static MiniRedisProcess launch(Launcher launcher, String... arguments) {
     try {
-      Launcher launcher =
-          Launcher.of(WITH_DEFAULT_SIGINT, quickJava(flags), first).environment(environment);
       return new MiniRedisProcess(
           launcher, FreePorts.next(), Files.createTempDirectory("mini-redis-it"), arguments);
     } catch (IOException e) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the standalone server: its output, its exit, and its errors for a wrong command line. */
 class StandaloneTest {
   @Test
-  void oneLineReportsReadinessAndThereAreNoWarnings() throws IOException {
+  void oneLineReportsReadinessAndThereAreNoWarnings() {
     try (MiniRedisProcess server = MiniRedisProcess.startCold()) {
       assertThat(server.log().lines().filter(line -> line.contains("eady")))
           .singleElement()

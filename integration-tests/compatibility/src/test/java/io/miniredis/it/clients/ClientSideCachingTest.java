@@ -52,7 +52,7 @@ class ClientSideCachingTest {
 
   @BeforeAll
   static void start() {
-    server = MiniRedisProcess.start("--io-threads", "4");
+    server = MiniRedisProcess.startCold("--io-threads", "4");
     client =
         RedisClient.create(
             RedisURI.builder()

@@ -39,7 +39,7 @@ class JedisTest {
 
   @BeforeAll
   static void start() {
-    server = MiniRedisProcess.start();
+    server = MiniRedisProcess.startCold();
   }
 
   @AfterAll
@@ -190,7 +190,7 @@ class JedisTest {
 
   @Test
   void aPasswordIsRequired() {
-    try (MiniRedisProcess locked = MiniRedisProcess.start("--requirepass", "secret")) {
+    try (MiniRedisProcess locked = MiniRedisProcess.startCold("--requirepass", "secret")) {
       HostAndPort address = new HostAndPort("127.0.0.1", locked.port());
       try (Jedis jedis =
           new Jedis(

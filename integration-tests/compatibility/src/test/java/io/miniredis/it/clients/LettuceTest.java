@@ -46,7 +46,7 @@ class LettuceTest {
 
   @BeforeAll
   static void start() {
-    server = MiniRedisProcess.start();
+    server = MiniRedisProcess.startCold();
     client =
         RedisClient.create(
             RedisURI.builder()

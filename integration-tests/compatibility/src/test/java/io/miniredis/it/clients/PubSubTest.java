@@ -38,7 +38,7 @@ class PubSubTest {
 
   @BeforeAll
   static void start() {
-    server = MiniRedisProcess.start("--io-threads", "4", "--notify-keyspace-events", "KEA");
+    server = MiniRedisProcess.startCold("--io-threads", "4", "--notify-keyspace-events", "KEA");
     lettuce =
         RedisClient.create(
             RedisURI.builder()
