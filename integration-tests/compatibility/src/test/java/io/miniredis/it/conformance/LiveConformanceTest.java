@@ -58,7 +58,7 @@ class LiveConformanceTest {
 
   @TestFactory
   Stream<DynamicNode> redisRepliesAsRecorded() throws IOException {
-    Map<String, List<Case>> cases = CaseFiles.all();
+    Map<String, List<Case>> cases = new TreeMap<>(CaseFiles.all());
     cases.replaceAll((file, all) -> all.stream().filter(Case::isCompared).toList());
     if (Boolean.getBoolean("conformance.record")) {
       recordings.files().forEach(file -> cases.putIfAbsent(file, List.of()));
