@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The members compare their data. {@code ConsistencyOnRaftTest} adds files and restarts. */
+@Tag("slow")
 class ConsistencyCheckTest {
   @RegisterExtension final ReplicationGroupFixture groups = new ReplicationGroupFixture();
   @RegisterExtension final ClusterFixture clusters = new ClusterFixture();
@@ -103,7 +104,6 @@ class ConsistencyCheckTest {
   }
 
   @Test
-  @Tag("slow")
   void aMajorityThatOnlyASnapshotHasDelayedStillRepairs() {
     EmbeddedReplicationGroup group = groups.start();
     group.execute("SET", "k", "right");
@@ -133,7 +133,6 @@ class ConsistencyCheckTest {
   }
 
   @Test
-  @Tag("slow")
   void eachShardOfAClusterChecksAndRepairsItsOwnMembers() {
     EmbeddedCluster cluster = clusters.start(2, 2);
     cluster.execute("SET", "a", "right");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Engines under a simulated scheduler depend on nothing but its seed. */
+@Tag("slow")
 class DeterminismTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final List<String> POLICIES = List.of("allkeys-random", "allkeys-lfu");
@@ -34,7 +35,6 @@ class DeterminismTest {
   }
 
   @Test
-  @Tag("slow")
   void aSeedRepeatsARunInAnotherJvm() {
     String output = Launcher.mainClass(DeterminismTest.class, SEED).separateErrors().run();
 

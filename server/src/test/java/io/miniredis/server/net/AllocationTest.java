@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the cost of the commands. The tests run without the optimizing compiler: no object is optimized
  * away.
  */
+@Tag("slow")
 class AllocationTest {
   private static final double JOB = 64 + 40; // the object, and a record of id, time and payload
   private static final int FEW = 16;
@@ -63,7 +64,6 @@ class AllocationTest {
   }
 
   @Test
-  @Tag("slow")
   void commandsCostNothing() {
     Map<String, Double> costs = new LinkedHashMap<>();
     for (String command :
@@ -117,7 +117,6 @@ class AllocationTest {
   }
 
   @Test
-  @Tag("slow")
   void goingToAndFroCostsNothing() {
     Map<String, Double> costs = new LinkedHashMap<>();
     for (String commands :
@@ -137,14 +136,12 @@ class AllocationTest {
   }
 
   @Test
-  @Tag("slow")
   void queuesCostTheirJobs() {
     server.client().send("Q.CREATE", "q", "RESULTS", "0");
     assertEachJobCosts(JOB);
   }
 
   @Test
-  @Tag("slow")
   void theHistoryOfAQueueCostsItsRecords() {
     server.client().send("Q.CREATE", "q", "HISTORYBYTES", "10000");
     assertEachJobCosts(
@@ -162,7 +159,6 @@ class AllocationTest {
   }
 
   @Test
-  @Tag("slow")
   void anExpiredKeyCostsNothing() {
     TestClient client = server.client();
     for (int i = 0; i < 50_000; i++) {
@@ -192,7 +188,6 @@ class AllocationTest {
    * number. The lookup, the call and its commands cost nothing.
    */
   @Test
-  @Tag("slow")
   void aKnownScriptCostsItsValues() {
     assertThat(loop.bytesFor(ROUNDS, FEW, "EVAL", "return 1", "0")).isLessThan(STRAY);
     double keys = loop.bytesFor(ROUNDS, FEW, "EVAL", "return 1", "1", "number");
@@ -204,7 +199,6 @@ class AllocationTest {
 
   /** An iterator over a list is one object, however long the list. */
   @Test
-  @Tag("slow")
   void walkingAListCostsOneObject() {
     for (String command : List.of("LRANGE list 0 -1", "LRANGE largelist 0 99")) {
       assertThat(loop.bytesFor(ROUNDS / 2, FEW, command.split(" "))).as(command).isLessThan(25);
@@ -213,7 +207,6 @@ class AllocationTest {
 
   /** Reads that end in the middle of a command, as most do, cost no more than others. */
   @Test
-  @Tag("slow")
   void longPipelinesCostNothingEither() {
     double bytes = loop.bytesFor(5, 10_000, "GET", "string");
     assertThat(bytes).as("bytes a command, with those of reading and writing").isLessThan(1);
@@ -227,7 +220,6 @@ class AllocationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "volatile-ttl", "allkeys-random"})
-  @Tag("slow")
   void makesRoomForAKeyAtNoCost(String policy) {
     TestClient client = server.client();
     client.send("CONFIG", "SET", "maxmemory-policy", policy);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** CONFIG SET of TLS settings: new connections see a change completely or not at all. */
+@Tag("slow")
 class TlsReloadTest {
   private static final String REFUSED =
       "-ERR CONFIG SET failed (possibly related to argument '%s')"
@@ -201,7 +202,6 @@ class TlsReloadTest {
   }
 
   @Test
-  @Tag("slow")
   void nobodyIsTurnedAwayWhileCertificatesChange() throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
     AtomicInteger connections = new AtomicInteger();

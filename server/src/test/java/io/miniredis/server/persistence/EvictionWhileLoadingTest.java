@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cache starts on files with more data than its heap holds. Each key is right, or absent. */
+@Tag("slow")
 class EvictionWhileLoadingTest {
   private static final int KEYS = 300;
   private static final int LENGTH = 20_000; // together 6 MB
@@ -40,7 +41,6 @@ class EvictionWhileLoadingTest {
     "allkeys-lfu, yes",
     "volatile-lru, yes"
   })
-  @Tag("slow")
   void keepsQueuesAndWhatThePolicySpares(String policy, String appendonly) throws IOException {
     run(
         LARGE,
@@ -87,7 +87,6 @@ class EvictionWhileLoadingTest {
           volatile-lru | SET k# y                            | STRLEN k# | :1
           volatile-lru | PERSIST k#;PEXPIREAT k# 4102444800000 | STRLEN k# | :0 :20000
           """)
-  @Tag("slow")
   void laterCommandsLeaveNoWrongValue(String policy, String commands, String query, String replies)
       throws IOException {
     writeCommands(commands);
@@ -109,7 +108,6 @@ class EvictionWhileLoadingTest {
           allkeys-lru  | EVAL return 0            | a script in the file may read them
           noeviction   | APPEND k# y              | that this server may use; raise
           """)
-  @Tag("slow")
   void failsRatherThanLoseAKeyThatThePolicyKeeps(String policy, String commands, String problem)
       throws IOException {
     writeCommands(commands);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster of three shards replies as the single server of the base class does. */
 @SuppressWarnings("NullAway.Init") // set before the tests
+@Tag("slow")
 class SearchInClusterTest extends SearchTestBase {
   private static final int KEYS = 40;
   private static final String CREATE =
@@ -178,7 +179,6 @@ class SearchInClusterTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aReplyMayBeLargerThanAMessageOfTheBus() {
     for (String key : List.of("h:{a}", "h:{b}", "h:{c}")) {
       cluster.execute("HSET", key, "g", "large", "other", key.repeat(300_000));

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Queries on 8 MB of documents, in a heap with 2.5 MB of room. */
+@Tag("slow")
 class WorkingMemoryTest extends SearchTestBase {
   private static final String OOM = "-OOM not enough memory left for this command";
   private static final String FIRST = "FT.AGGREGATE idx * LIMIT 0 1";
@@ -55,7 +56,6 @@ class WorkingMemoryTest extends SearchTestBase {
 
   @ParameterizedTest(name = "{index}")
   @MethodSource
-  @Tag("slow")
   void tooLarge(String query) {
     assertThat(send(query)).startsWith(OOM);
     assertThat(send("FT.SEARCH idx aa LIMIT 0 0")).isEqualTo("[:100]");
@@ -84,7 +84,6 @@ class WorkingMemoryTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void pagesOfACursorDoNotAddUp() {
     String page = send("FT.AGGREGATE idx * LOAD 1 big WITHCURSOR COUNT 10");
     String id = page.substring(page.lastIndexOf(':') + 1, page.length() - 1);

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class QueryRunnerTest extends SearchTestBase {
   private static final int DOCUMENTS = 3000;
   private static final int CORES = Runtime.getRuntime().availableProcessors();
@@ -137,7 +138,6 @@ class QueryRunnerTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aClientThatDisconnectsEndsItsQuery() {
     String longer = WORD_COUNT + " TIMEOUT 0";
     send(longer.split(" "));
@@ -208,7 +208,6 @@ class QueryRunnerTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void queriesWaitInABoundedQueueAndWithinTheirTimeouts() {
     List<TestClient> others = new ArrayList<>();
     time.stopQueries();
@@ -259,7 +258,6 @@ class QueryRunnerTest extends SearchTestBase {
         "FT.AGGREGATE idx * LOAD * FILTER 0 WITHCURSOR",
         WORD_COUNT
       })
-  @Tag("slow")
   void aTimeoutBoundsEveryQuery(String query) {
     String limited = query + " TIMEOUT 100";
     time.slowQueriesDown();
@@ -282,7 +280,6 @@ class QueryRunnerTest extends SearchTestBase {
         "FT.SEARCH vectors @v:[VECTOR_RANGE~1~$q] DIALECT 2",
         "FT.HYBRID vectors SEARCH * VSIM @v $q"
       })
-  @Tag("slow")
   void aTimeoutEndsTheSearchOfVectors(String query) {
     given(
         "FT.CREATE vectors PREFIX 1 v SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 8192 DISTANCE_METRIC L2");
@@ -321,7 +318,6 @@ class QueryRunnerTest extends SearchTestBase {
     "LOAD * SORTBY 1 @t LIMIT 5 2500, \\[t , 2500",
     "LOAD * LIMIT 5 2500, \\[t , 2500"
   })
-  @Tag("slow")
   void aCursorGoesOnAfterATimeout(String steps, String row, int rows) {
     time.slowQueriesDown();
 

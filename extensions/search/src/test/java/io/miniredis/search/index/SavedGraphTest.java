@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class SavedGraphTest extends SearchTestBase {
   private static final int VECTORS = 1500;
   private static final String[] PLAIN_FILES = {"rdbchecksum no", "rdbcompression no"};
@@ -80,7 +81,6 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aRewrittenAppendOnlyFileHasTheGraph() {
     restart("appendonly yes");
     indexVectors();
@@ -98,7 +98,6 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aGraphThatIsNotRestoredYetIsSavedAgain() {
     indexVectors();
     given("SAVE");
@@ -119,7 +118,6 @@ class SavedGraphTest extends SearchTestBase {
     "60, restored the graph",
     "1000, 'has lost too many of its vectors, so it is rebuilt'"
   })
-  @Tag("slow")
   void vectorsThatHaveExpiredAreDroppedFromTheGraph(int expired, String line) {
     indexVectors();
     given("EVAL \"for i=0," + expired + "-1 do redis.call('EXPIRE',i,10) end\" 0", "SAVE");
@@ -132,7 +130,6 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aDamagedGraphIsRebuiltWithALineInTheLog() throws IOException {
     restart(PLAIN_FILES);
     indexVectors();

@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests Lettuce's client-side cache with the standalone server, which invalidates it. */
 @SuppressWarnings("deprecation") // applications still use this API of Lettuce
+@Tag("slow")
 class ClientSideCachingTest {
   private static MiniRedisProcess server;
   private static RedisClient client;

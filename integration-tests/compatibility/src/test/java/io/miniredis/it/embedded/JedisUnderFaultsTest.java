@@ -8,6 +8,7 @@ import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.ConnectionFactory;
@@ -29,6 +30,7 @@ import redis.clients.jedis.providers.PooledConnectionProvider;
  * and retries.
  */
 @Timeout(60)
+@Tag("slow")
 class JedisUnderFaultsTest {
   private static final int TIMEOUT_MILLIS = 1000;
 

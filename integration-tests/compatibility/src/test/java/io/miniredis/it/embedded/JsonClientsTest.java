@@ -12,6 +12,7 @@ import io.miniredis.server.MiniRedis;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import redis.clients.jedis.json.Path2;
 
 /** Tests the JSON methods of Jedis, Lettuce and Spring Data Redis with a server in the same JVM. */
 @Timeout(120)
+@Tag("slow")
 class JsonClientsTest {
   record Bike(String model, int price, boolean sold, List<String> colors) {}
 

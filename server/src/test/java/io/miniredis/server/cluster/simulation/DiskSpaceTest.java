@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replication group on disks of 8 MiB, which have room for about 1.5 MiB of data. */
+@Tag("slow")
 class DiskSpaceTest {
   private static final String OK = "+OK";
   private static final String FULL = "-" + DiskQuota.FULL;
@@ -70,7 +71,6 @@ class DiskSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void overwritesGoOnSinceTheLogIsCompactedEarly() {
     onSmallDisks(
         simulation -> {
@@ -83,7 +83,6 @@ class DiskSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void fullDisksRefuseOnlyWhatAddsDataAlsoAfterARestart() {
     onSmallDisks(
         simulation -> {
@@ -112,7 +111,6 @@ class DiskSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void aFloodOfDeletionsWaitsForSnapshots() {
     onSmallDisks(
         simulation -> {
@@ -167,7 +165,6 @@ class DiskSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void aLeaderHandsOverForAWriteThatFitsOnlyOnTheOthers() {
     Scenario.play(
         simulation -> {
@@ -189,7 +186,6 @@ class DiskSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void aSmallFollowerCatchesUpWhenTheDataFitsAgain() {
     Scenario.play(
         simulation -> {
@@ -210,7 +206,6 @@ class DiskSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void withoutRoomForASnapshotDeletionsUseUpTheReserveAndThenOnlyReadsWork() {
     Scenario.play(
         simulation -> {
