@@ -16,8 +16,11 @@
 
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <jdk17.skip>false</jdk17.skip>
+    <java21.phase>process-test-classes</java21.phase>
+    <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
+    <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
+    <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -84,6 +87,11 @@
           <artifactId>spring-boot-starter-logging</artifactId>
         </exclusion>
         <!-- They have classes of org.json, which Jedis brings along. -->
+        <!-- No test uses it, but Spring would attach its agent. -->
+        <exclusion>
+          <groupId>org.mockito</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>org.skyscreamer</groupId>
           <artifactId>jsonassert</artifactId>
@@ -166,9 +174,9 @@
             <phase>integration-test</phase>
           </execution>
           <execution>
-            <!-- The same test classes again, with Spring Boot 3 and what it brings along. -->
+            <!-- The same test classes again, with Spring Boot 3 and what it brings along: in the full run. -->
             <id>spring-boot-3</id>
-            <phase>integration-test</phase>
+            <phase>${spring-boot-3.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>

@@ -10,13 +10,12 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>mini-redis-framework-tests</artifactId>
+  <artifactId>mini-redis-frameworks-tests</artifactId>
   <name>Mini-Redis framework tests</name>
   <description>Other frameworks on an embedded server. Redis OM Spring and LangChain4j need older versions of Jedis and Spring than the other tests.</description>
 
   <properties>
     <!-- Only tests live here. -->
-    <maven.main.skip>true</maven.main.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- LangChain4j writes the numbers of a query in the default locale. -->

@@ -16,7 +16,6 @@
 
   <properties>
     <!-- Only tests live here. -->
-    <maven.main.skip>true</maven.main.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- For Protocol Buffers. -->
@@ -46,7 +45,7 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
-      <artifactId>mini-redis-cluster</artifactId>
+      <artifactId>mini-redis-raft</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

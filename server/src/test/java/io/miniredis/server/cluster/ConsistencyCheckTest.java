@@ -15,10 +15,12 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The members compare their data. {@code ConsistencyOnRaftTest} adds files and restarts. */
+@Tag("slow")
 class ConsistencyCheckTest {
   @RegisterExtension final ReplicationGroupFixture groups = new ReplicationGroupFixture();
   @RegisterExtension final ClusterFixture clusters = new ClusterFixture();

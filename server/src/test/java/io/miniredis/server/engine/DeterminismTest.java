@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Engines under a simulated scheduler depend on nothing but its seed. */
+@Tag("slow")
 class DeterminismTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final List<String> POLICIES = List.of("allkeys-random", "allkeys-lfu");

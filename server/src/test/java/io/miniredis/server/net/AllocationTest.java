@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the cost of the commands. The tests run without the optimizing compiler: no object is optimized
  * away.
  */
+@Tag("slow")
 class AllocationTest {
   private static final double JOB = 64 + 40; // the object, and a record of id, time and payload
   private static final int FEW = 16;
@@ -116,7 +117,6 @@ class AllocationTest {
   }
 
   @Test
-  @Tag("slow")
   void goingToAndFroCostsNothing() {
     Map<String, Double> costs = new LinkedHashMap<>();
     for (String commands :
@@ -199,7 +199,6 @@ class AllocationTest {
 
   /** An iterator over a list is one object, however long the list. */
   @Test
-  @Tag("slow")
   void walkingAListCostsOneObject() {
     for (String command : List.of("LRANGE list 0 -1", "LRANGE largelist 0 99")) {
       assertThat(loop.bytesFor(ROUNDS / 2, FEW, command.split(" "))).as(command).isLessThan(25);
@@ -208,7 +207,6 @@ class AllocationTest {
 
   /** Reads that end in the middle of a command, as most do, cost no more than others. */
   @Test
-  @Tag("slow")
   void longPipelinesCostNothingEither() {
     double bytes = loop.bytesFor(5, 10_000, "GET", "string");
     assertThat(bytes).as("bytes a command, with those of reading and writing").isLessThan(1);
@@ -222,7 +220,6 @@ class AllocationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "volatile-ttl", "allkeys-random"})
-  @Tag("slow")
   void makesRoomForAKeyAtNoCost(String policy) {
     TestClient client = server.client();
     client.send("CONFIG", "SET", "maxmemory-policy", policy);

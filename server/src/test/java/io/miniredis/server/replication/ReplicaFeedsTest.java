@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaWhoseSocketWasFullGetsTheRestOfTheSnapshotAndOfTheStream() {
     MiniRedis master = server("rdbcompression no", "repl-ping-replica-period 600");
     String value = "v".repeat(8 << 20); // twice the largest send buffer of Linux
@@ -124,6 +126,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aNewLimitOfTheLagHoldsForTheNextWrite() {
     MiniRedis master = server("min-replicas-to-write 1", "min-replicas-max-lag 1");
     foreignReplica(master); // it acknowledges nothing
@@ -212,6 +215,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     "client-output-buffer-limit replica 2mb 0 0, output buffer limits",
     "client-output-buffer-limit replica 0 0 0, not enough memory"
   })
+  @Tag("slow")
   void aReplicaThatDoesNotReadIsDroppedAndNoWriteFails(String setting, String reason) {
     MiniRedis master = closing(builder(setting).heapLimit(32 << 20).start());
     foreignReplica(master);
@@ -228,6 +232,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void theBacklogCountsForTheHeapAndYieldsToData() {
     MiniRedis master = closing(builder("repl-backlog-size 1gb").heapLimit(32 << 20).start());
     MiniRedis replica = closing(builder().heapLimit(32 << 20).replicaOf(master).start());
@@ -283,6 +288,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void theLeaderOfAGroupFeedsAReplicaUntilItsLeadershipEnds() {
     EmbeddedReplicationGroup group =
         closing(MiniRedis.replicationGroup(3).config("enable-debug-command", "yes").start());

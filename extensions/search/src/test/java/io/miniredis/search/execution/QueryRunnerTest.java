@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class QueryRunnerTest extends SearchTestBase {
   private static final int DOCUMENTS = 3000;
   private static final int CORES = Runtime.getRuntime().availableProcessors();
@@ -207,7 +208,6 @@ class QueryRunnerTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void queriesWaitInABoundedQueueAndWithinTheirTimeouts() {
     List<TestClient> others = new ArrayList<>();
     time.stopQueries();
@@ -258,7 +258,6 @@ class QueryRunnerTest extends SearchTestBase {
         "FT.AGGREGATE idx * LOAD * FILTER 0 WITHCURSOR",
         WORD_COUNT
       })
-  @Tag("slow")
   void aTimeoutBoundsEveryQuery(String query) {
     String limited = query + " TIMEOUT 100";
     time.slowQueriesDown();

@@ -11,6 +11,7 @@ import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +121,7 @@ class IndexerTest extends SearchTestBase {
     "FT.ALTER idx SCHEMA ADD g TAG SORTABLE, FT.AGGREGATE idx * GROUPBY 1 @g LIMIT 0 0, [:3]",
     "FT.SYNUPDATE idx group all each, FT.SEARCH idx each LIMIT 0 0, [:1500]"
   })
+  @Tag("slow")
   void duringAChangeOnlyTheQueriesWaitThatNeedIt(String change, String needs, String reply) {
     given(CREATE);
     try (TestClient caller = stoppedIn(change);
@@ -160,6 +162,7 @@ class IndexerTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void otherClientsRunWhileTheDocumentsAreDeleted() {
     restart("appendonly yes", "io-threads 2"); // the gate stops only the loop of the dropper
     givenDocuments(10_000);

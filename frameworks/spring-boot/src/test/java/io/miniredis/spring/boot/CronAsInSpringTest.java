@@ -9,11 +9,11 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.SpringVersion;
 
 /** Six fields and macros mean to a repeating job what they mean to Spring, which is the oracle. */
 class CronAsInSpringTest {
@@ -31,11 +31,6 @@ class CronAsInSpringTest {
           "Australia/Lord_Howe",
           "Pacific/Chatham");
 
-  /** Spring 6 skips the whole day whose midnight is missing. Spring 7 has mended that. */
-  private static final List<String> WRONG_IN_SPRING_6 =
-      List.of("America/Santiago", "America/Havana", "Africa/Cairo");
-
-  private static final boolean IS_SPRING_6 = SpringVersion.getVersion().startsWith("6.");
   private static final List<String> MONTHS = List.of("JAN", "feb", "Mar", "JUL", "OCT", "DEC");
   private static final List<String> DAYS = List.of("MON", "tue", "WED", "FRI", "SAT", "SUN");
 
@@ -75,6 +70,7 @@ class CronAsInSpringTest {
         " @yearly ",
         "@annually"
       })
+  @Tag("slow")
   void documentedExpressionsHaveSpringsTimes(String expression) {
     for (String zone : ZONES) {
       for (int i = 0; i < 10; i++) {
@@ -85,6 +81,7 @@ class CronAsInSpringTest {
   }
 
   @Test
+  @Tag("slow")
   void randomExpressionsHaveSpringsTimes() {
     for (int i = 0; i < 3000; i++) {
       String ofMonth =
@@ -192,10 +189,7 @@ class CronAsInSpringTest {
       ZonedDateTime actual = ours(expression, time);
       boolean springFails = expected == null || !expected.isAfter(time);
       if (springFails ? actual != null && !actual.isAfter(time) : !expected.equals(actual)) {
-        if (!(IS_SPRING_6 && WRONG_IN_SPRING_6.contains(zone.getId()))) {
-          differences.add(
-              "%n%s after %s: %s, not %s".formatted(expression, time, actual, expected));
-        }
+        differences.add("%n%s after %s: %s, not %s".formatted(expression, time, actual, expected));
         return;
       }
       time = actual;

@@ -6,9 +6,11 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.engine.memory.DiskQuota;
 import java.util.Base64;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replication group on disks of 8 MiB, which have room for about 1.5 MiB of data. */
+@Tag("slow")
 class DiskSpaceTest {
   private static final String OK = "+OK";
   private static final String FULL = "-" + DiskQuota.FULL;

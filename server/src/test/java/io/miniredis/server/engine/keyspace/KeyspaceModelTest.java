@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ class KeyspaceModelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 100, 3000})
+  @Tag("slow")
   void snapshotsHoldTheKeysOfTheirMomentWhileRecordsChangeAndMove(int names) {
     for (int round = 0; round < 30; round++) {
       Map<String, Contents> expected = Map.copyOf(model);
@@ -53,6 +55,7 @@ class KeyspaceModelTest {
   }
 
   @Test
+  @Tag("slow")
   void gapsStayBelowAQuarterWhileValuesGrowAndKeysAreDeleted() {
     int count = 20_000;
     for (int length = 20; length < 300; length += 40) {
@@ -96,6 +99,7 @@ class KeyspaceModelTest {
   }
 
   @Test
+  @Tag("slow")
   void aScanFindsEveryKeyWhileTheTableGrowsBeyondOneSegmentAndKeysExpireInOrder() {
     for (int i = 0; i < 1000; i++) {
       put("old" + i, "", NO_EXPIRY);

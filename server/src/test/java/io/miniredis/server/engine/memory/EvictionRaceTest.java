@@ -43,6 +43,7 @@ class EvictionRaceTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutEvictionEveryLoopFindsTheLimit() {
     AtomicInteger refused = new AtomicInteger();
     limit(MaxmemoryPolicy.NOEVICTION);
@@ -107,6 +108,7 @@ class EvictionRaceTest {
   }
 
   @Test
+  @Tag("slow")
   void aScanSeesEveryKeyThatStays() {
     int staying = 500;
     TestClient client = server.client();

@@ -7,10 +7,12 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MonitorClientsTest {
   @Test
+  @Tag("slow")
   void aSlowOneIsCutAtTheLimitOfSubscribers() {
     try (TestServer server = new TestServer("client-output-buffer-limit pubsub 1mb 0 0").start()) {
       TestClient monitor = server.clientWithSmallBuffer();
@@ -29,6 +31,7 @@ class MonitorClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void alsoWhenATransactionShowsTooMuchAtOnce() {
     try (TestServer server = new TestServer("client-output-buffer-limit pubsub 1mb 0 0").start()) {
       TestClient monitor = server.clientWithSmallBuffer();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.testing.SeededRandom;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,7 @@ class GlobPatternTest {
   }
 
   @Test
+  @Tag("slow")
   void agreesWithASlowReference() {
     Random random = SeededRandom.random("GlobPatternTest");
     for (int i = 0; i < 500_000; i++) {
@@ -230,6 +232,7 @@ class GlobPatternTest {
 
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("slow")
   void aLongClassIsNotReadAgainForEveryByte() {
     String pattern = "*[" + "b".repeat(200_000) + "]";
     String text = "a".repeat(1_000_000);

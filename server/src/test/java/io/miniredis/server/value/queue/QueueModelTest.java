@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,6 +44,7 @@ class QueueModelTest {
 
   @ParameterizedTest
   @EnumSource(QueueOrder.class)
+  @Tag("slow")
   void agreesWithTheModel(QueueOrder order) {
     options =
         QueueOptions.DEFAULT
@@ -217,9 +219,14 @@ class QueueModelTest {
   }
 
   private void check(boolean thoroughly) {
+    int[] counts = new int[JobState.values().length];
+    for (Job job : model.values()) {
+      counts[job.state.ordinal()]++;
+    }
     for (JobState state : JobState.values()) {
-      long count = model.values().stream().filter(job -> job.state == state).count();
-      assertThat(queue.count(state)).as("seed %s: %s", seed, state).isEqualTo((int) count);
+      assertThat(queue.count(state))
+          .as("seed %s: %s", seed, state)
+          .isEqualTo(counts[state.ordinal()]);
     }
     assertThat(queue.unfinished())
         .isEqualTo(
