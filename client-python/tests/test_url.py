@@ -74,6 +74,9 @@ async def fake_server(reply, tls=None):
         "redis://host?password=x&SECRET=y",
         "redis://:SECRET@host?db=SECRET",
         "unix://:x/SECRET@/run/redis.sock",
+        "unix:/:SECRET@/run/redis.sock",
+        "unix:///run/redis.sock&password=SECRET",
+        "redis://host,password=SECRET",
         "user:SECRET@host",
         b"redis://:SECRET@host",
     ],
@@ -85,8 +88,9 @@ def test_an_invalid_url_fails_at_once_and_is_not_quoted(client, url):
     assert "SECRET" not in everything_in(raised.value).upper()
 
 
-def test_the_path_of_a_socket_may_have_an_at_sign():
-    Queue("jobs", url="unix:///run/redis@main.sock?password=x")
+@pytest.mark.parametrize("client", [Queue, Producer])
+def test_the_path_of_a_socket_may_have_an_at_sign(client):
+    client("jobs", url="unix:///run/redis@main.sock?password=x")
 
 
 async def test_an_encoded_password_works(server, put):

@@ -1,5 +1,6 @@
 """Turns a URL into redis-py's settings. No error repeats a part of it, which may be a password."""
 
+import re
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -25,6 +26,13 @@ def _connection_pool(pool_class: Any, url: str, defaults: dict[str, Any]) -> Any
     # An unescaped /, ? or # in a password ends the authority. Its start would pass for a host or
     # port, and its rest for a path, which errors of connections name.
     if url.count("@") > parts.netloc.count("@") and (parts.netloc or parts.scheme != "unix"):
+        raise ValueError
+    # The same for a password in another notation, such as host,password=secret.
+    if parts.scheme == "unix":
+        if not url.lower().startswith("unix://") or "password=" in parts.path.lower():
+            raise ValueError
+        defaults.pop("socket_connect_timeout", None)  # older redis-py has it only for TCP
+    elif not re.fullmatch(r"[\w.:%-]*", parts.hostname or ""):
         raise ValueError
     pool = pool_class.from_url(url, **defaults)
     settings = pool.connection_kwargs
