@@ -28,6 +28,24 @@ jobs:
       seed: ${{ needs.seed.outputs.seed }}
       complete: true
 
+  simulation:
+    name: Simulation ${{ matrix.range }}
+    needs: seed
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        range: [0, 1, 2, 3]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: integration-tests/scripts/simulation 1000 $((${{ needs.seed.outputs.seed }} + 1000 * ${{ matrix.range }}))
+
   fuzz:
     name: Fuzz ${{ matrix.target }}
     runs-on: ubuntu-latest
