@@ -121,7 +121,9 @@ public final class InitialUsers {
     UserPermissions permissions = users.defaultUser().userPermissions();
     if (!password.isEmpty()
         && permissions.on()
-        && !permissions.passwords().contains(PasswordHash.hash(SurrogateEscape.encode(password)))) {
+        && !permissions
+            .passwords()
+            .equals(List.of(PasswordHash.hash(SurrogateEscape.encode(password))))) {
       LoggerFactory.getLogger(InitialUsers.class)
           .warn(
               "requirepass has no effect: the line 'user default' in the configuration or in the"

@@ -1,5 +1,8 @@
 package io.miniredis.server.acl;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,11 +29,12 @@ public final class UsersOfFiles {
     UserPermissions after = user.userPermissions();
     boolean isDefault = user.name().equals(Users.DEFAULT);
     boolean keepsPasswords =
-        after.noPassword() && (isDefault ? !before.noPassword() : !before.passwords().isEmpty());
+        after.noPassword()
+            && !before.noPassword()
+            && (before.on() || isDefault || !before.passwords().isEmpty());
     boolean noPassword = after.noPassword() && !keepsPasswords;
     boolean on = after.on() && (before.on() || !isDefault);
-    boolean keepsLimits =
-        isDefault && on && noPassword && after.isUnlimited() && !before.isUnlimited();
+    boolean keepsLimits = isDefault && on && noPassword && handsOver(users, before, after);
     UserPermissions allowed =
         new UserPermissions(
             on,
@@ -39,6 +43,15 @@ public final class UsersOfFiles {
             (keepsPasswords ? before : after).passwords(),
             (keepsLimits ? before : after).selectors());
     return new User(user.name(), allowed).toLine();
+  }
+
+  /** Whether a user gets all rights, or a further command to administer the server with. */
+  private static boolean handsOver(Users users, UserPermissions before, UserPermissions after) {
+    BitSet gained = new BitSet();
+    after.selectors().forEach(selector -> gained.or(selector.commands()));
+    before.selectors().forEach(selector -> gained.andNot(selector.commands()));
+    return (after.isUnlimited() && !before.isUnlimited())
+        || gained.intersects(requireNonNull(users.catalog().category("admin")));
   }
 
   /**

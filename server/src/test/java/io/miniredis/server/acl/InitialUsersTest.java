@@ -247,9 +247,10 @@ class InitialUsersTest {
     }
   }
 
-  @Test
-  void aPasswordThatALineOverridesCausesAWarning() {
-    start(Map.of(), "--requirepass", "new", "--user", "default", "on", ">old").close();
+  @ParameterizedTest
+  @ValueSource(strings = {">old", ">new"})
+  void aPasswordThatALineOverridesCausesAWarning(String second) {
+    start(Map.of(), "--requirepass", "new", "--user", "default", "on", ">old", second).close();
 
     assertThat(TestLogs.takeWarnings())
         .anyMatch(line -> line.contains("requirepass has no effect"));

@@ -17,7 +17,7 @@ record ConfigChange(Kind kind, List<String> words) {
     DELETE_USERS(true),
     /** Lines. The default user stays as it is unless it has one. */
     REPLACE_USERS(true),
-    /** The lines of an ACL file. */
+    /** A node, and the lines of its ACL file. */
     LOAD_USERS(true),
     /** The same for a shard that does not order the users, but may do so later. */
     REMEMBER_LOAD(false),

@@ -165,10 +165,11 @@ public final class ConfigCommands {
   }
 
   private CompletableFuture<Long> load(Commit commit, List<User> loaded) {
-    List<String> lines = loaded.stream().map(User::toLine).toList();
+    List<String> words = new ArrayList<>(List.of(view.self().toString()));
+    loaded.forEach(user -> words.add(user.toLine()));
     return commit
-        .apply(new ConfigChange(Kind.LOAD_USERS, lines))
-        .thenCompose(done -> tellOtherShards(new ConfigChange(Kind.REMEMBER_LOAD, lines)))
+        .apply(new ConfigChange(Kind.LOAD_USERS, words))
+        .thenCompose(done -> tellOtherShards(new ConfigChange(Kind.REMEMBER_LOAD, words)))
         .thenApply(done -> setFiles(files.withAclFile(loaded)));
   }
 

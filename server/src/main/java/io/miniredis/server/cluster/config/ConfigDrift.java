@@ -124,7 +124,8 @@ public final class ConfigDrift {
         reason = "the shard with slot 0 decides about users";
       } else if (syntax.opens(key, current, own)) {
         reason = "files cannot take a password away or open a user; that needs ACL SETUSER";
-      } else if (own.equals(ConfigLines.get(state.files, key))) {
+      } else if (own.equals(ConfigLines.get(state.files, key))
+          || state.changedSinceLoad.contains(key)) {
         reason = "changed by a command or a restore, or at the first start";
       } else if (isUser && state.hasReadBeforeLoad(view.self(), files.id().reading())) {
         reason = "ACL LOAD has read another file since this member has read its own";

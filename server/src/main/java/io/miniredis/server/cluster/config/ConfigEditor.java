@@ -240,8 +240,14 @@ public final class ConfigEditor {
         String key = ConfigLines.keyOf(words.get(0));
         List<String> rules = words.subList(1, words.size());
         next.put(key, syntax.changed(words.get(0), ConfigLines.get(next, key), rules));
+        FilesRule.changedByCommand(state, key);
       }
-      case DELETE_USERS -> words.forEach(name -> next.remove(ConfigLines.keyOf(name)));
+      case DELETE_USERS -> {
+        for (String name : words) {
+          next.remove(ConfigLines.keyOf(name));
+          FilesRule.changedByCommand(state, ConfigLines.keyOf(name));
+        }
+      }
       case REPLACE_USERS -> ConfigLines.replaceUsers(next, ConfigLines.ofUserLines(words));
       case LOAD_USERS -> load(requireNonNull(rule), state, words, next);
       case REMEMBER_LOAD -> load(requireNonNull(rule), state, words, new HashMap<>());
@@ -266,7 +272,7 @@ public final class ConfigEditor {
    * have restarted unnoticed, and then seems to have read them later: a majority must answer.
    */
   private void load(
-      FilesRule rule, GroupState state, List<String> lines, Map<String, String> inForce) {
+      FilesRule rule, GroupState state, List<String> words, Map<String, String> inForce) {
     List<NodeAddress> members = member.members();
     if (rule.running().size() <= members.size() / 2) {
       throw NOT_NOW;
@@ -274,13 +280,17 @@ public final class ConfigEditor {
     Map<NodeAddress, Long> readings = new HashMap<>();
     for (NodeAddress node : members) {
       MemberReport report = heartbeats.report(node);
-      if (report != null) {
-        readings.put(node, report.filesId().reading());
-      }
+      readings.put(
+          node,
+          report == null
+              ? state.readBeforeLoad.getOrDefault(node, 0L)
+              : report.filesId().reading());
     }
     rule.running().forEach((node, answer) -> readings.put(node, answer.reading()));
     state.readBeforeLoad.keySet().retainAll(members);
-    rule.load(state, ConfigLines.ofUserLines(lines), readings, inForce);
+    state.linesBeforeLoad.keySet().retainAll(members);
+    Map<String, String> loaded = ConfigLines.ofUserLines(words.subList(1, words.size()));
+    rule.load(state, NodeAddress.parse(words.get(0)), loaded, readings, inForce);
   }
 
   private void revertUsers(Map<String, String> wanted, Map<String, String> inForce) {
@@ -435,7 +445,8 @@ public final class ConfigEditor {
     GroupState trial = view.state().copy();
     applyFiles(rule, trial);
     return !trial.files.equals(view.state().files)
-        || !trial.savedFiles.equals(view.state().savedFiles);
+        || !trial.savedFiles.equals(view.state().savedFiles)
+        || !trial.linesBeforeLoad.equals(view.state().linesBeforeLoad);
   }
 
   /** Returns the keys whose lines in force have changed. */

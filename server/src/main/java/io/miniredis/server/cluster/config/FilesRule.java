@@ -4,7 +4,7 @@ import static io.miniredis.server.cluster.config.ConfigLines.DEFAULT_USER;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupState;
-import io.miniredis.server.cluster.topology.GroupState.SavedLines;
+import io.miniredis.server.cluster.topology.GroupState.MemberLines;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides what the files of the members change. It compares their {@linkplain ConfigLines#resultOf
@@ -24,7 +25,7 @@ import java.util.function.Predicate;
  *       same other result, that replaces the one in force, {@linkplain ConfigLines#withoutOpening
  *       without opening} a user.
  *   <li>ACL LOAD is what the files last said. A member that has read its users before has no vote
- *       on them.
+ *       on them. Members that read their old files again undo the load, but no later command.
  *   <li>What each member of that majority has written itself, by ACL SAVE or CONFIG REWRITE, is
  *       only remembered: it was in force already.
  * </ol>
@@ -91,7 +92,23 @@ final class FilesRule {
 
   /** Whether {@link #apply} has something to record, for one scope or the other. */
   boolean hasNews(GroupState state) {
-    return !majority(state).equals(state.files) || !stillSaved(state).equals(state.savedFiles);
+    return !changes(state).isEmpty()
+        || !stillTrue(state, state.savedFiles).equals(state.savedFiles)
+        || !stillTrue(state, state.linesBeforeLoad).equals(state.linesBeforeLoad);
+  }
+
+  /** The lines in which the files have changed since they last said something. */
+  private Map<String, String> changes(GroupState state) {
+    Map<String, String> said = majority(state);
+    Map<String, String> changes = new HashMap<>();
+    for (String key : ConfigLines.differences(said, state.files)) {
+      String line = ConfigLines.get(said, key);
+      if (!state.changedSinceLoad.contains(key)
+          || !allVotersHad(state, state.linesBeforeLoad, key, line)) {
+        changes.put(key, line);
+      }
+    }
+    return changes;
   }
 
   /**
@@ -100,33 +117,39 @@ final class FilesRule {
    * @param inForce the users or settings to change
    */
   void apply(GroupState state, Predicate<String> scope, Map<String, String> inForce) {
-    Map<String, String> said = majority(state);
-    for (String key : ConfigLines.differences(said, state.files)) {
-      if (scope.test(key)) {
-        String line = ConfigLines.get(said, key);
-        if (!isSaved(state, key, line)) {
-          propose(key, line, inForce);
-        }
-        ConfigLines.put(state.files, key, line);
-      }
-    }
-    state.savedFiles = stillSaved(state);
+    changes(state)
+        .forEach(
+            (key, line) -> {
+              if (scope.test(key)) {
+                if (!allVotersHad(state, state.savedFiles, key, line)) {
+                  propose(key, line, inForce);
+                }
+                ConfigLines.put(state.files, key, line);
+              }
+            });
+    state.savedFiles = stillTrue(state, state.savedFiles);
+    state.linesBeforeLoad = stillTrue(state, state.linesBeforeLoad);
+    state.changedSinceLoad =
+        state.changedSinceLoad.stream().filter(key -> predatesLoad(state, key)).toList();
   }
 
   private void propose(String key, String line, Map<String, String> inForce) {
     ConfigLines.put(inForce, key, syntax.withoutOpening(key, ConfigLines.get(inForce, key), line));
   }
 
-  private boolean isSaved(GroupState state, String key, String line) {
+  private boolean allVotersHad(
+      GroupState state, Map<NodeAddress, MemberLines> known, String key, String line) {
     return votes(state, key).entrySet().stream()
         .filter(vote -> vote.getValue().equals(line))
-        .allMatch(vote -> line.equals(state.savedLines(vote.getKey()).get(key)));
+        .map(vote -> known.get(vote.getKey()))
+        .allMatch(had -> had != null && line.equals(had.lines().get(key)));
   }
 
-  /** Forgets the saved lines that the files last said, or that a member has not read again. */
-  private Map<NodeAddress, SavedLines> stillSaved(GroupState state) {
-    Map<NodeAddress, SavedLines> all = new HashMap<>();
-    state.savedFiles.forEach(
+  /** Forgets the lines that the files last said, or that a member has not read again. */
+  private Map<NodeAddress, MemberLines> stillTrue(
+      GroupState state, Map<NodeAddress, MemberLines> known) {
+    Map<NodeAddress, MemberLines> all = new HashMap<>();
+    known.forEach(
         (member, saved) -> {
           Map<String, String> lines = new HashMap<>(saved.lines());
           lines.entrySet().removeIf(line -> ConfigLines.has(state.files, line));
@@ -135,7 +158,7 @@ final class FilesRule {
             lines.entrySet().removeIf(line -> !ConfigLines.has(files.result, line));
           }
           if (!lines.isEmpty()) {
-            all.put(member, new SavedLines(saved.reading(), lines));
+            all.put(member, new MemberLines(saved.reading(), lines));
           }
         });
     return all;
@@ -149,21 +172,36 @@ final class FilesRule {
   void save(GroupState state, NodeAddress member, long reading, Map<String, String> lines) {
     Map<String, String> all = new HashMap<>(state.savedLines(member));
     all.putAll(lines);
-    state.savedFiles.put(member, new SavedLines(reading, all));
-    state.savedFiles = stillSaved(state);
+    state.savedFiles.put(member, new MemberLines(reading, all));
+    state.savedFiles = stillTrue(state, state.savedFiles);
+  }
+
+  /** Records that a command has changed a user, or confirmed that it is deleted. */
+  static void changedByCommand(GroupState state, String key) {
+    if (!state.changedSinceLoad.contains(key) && predatesLoad(state, key)) {
+      state.changedSinceLoad =
+          Stream.concat(state.changedSinceLoad.stream(), Stream.of(key)).toList();
+    }
+  }
+
+  private static boolean predatesLoad(GroupState state, String key) {
+    return state.linesBeforeLoad.values().stream().anyMatch(had -> had.lines().containsKey(key));
   }
 
   /**
    * Applies an ACL LOAD, which replaces all users. A default user that the file lacks results from
    * {@code requirepass}, which the command does not read: it follows the first rule.
    *
-   * @param readings of the members, as far as they are known
+   * @param loader the node that has read the file
+   * @param readings of all members
    */
   void load(
       GroupState state,
+      NodeAddress loader,
       Map<String, String> loaded,
       Map<NodeAddress, Long> readings,
       Map<String, String> inForce) {
+    Map<String, String> before = ConfigLines.usersOf(state.files);
     if (!loaded.containsKey(DEFAULT_USER)) {
       List<String> passwords = running.values().stream().map(Files::requirepass).toList();
       String said = ConfigLines.get(state.files, DEFAULT_USER);
@@ -176,5 +214,20 @@ final class FilesRule {
     ConfigLines.replaceUsers(inForce, loaded);
     ConfigLines.replaceUsers(state.files, loaded);
     state.readBeforeLoad.putAll(readings);
+    state.changedSinceLoad =
+        state.changedSinceLoad.stream()
+            .filter(key -> key.equals(DEFAULT_USER) && !loaded.containsKey(key))
+            .toList();
+    Map<String, String> after = ConfigLines.usersOf(state.files);
+    readings.forEach(
+        (member, reading) -> {
+          Files files = running.get(member);
+          Map<String, String> own = files == null ? before : ConfigLines.usersOf(files.result);
+          Map<String, String> lines = new HashMap<>();
+          ConfigLines.differences(own, after)
+              .forEach(key -> lines.put(key, ConfigLines.get(own, key)));
+          state.linesBeforeLoad.put(member, new MemberLines(reading, lines));
+        });
+    state.linesBeforeLoad.remove(loader);
   }
 }

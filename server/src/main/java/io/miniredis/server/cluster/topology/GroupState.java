@@ -19,11 +19,19 @@ public final class GroupState {
   public record Handoff(String attempt, String target, SlotSet slots) {}
 
   /**
-   * The lines that commands have written into the files of a member; empty for a removed one.
+   * Some lines of the files of a member; empty for a user or setting that they lack.
    *
-   * @param reading the {@link FilesId#reading} of that member before it wrote the last of them
+   * @param reading the {@link FilesId#reading} of that member when they were recorded
    */
-  public record SavedLines(long reading, Map<String, String> lines) {}
+  public record MemberLines(long reading, Map<String, String> lines) {
+    private WireWriter write(WireWriter out) {
+      return out.number(reading).texts(lines);
+    }
+
+    private static MemberLines read(WireReader in) {
+      return new MemberLines(in.number(), in.texts());
+    }
+  }
 
   public final GroupForm form;
   public GroupInfo group;
@@ -53,10 +61,16 @@ public final class GroupState {
   public Map<String, String> files = Map.of();
 
   /** What the members have saved, where it differs from {@link #files}. */
-  public Map<NodeAddress, SavedLines> savedFiles = Map.of();
+  public Map<NodeAddress, MemberLines> savedFiles = Map.of();
 
   /** The {@link FilesId#reading} of each member at the last ACL LOAD. */
   public Map<NodeAddress, Long> readBeforeLoad = Map.of();
+
+  /** The users that the other members had then, where they differ from {@link #files}. */
+  public Map<NodeAddress, MemberLines> linesBeforeLoad = Map.of();
+
+  /** The keys of those users that a command has changed since. */
+  public List<String> changedSinceLoad = List.of();
 
   /** The fingerprints of the data files that the first members had. */
   public List<String> initialData = List.of();
@@ -118,7 +132,7 @@ public final class GroupState {
 
   /** See {@link #savedFiles}. */
   public Map<String, String> savedLines(NodeAddress member) {
-    SavedLines saved = savedFiles.get(member);
+    MemberLines saved = savedFiles.get(member);
     return saved == null ? Map.of() : saved.lines;
   }
 
@@ -138,9 +152,10 @@ public final class GroupState {
     out.map(importing, (slot, other) -> out.number(slot).text(other));
     out.map(memoryLimits, (member, limit) -> limit.write(out.text(member)));
     out.value(users::write).value(settings::write).texts(files);
-    out.map(
-        savedFiles, (member, saved) -> out.text(member).number(saved.reading).texts(saved.lines));
+    out.map(savedFiles, (member, saved) -> saved.write(out.text(member)));
     out.map(readBeforeLoad, (member, reading) -> out.text(member).number(reading));
+    out.map(linesBeforeLoad, (member, lines) -> lines.write(out.text(member)));
+    out.list(changedSinceLoad, out::text);
     out.list(initialData, out::text).flag(isDisputed).flag(handoff != null);
     return handoff == null
         ? out
@@ -160,8 +175,10 @@ public final class GroupState {
     state.users = ConfigTable.read(in);
     state.settings = ConfigTable.read(in);
     state.files = in.texts();
-    state.savedFiles = in.map(in::address, () -> new SavedLines(in.number(), in.texts()));
+    state.savedFiles = in.map(in::address, () -> MemberLines.read(in));
     state.readBeforeLoad = in.map(in::address, in::number);
+    state.linesBeforeLoad = in.map(in::address, () -> MemberLines.read(in));
+    state.changedSinceLoad = in.list(in::text);
     state.initialData = in.list(in::text);
     state.isDisputed = in.flag();
     state.handoff = in.flag() ? new Handoff(in.text(), in.text(), SlotSet.read(in)) : null;

@@ -38,6 +38,11 @@ class FilesRuleTest {
           no password | app on >a | app on >a | app on nopass +get | app on >a +get
           disabled | app on >a | app on >a | app off nopass | app off >a
           no passwords at all | app on >a | app on >a | app off | app off
+          all passwords revoked | app on >a | app on | app on nopass +get | app on +get
+          a guest is enabled again | app off | app off | app on nopass | app on nopass
+          more for a guest | default on nopass | default on nopass | default on nopass +get | default on nopass +get
+          strangers as administrators | default on nopass | default on nopass | default on nopass +@all -debug | default on nopass
+          the same by a selector | default on nopass | default on nopass | default on nopass (+acl) | default on nopass
           a new user without one | | | app on nopass | app on nopass
           requirepass | pass a | default on >b >c +get | pass d | default on >d ~* &* +@all
           no requirepass | pass a | default on >a | | default on >a ~* &* +@all

@@ -15,16 +15,18 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +44,8 @@ class UsersOfFilesTest {
   private static final String ALL = "~* &* +@all";
   private static final String SIGN_IN = "AUTH admin admin";
   private static final List<String> NAMES = List.of("default", "app", "guest");
+  private static final List<String> EVERYONE =
+      List.of("default", "app", "guest", "svc", "contractor");
   private static final int STEPS = 25;
 
   /** The files of a deployment: rules by user, and a password that may be empty. */
@@ -98,7 +102,7 @@ class UsersOfFilesTest {
       }
       boolean isDefault = name.equals("default");
       boolean isOn = on && (old.on || !isDefault);
-      if (nopass && (!old.hashes.isEmpty() || (isDefault && !old.nopass))) {
+      if (nopass && !old.nopass && (old.on || isDefault || !old.hashes.isEmpty())) {
         return new Account(isOn, false, old.hashes, rights);
       }
       boolean opensAll = isDefault && isOn && nopass && rights.equals(ALL);
@@ -120,6 +124,9 @@ class UsersOfFilesTest {
   private final Map<String, Account> expected = new TreeMap<>();
   private final Map<String, Account> lastSaid = new TreeMap<>();
   private final Map<SimulatedNode, Map<String, Account>> readSinceLoad = new HashMap<>();
+  private final Map<SimulatedNode, Map<String, Account>> lastRead = new HashMap<>();
+  private final Map<SimulatedNode, Set<String>> unchangedSinceLoad = new HashMap<>();
+  private final Set<String> commandedSinceLoad = new HashSet<>();
 
   @AfterEach
   void stop() {
@@ -135,6 +142,7 @@ class UsersOfFilesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("slow")
   void everyStepOfAnOperatorHasTheEffectThatTheGuidePredicts(long seed) {
     random = new Random(seed);
     start(edited(edited(Deployment.of(anyOf("", "first")))), null);
@@ -163,6 +171,32 @@ class UsersOfFilesTest {
     load(group().follower(), before.with("contractor", "on >c " + ALL));
     assertThat(diff(group().leader())).contains("ACL LOAD has read another file");
     assertThat(signIn("contractor c")).containsOnly(OK);
+
+    rollOut(before);
+
+    assertThat(signIn("contractor c")).doesNotContain(OK);
+  }
+
+  @Test
+  void unchangedFilesUndoAnAclLoadButNoLaterCommand() {
+    Deployment before = Deployment.of("x").with("app", "on >leaked").with("svc", "on >old");
+    start(before, null);
+    List<SimulatedNode> members = group().members();
+    load(members.getFirst(), before.with("app", "on >b").with("svc", "on >new"));
+    command(members.getFirst(), "ACL DELUSER app");
+
+    members.forEach(member -> restart(member, disks.get(member)));
+
+    assertThat(signIn("svc old")).containsOnly(OK);
+    assertThat(signIn("app leaked")).doesNotContain(OK);
+  }
+
+  @Test
+  void theRollbackOfAnAclLoadRemovesAUserThatACommandHasChangedSince() {
+    Deployment before = Deployment.of("x");
+    start(before, null);
+    load(group().follower(), before.with("contractor", "on >c"));
+    command(group().leader(), "ACL SETUSER contractor +get");
 
     rollOut(before);
 
@@ -311,11 +345,13 @@ class UsersOfFilesTest {
     story.add("start with " + files + (backup == null ? "" : " from " + backup));
     stop();
     disks.clear();
+    lastRead.clear();
+    unchangedSinceLoad.clear();
     readSinceLoad.clear();
     versions.add(files);
     running = new Simulation(random.nextLong(), shape, null, node -> install(node, files, backup));
     group().awaitReady();
-    group().members().forEach(member -> readSinceLoad.put(member, singleServer(files)));
+    group().members().forEach(member -> read(member, singleServer(files)));
     replace(lastSaid, singleServer(files));
     replace(expected, backup == null ? lastSaid : accounts(backup));
     lastSaid.forEach(
@@ -356,7 +392,7 @@ class UsersOfFilesTest {
     for (SimulatedNode member : members) {
       install(member, files, null);
       member.start();
-      readSinceLoad.put(member, singleServer(files));
+      read(member, singleServer(files));
     }
     followMajority(/* applies= */ true);
     verify();
@@ -367,7 +403,7 @@ class UsersOfFilesTest {
     install(member, files, null);
     member.crash();
     member.start();
-    readSinceLoad.put(member, singleServer(files));
+    read(member, singleServer(files));
     followMajority(/* applies= */ true);
     verify();
   }
@@ -399,7 +435,11 @@ class UsersOfFilesTest {
     }
     replace(lastSaid, loaded);
     readSinceLoad.clear();
-    readSinceLoad.put(member, loaded);
+    commandedSinceLoad.removeIf(name -> !name.equals("default") || files.aclfile.containsKey(name));
+    group().members().forEach(each -> unchangedSinceLoad.put(each, new HashSet<>(EVERYONE)));
+    unchangedSinceLoad.remove(member);
+    read(member, loaded);
+    followMajority(/* applies= */ false);
     verify();
   }
 
@@ -425,7 +465,7 @@ class UsersOfFilesTest {
       throw new UncheckedIOException(e);
     }
     disks.put(member, new Deployment(saved, disks.get(member).requirepass));
-    readSinceLoad.put(member, singleServer(disks.get(member)));
+    read(member, singleServer(disks.get(member)));
     followMajority(/* applies= */ false);
     verify();
   }
@@ -435,21 +475,45 @@ class UsersOfFilesTest {
     story.add(command + " on " + member);
     assertThat(member.call(SIGN_IN, command)).doesNotStartWith("-");
     replace(expected, accounts(aclList(member)));
+    commandedSinceLoad.add(command.split(" ", -1)[2]);
     verify();
   }
 
+  private void read(SimulatedNode member, Map<String, Account> users) {
+    Map<String, Account> before = lastRead.getOrDefault(member, users);
+    unchangedOn(member).removeIf(name -> !Objects.equals(before.get(name), users.get(name)));
+    lastRead.put(member, users);
+    readSinceLoad.put(member, users);
+  }
+
+  private Set<String> unchangedOn(SimulatedNode member) {
+    return unchangedSinceLoad.computeIfAbsent(member, unused -> new HashSet<>());
+  }
+
   private void followMajority(boolean applies) {
-    for (String name : Stream.concat(NAMES.stream(), Stream.of("contractor", "svc")).toList()) {
-      List<@Nullable Account> votes =
-          readSinceLoad.values().stream().map(users -> users.get(name)).toList();
-      for (Account vote : votes) {
-        if (Collections.frequency(votes, vote) >= 2 && !Objects.equals(vote, lastSaid.get(name))) {
+    for (String name : EVERYONE) {
+      for (Map<String, Account> users : readSinceLoad.values()) {
+        Account vote = users.get(name);
+        List<SimulatedNode> voters =
+            readSinceLoad.keySet().stream()
+                .filter(member -> Objects.equals(readSinceLoad.get(member).get(name), vote))
+                .toList();
+        boolean commandStays =
+            commandedSinceLoad.contains(name)
+                && voters.stream().allMatch(member -> unchangedOn(member).contains(name));
+        if (voters.size() >= 2 && !commandStays && !Objects.equals(vote, lastSaid.get(name))) {
           lastSaid.compute(name, (same, old) -> vote);
           if (applies) {
             expected.compute(name, (same, old) -> vote == null ? null : vote.over(name, old));
           }
         }
       }
+      lastRead.forEach(
+          (member, users) -> {
+            if (Objects.equals(users.get(name), lastSaid.get(name))) {
+              unchangedOn(member).remove(name); // a return to it would be a rollback
+            }
+          });
     }
   }
 
