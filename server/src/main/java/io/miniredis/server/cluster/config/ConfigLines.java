@@ -115,10 +115,10 @@ public final class ConfigLines {
     return lines;
   }
 
-  /** Replaces the users among some lines. The default user stays unless {@code next} has it. */
-  static void replaceUsers(Map<String, String> lines, Map<String, String> next) {
+  /** Replaces the users among some lines. The default user stays unless {@code with} has it. */
+  static void replaceUsers(Map<String, String> lines, Map<String, String> with) {
     lines.keySet().removeIf(key -> isOfUsers(key) && !key.equals(DEFAULT_USER));
-    lines.putAll(next);
+    lines.putAll(with);
   }
 
   boolean isUnconfigured(String defaultUser) {
