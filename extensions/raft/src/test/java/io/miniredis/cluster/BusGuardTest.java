@@ -194,7 +194,7 @@ class BusGuardTest {
         List.of("cluster-secret", "cluster-previous-secret", "replica-announce-ip")) {
       assertThat(send(empty, "CONFIG SET " + setting + " evil")).contains("until this node has");
     }
-    assertThat(send(empty, "CONFIG SET maxclients 77")).isEqualTo("+OK");
+    assertThat(send(empty, "CONFIG SET maxclients 77")).contains("until this node has");
   }
 
   @Test
