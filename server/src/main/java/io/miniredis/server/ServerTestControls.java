@@ -5,7 +5,7 @@ import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
-import io.miniredis.server.net.faults.FaultTracker;
+import io.miniredis.server.testserver.net.FaultTracker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

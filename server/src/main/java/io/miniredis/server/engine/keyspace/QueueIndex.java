@@ -1,7 +1,7 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.Value;
-import io.miniredis.server.value.queue.QueueValue;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.miniredis.server.engine.keyspace;
 
-import io.miniredis.server.value.queue.JobState;
-import io.miniredis.server.value.queue.QueueStats;
-import io.miniredis.server.value.queue.QueueValue;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueStats;
+import io.miniredis.server.queue.value.QueueValue;
 
 /**
  * The metrics of a queue for monitoring: jobs by state, and counters since its creation.

@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence.digest;
 
 import io.miniredis.server.engine.keyspace.SavedKey;
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.array.ArrayCursor;
 import io.miniredis.server.value.array.ArrayValue;
@@ -10,7 +11,6 @@ import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
 import io.miniredis.server.value.module.ModuleValue;
-import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;

@@ -1,12 +1,12 @@
 package io.miniredis.server.persistence.digest;
 
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.QueueEntry;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.queue.value.QueueVisitor;
+import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.JobAttribute;
-import io.miniredis.server.value.queue.QueueEntry;
-import io.miniredis.server.value.queue.QueueJob;
-import io.miniredis.server.value.queue.QueueOptions;
-import io.miniredis.server.value.queue.QueueVisitor;
-import io.miniredis.server.value.queue.RepeatSchedule;
 
 /**
  * Hashes the options, jobs, paused groups and repeating jobs of a queue. It leaves out what a

@@ -1,16 +1,16 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.queue.value.CronExpression;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueBuilder;
+import io.miniredis.server.queue.value.QueueEntry;
+import io.miniredis.server.queue.value.QueueOption;
+import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.queue.value.QueueStats;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.CronExpression;
-import io.miniredis.server.value.queue.JobAttribute;
-import io.miniredis.server.value.queue.JobState;
-import io.miniredis.server.value.queue.QueueBuilder;
-import io.miniredis.server.value.queue.QueueEntry;
-import io.miniredis.server.value.queue.QueueOption;
-import io.miniredis.server.value.queue.QueueOptions;
-import io.miniredis.server.value.queue.QueueStats;
-import io.miniredis.server.value.queue.QueueValue;
-import io.miniredis.server.value.queue.RepeatSchedule;
 import java.io.IOException;
 
 /** Decodes queues. */

@@ -1,15 +1,15 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.backport.MoreMath;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.QueueEntry;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOption;
+import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.QueueVisitor;
+import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.JobAttribute;
-import io.miniredis.server.value.queue.QueueEntry;
-import io.miniredis.server.value.queue.QueueJob;
-import io.miniredis.server.value.queue.QueueOption;
-import io.miniredis.server.value.queue.QueueOptions;
-import io.miniredis.server.value.queue.QueueValue;
-import io.miniredis.server.value.queue.QueueVisitor;
-import io.miniredis.server.value.queue.RepeatSchedule;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.nio.charset.StandardCharsets;
 

@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.protocol.Numbers;
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.ExpiringCollection;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.array.ArrayValue;
@@ -10,7 +11,6 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListValue;
 import io.miniredis.server.value.module.ModuleValue;
-import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;

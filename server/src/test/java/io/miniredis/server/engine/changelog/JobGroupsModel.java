@@ -1,7 +1,7 @@
 package io.miniredis.server.engine.changelog;
 
-import io.miniredis.server.value.queue.JobState;
-import io.miniredis.server.value.queue.QueueOrder;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.changelog.JobGroupsModel.Job;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.testing.SeededRandom;
-import io.miniredis.server.value.queue.JobState;
-import io.miniredis.server.value.queue.QueueOrder;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;

@@ -3,12 +3,12 @@ package io.miniredis.server.persistence.rdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.queue.value.QueueSamples;
+import io.miniredis.server.queue.value.QueueText;
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.QueueSamples;
-import io.miniredis.server.value.queue.QueueText;
-import io.miniredis.server.value.queue.QueueValue;
 import java.io.IOException;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ class QueueCodingTest {
   void theModuleIdContainsTheName() {
     assertThat(ModuleData.name(QueueFormat.ID)).isEqualTo("miniqueue");
     assertThat(
-            ValueWriter.type(new QueueValue(io.miniredis.server.value.queue.QueueOptions.DEFAULT)))
+            ValueWriter.type(new QueueValue(io.miniredis.server.queue.value.QueueOptions.DEFAULT)))
         .isEqualTo(7);
   }
 

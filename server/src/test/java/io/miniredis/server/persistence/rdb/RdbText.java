@@ -1,5 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.queue.value.QueueText;
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.array.ArrayCursor;
@@ -9,8 +11,6 @@ import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
-import io.miniredis.server.value.queue.QueueText;
-import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;

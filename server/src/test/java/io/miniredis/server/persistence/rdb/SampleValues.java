@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.queue.value.QueueSamples;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.array.ArrayValue;
@@ -7,7 +8,6 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
-import io.miniredis.server.value.queue.QueueSamples;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 import io.miniredis.server.value.stream.StreamConsumer;

@@ -1,0 +1,225 @@
+package io.miniredis.server.cluster.command;
+
+import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.slots.SlotAssignment;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.command.shared.ContainerErrors;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.spec.AclCategory;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.bytes.Case;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The subcommands that change slots or members. Each replies when its change is committed. */
+final class ClusterChanges {
+  private static final CommandError NESTED =
+      CommandError.of("ERR The cluster cannot be changed inside a transaction or a script");
+  private static final CommandError BAD_SETSLOT =
+      CommandError.of(
+          "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
+
+  private ClusterChanges() {}
+
+  static final CommandSpec CLUSTER_ADDSLOTS =
+      ClusterCommands.change("CLUSTER ADDSLOTS", -3, "slot [slot ...]")
+          .docs("3.0.0", "O(N) for N slots", "Assigns hash slots to this node.");
+
+  static void addSlots(Call call, ClusterNode node) {
+    change(call, node, node.slots()::add, SlotArguments.list(call, 2));
+  }
+
+  static final CommandSpec CLUSTER_ADDSLOTSRANGE =
+      ClusterCommands.change(
+              "CLUSTER ADDSLOTSRANGE", -4, "start-slot end-slot [start-slot end-slot ...]")
+          .docs("7.0.0", "O(N) for N slots", "Assigns ranges of hash slots to this node.");
+
+  static void addSlotsRange(Call call, ClusterNode node) {
+    change(call, node, node.slots()::add, SlotArguments.ranges(call, 2));
+  }
+
+  static final CommandSpec CLUSTER_DELSLOTS =
+      ClusterCommands.change("CLUSTER DELSLOTS", -3, "slot [slot ...]")
+          .docs("3.0.0", "O(N) for N slots", "Removes hash slots from this node.");
+
+  static void delSlots(Call call, ClusterNode node) {
+    change(call, node, node.slots()::remove, SlotArguments.list(call, 2));
+  }
+
+  static final CommandSpec CLUSTER_DELSLOTSRANGE =
+      ClusterCommands.change(
+              "CLUSTER DELSLOTSRANGE", -4, "start-slot end-slot [start-slot end-slot ...]")
+          .docs("7.0.0", "O(N) for N slots", "Removes ranges of hash slots from this node.");
+
+  static void delSlotsRange(Call call, ClusterNode node) {
+    change(call, node, node.slots()::remove, SlotArguments.ranges(call, 2));
+  }
+
+  static final CommandSpec CLUSTER_FLUSHSLOTS =
+      ClusterCommands.change("CLUSTER FLUSHSLOTS", 2, "")
+          .docs("3.0.0", "O(1)", "Removes all hash slots from this node.");
+
+  static void flushSlots(Call call, ClusterNode node) {
+    change(call, node, node.slots()::removeAll);
+  }
+
+  static final CommandSpec TRIMSLOTS =
+      CommandSpec.server(
+              "TRIMSLOTS", -5, "RANGES numranges start-slot end-slot [start-slot end-slot ...]")
+          .frees()
+          .flags(CommandFlag.WRITE)
+          .acl(AclCategory.KEYSPACE, AclCategory.DANGEROUS)
+          .docs("8.4.0", "O(N) for N keys", "Deletes the keys of slots that moved away.");
+
+  /** Replies when the deletion has begun. */
+  static void trimSlots(Call call, ClusterNode node) {
+    if (!call.argIs(1, "RANGES")) {
+      throw CommandError.of("ERR missing ranges argument");
+    }
+    if (call.longArg(2) != (call.argc() - 3) / 2 || call.argc() % 2 == 0) {
+      throw CommandError.of("ERR invalid number of ranges");
+    }
+    change(call, node, node.slots()::trim, SlotArguments.ranges(call, 3));
+  }
+
+  static final CommandSpec CLUSTER_BUMPEPOCH =
+      ClusterCommands.change("CLUSTER BUMPEPOCH", 2, "")
+          .tips("nondeterministic_output")
+          .docs("3.0.0", "O(1)", "Increments the configuration epoch.");
+
+  static void bumpEpoch(Call call, ClusterNode node) {
+    boolean bumped = offload(call, node, node.slots()::bumpEpoch);
+    call.reply().simple((bumped ? "BUMPED " : "STILL ") + node.topology().own().epoch());
+  }
+
+  static final CommandSpec CLUSTER_SAVECONFIG =
+      ClusterCommands.change("CLUSTER SAVECONFIG", 2, "")
+          .docs("3.0.0", "O(1)", "Saves the configuration of the cluster.");
+
+  static void saveConfig(Call call, ClusterNode node) {
+    change(call, node, node::sync);
+  }
+
+  static final CommandSpec CLUSTER_SETSLOT =
+      ClusterCommands.change(
+              "CLUSTER SETSLOT",
+              -4,
+              "slot <IMPORTING node-id | MIGRATING node-id | NODE node-id | STABLE>")
+          .docs("3.0.0", "O(1)", "Assigns a hash slot to a node, or begins to move it.");
+
+  /** Checked in this order: that this node is a master, the slot, the action, the other node. */
+  static void setSlot(Call call, ClusterNode node) {
+    if (!node.isMaster()) {
+      throw CommandError.of("ERR Please use SETSLOT only with masters.");
+    }
+    int slot = SlotArguments.slot(call, 2);
+    if (call.argc() != (call.argIs(3, "STABLE") ? 4 : 5)) {
+      throw BAD_SETSLOT;
+    }
+    String other = call.arg(call.argc() - 1).toString();
+    SlotAssignment slots = node.slots();
+    switch (Case.upper(call.arg(3).toString())) {
+      case "STABLE" -> change(call, node, () -> slots.setStable(slot));
+      case "MIGRATING" -> change(call, node, () -> slots.setMigrating(slot, other));
+      case "IMPORTING" -> change(call, node, () -> slots.setImporting(slot, other));
+      case "NODE" -> change(call, node, () -> slots.setOwner(slot, other));
+      default -> throw BAD_SETSLOT;
+    }
+  }
+
+  static final CommandSpec CLUSTER_MEET =
+      ClusterCommands.change("CLUSTER MEET", -4, "ip port [cluster-bus-port]")
+          .docs("3.0.0", "O(1)", "Adds a node to the cluster.");
+
+  static void meet(Call call, ClusterNode node) {
+    if (call.argc() > 5) {
+      throw ContainerErrors.arguments(call);
+    }
+    String address = call.arg(2) + ":" + port(call, 3, "base");
+    NodeAddress other;
+    try {
+      other = NodeAddress.parse(call.argc() == 5 ? address + "@" + port(call, 4, "bus") : address);
+    } catch (IllegalArgumentException e) {
+      throw CommandError.of("ERR Invalid node address specified: " + address);
+    }
+    change(call, node, node.membership()::meet, other);
+  }
+
+  private static long port(Call call, int arg, String kind) {
+    return call.longArg(
+        arg, CommandError.of("ERR Invalid " + kind + " port specified: " + call.arg(arg)));
+  }
+
+  static final CommandSpec CLUSTER_FORGET =
+      ClusterCommands.change("CLUSTER FORGET", 3, "<node-id | host:port>")
+          .docs("3.0.0", "O(1)", "Removes a node from the table of nodes.");
+
+  static void forget(Call call, ClusterNode node) {
+    String name = call.arg(2).toString();
+    Session client = call.session();
+    change(call, node, () -> node.forget(name, client));
+  }
+
+  static final CommandSpec CLUSTER_FAILOVER =
+      ClusterCommands.change("CLUSTER FAILOVER", -2, "[FORCE | TAKEOVER]")
+          .docs("3.0.0", "O(1)", "Makes a replica the master.");
+
+  /** FORCE and TAKEOVER also need the master: without one, only a majority can elect the next. */
+  static void failover(Call call, ClusterNode node) {
+    if (call.argc() > 3) {
+      throw ContainerErrors.arguments(call);
+    }
+    if (call.argc() == 3 && !call.argIs(2, "FORCE") && !call.argIs(2, "TAKEOVER")) {
+      throw CommandError.SYNTAX;
+    }
+    change(call, node, node::failover);
+  }
+
+  static final CommandSpec CLUSTER_VERIFY =
+      ClusterCommands.change("CLUSTER VERIFY", 2, "")
+          .docs(
+              "0.1.0",
+              "O(N) for N bytes of data, in the background",
+              "Compares the data of all members of this shard or replication group.");
+
+  /** Replies OK only if all members were compared, and are equal. A repair follows the reply. */
+  static void verify(Call call, ClusterNode node) {
+    change(call, node, node::verify);
+  }
+
+  static final CommandSpec CLUSTER_REPAIR =
+      ClusterCommands.change("CLUSTER REPAIR", 3, "member")
+          .docs(
+              "0.1.0",
+              "O(N) for N bytes of data, for each member that differs",
+              "Replaces the data of the members that differ by that of the named member.");
+
+  /** Replies OK only if a check after the repairs has found all members equal. */
+  static void repair(Call call, ClusterNode node) {
+    change(call, node, node::repair, call.arg(2).toString());
+  }
+
+  private static <T> void change(
+      Call call, ClusterNode node, Function<T, CompletableFuture<Void>> operation, T argument) {
+    change(call, node, () -> operation.apply(argument));
+  }
+
+  private static void change(
+      Call call, ClusterNode node, Supplier<CompletableFuture<Void>> operation) {
+    offload(call, node, () -> operation.get().thenApply(done -> true));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  /** A transaction holds locks that the commit needs. */
+  static <T> T offload(Call call, ClusterNode node, Supplier<CompletableFuture<T>> operation) {
+    if (call.isNested()) {
+      throw NESTED;
+    }
+    return node.loop().offload(call, operation);
+  }
+}

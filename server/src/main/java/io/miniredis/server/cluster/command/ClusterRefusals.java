@@ -1,0 +1,52 @@
+package io.miniredis.server.cluster.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+
+/** The subcommands of CLUSTER that have no use here. Each error says how the same is done. */
+final class ClusterRefusals {
+  private ClusterRefusals() {}
+
+  static final CommandSpec CLUSTER_REPLICATE =
+      ClusterCommands.change("CLUSTER REPLICATE", 3, "node-id")
+          .docs("3.0.0", "O(1)", "Makes this node a replica of a master.");
+
+  static void replicate(Call call) {
+    throw unsupported(call, "cluster-nodes names the nodes of a shard");
+  }
+
+  static final CommandSpec CLUSTER_RESET =
+      ClusterCommands.subcommand("CLUSTER RESET", -2, "[HARD | SOFT]")
+          .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .docs("3.0.0", "O(N) for N nodes", "Makes this node forget the cluster.");
+
+  static void reset(Call call) {
+    throw unsupported(call, "start the node with an empty directory");
+  }
+
+  static final CommandSpec CLUSTER_SET_CONFIG_EPOCH =
+      ClusterCommands.change("CLUSTER SET-CONFIG-EPOCH", 3, "config-epoch")
+          .docs("3.0.0", "O(1)", "Sets the configuration epoch of a new node.");
+
+  static void setConfigEpoch(Call call) {
+    throw unsupported(call, "the log of a shard assigns its epochs");
+  }
+
+  static final CommandSpec CLUSTER_SYNCSLOTS =
+      ClusterCommands.change(
+              "CLUSTER SYNCSLOTS",
+              -3,
+              "<SYNC task-id start-slot end-slot [start-slot end-slot ...] | RDBCHANNEL task-id | SNAPSHOT-EOF | STREAM-EOF | ACK state offset | FAIL error | CONF option [option ...] value [value ...]>")
+          .tips("nondeterministic_output")
+          .docs("8.4.0", "O(1)", "Transfers slots between nodes; an internal command.");
+
+  static void syncslots(Call call) {
+    throw unsupported(call, "slots move over the cluster bus");
+  }
+
+  private static CommandError unsupported(Call call, String reason) {
+    return CommandError.of("ERR " + call.spec().name() + " is not supported: " + reason);
+  }
+}

@@ -1,0 +1,5 @@
+/** CLUSTER, READONLY and their relatives, which reply that cluster support is disabled. */
+@NullMarked
+package io.miniredis.server.cluster.command;
+
+import org.jspecify.annotations.NullMarked;

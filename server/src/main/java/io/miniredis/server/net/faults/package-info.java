@@ -1,8 +1,0 @@
-/**
- * The implementation of {@link io.miniredis.server.faults.Faults}: a handler in front of each
- * connection.
- */
-@NullMarked
-package io.miniredis.server.net.faults;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,205 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.JobOrigin;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import org.jspecify.annotations.Nullable;
+
+/** Moves dead jobs to the queue for them, and back. */
+final class DeadLetters {
+  private DeadLetters() {}
+
+  /**
+   * Moves a dead job to the dead letter queue of its queue, created if absent; its MAXSIZE does not
+   * apply. The letter keeps the time of its first put, its error, its group, its headers, its
+   * limits, its steps, its parent and its {@link JobOrigin}. Without such a queue the job stays, in
+   * state dead. It also stays if it holds its group, if the other queue is shut down, if its key
+   * has another type, or if it is this queue itself after a RENAME. And it stays if the heap has no
+   * room for a copy of a large payload.
+   *
+   * @param leaseEnded whether the last delivery failed because its lease ended
+   */
+  static void deadLetter(Call call, QueueValue queue, QueueJob job, boolean leaseEnded) {
+    queue.fail(job, leaseEnded);
+    byte[] key = queue.deadLetterKey();
+    if (key.length > 0
+        && !queue.holdsGroupIfDead(job)
+        && hasRoomForCopy(call, job.payload(new Slice()).length() + job.flow().size())) {
+      Call other = call.linked(key);
+      QueueValue target = target(other);
+      if (target != null && target != queue) {
+        Slice id = job.id(new Slice());
+        QueueJob letter = copy(other, target, job, id, job.payload(new Slice()), job.priority());
+        boolean keepsId = letter.id(new Slice()).contentEquals(id);
+        JobOrigin origin =
+            new JobOrigin(
+                call.arg(1).toString(),
+                job.deliveries(),
+                job.priority(),
+                keepsId ? "" : id.toString());
+        propagateLetter(other, letter, keepsId);
+        QPutOptions.setAttribute(
+            other, target, letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
+        History.finish(call, 1, queue, job, JobOutcome.MOVED);
+        queue.removeDead(job);
+        QueueOperations.MOVE.write(call, job, leaseEnded);
+        JobReply.notifyResultWaiters(call, job);
+        other.changed(1, QueueEvents.PUT);
+        return;
+      }
+    }
+    queue.bury(job, call.monotonicMillis().now());
+    QueueOperations.DIE.write(call, job, leaseEnded);
+    JobReply.notifyResultWaiters(call, job);
+  }
+
+  private static void propagateLetter(Call call, QueueJob letter, boolean keepsId) {
+    (keepsId ? QueueOperations.PUTID : QueueOperations.PUT).write(call, letter, 0);
+    byte[] error = letter.error();
+    if (error != null) {
+      QueueOperations.ERROR.write(call, letter, Slice.of(error));
+    }
+    Slice group = letter.group(new Slice());
+    if (group != null) {
+      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.GROUP, group);
+    }
+    byte[] headers = letter.headers();
+    if (headers != null) {
+      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.HEADERS, Slice.of(headers));
+    }
+    if (!letter.limits().isEmpty()) {
+      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.LIMITS, letter.limits().text());
+    }
+    letter
+        .flow()
+        .show((name, value) -> QueueOperations.ATTRIBUTE.write(call, 1, letter, name, value));
+  }
+
+  /**
+   * Checks a command that returns a job, or changes its payload. If it is a dead letter, either
+   * decides what runs in the queue that it comes from.
+   */
+  static void requireRightAtOrigin(Call call, QueueJob job) {
+    JobOrigin origin = job.origin();
+    if (origin != null) {
+      call.permissions().require(Right.PUT_JOBS, Slice.of(origin.key()));
+    }
+  }
+
+  /** The number of the jobs of a queue that are in its dead-letter queue. */
+  static int count(Call call, QueueValue queue) {
+    QueueValue letters = existingTarget(call, queue);
+    return letters == null ? 0 : letters.lettersFrom(call.arg(1));
+  }
+
+  private static @Nullable QueueValue existingTarget(Call call, QueueValue queue) {
+    byte[] key = queue.deadLetterKey();
+    if (key.length == 0 || !call.hasLocked(key)) {
+      return null;
+    }
+    try {
+      return call.linked(key).find(1, QueueValue.TYPE);
+    } catch (CommandError otherType) {
+      return null;
+    }
+  }
+
+  /** The dead letter of the job that had an id in a queue; null if there is none with that id. */
+  static @Nullable QueueJob find(Call call, QueueValue queue, Slice id) {
+    QueueValue letters = existingTarget(call, queue);
+    QueueJob letter = letters == null ? null : letters.find(id);
+    JobOrigin origin = letter == null ? null : letter.origin();
+    return origin != null
+            && origin.id().isEmpty()
+            && call.arg(1).contentEquals(Slice.of(origin.key()))
+        ? letter
+        : null;
+  }
+
+  /** Whether the heap has room for a payload in another job, and in the log. */
+  static boolean hasRoomForCopy(Call call, long bytes) {
+    long copies = call.propagation().isPropagated() ? 2 : 1;
+    return call.memory().hasRoom(copies * bytes);
+  }
+
+  /**
+   * Deletes the dead jobs that are too many or too old, at most {@code max} of them. Returns their
+   * number.
+   */
+  static int discard(Call call, QueueValue queue, int max) {
+    long now = call.monotonicMillis().now();
+    int n = 0;
+    for (QueueJob job = queue.surplus(now); job != null && n < max; job = queue.surplus(now)) {
+      History.finish(call, 1, queue, job, JobOutcome.DISCARDED);
+      queue.discard(job);
+      QueueOperations.DISCARD.write(call, 1, job);
+      call.changed(1, QueueEvents.DISCARD);
+      n++;
+    }
+    return n;
+  }
+
+  /**
+   * Moves a dead letter back to the queue that it comes from, created if absent. Returns false if
+   * that queue is shut down, or its key has another type.
+   */
+  static boolean sendBack(
+      Call call, QueueValue letters, QueueJob letter, JobOrigin origin, Slice payload) {
+    Call other = call.linked(origin.key());
+    QueueValue target = target(other);
+    if (target == null || target == letters) {
+      return false;
+    }
+    Slice id = origin.idOf(letter);
+    if (target.find(id) != null) {
+      QueueOperations.LASTID.write(other, target.lastId());
+    }
+    QueueJob job = copy(other, target, letter, id, payload, origin.priority());
+    if (job.hasFlow()) {
+      target.flows().retry(job);
+      target.flows().report(job);
+      Flows.reportOnly(other, target);
+    }
+    other.changed(1, QueueEvents.PUT);
+    letters.sendBack(letter);
+    JobReply.notifyResultWaiters(call, letter);
+    return true;
+  }
+
+  /** Copies a job to another queue: with an id, or if that has such a job, with a new one. */
+  private static QueueJob copy(
+      Call other, QueueValue target, QueueJob job, Slice id, Slice payload, long priority) {
+    boolean free = target.find(id) == null;
+    long now = other.monotonicMillis().now();
+    QueueJob copy = target.put(free ? id : null, payload, priority, 0, now, job.putAt());
+    target.error(copy, job.error());
+    Slice group = job.group(new Slice());
+    if (group != null) {
+      target.attribute(copy, JobAttribute.GROUP, group);
+    }
+    byte[] headers = job.headers();
+    if (headers != null) {
+      target.attribute(copy, JobAttribute.HEADERS, Slice.of(headers));
+    }
+    if (!job.limits().isEmpty()) {
+      target.attribute(copy, JobAttribute.LIMITS, job.limits().text());
+    }
+    job.flow().show((name, value) -> target.attribute(copy, name, value));
+    return copy;
+  }
+
+  private static @Nullable QueueValue target(Call other) {
+    try {
+      QueueValue target = other.findOrCreate(1, QueueValue.TYPE);
+      return target.isShutDown() ? null : target;
+    } catch (CommandError e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.JobHistory;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Records the attempts and outcomes of jobs. Each decision is logged, since it depends on the free
+ * memory: a server that refuses writes evicts history, so that draining a queue frees memory. An
+ * idle queue evicts most of its history a little earlier, so that the histories of many queues
+ * never keep new jobs out. Results and tokens, on which clients rely, are evicted last.
+ */
+final class History {
+  private static final int MAX_TEXT_LENGTH_WHEN_FULL = 64;
+  private static final int MAX_ERROR_LENGTH = 8192;
+  private static final int MAX_ERROR_LENGTH_WHEN_NEARLY_FULL = 512;
+
+  // What is evicted before the memory is counted again:
+  private static final int STEP_BYTES = 256 * 1024;
+  private static final int STEP_TOKENS = 1024;
+
+  private History() {}
+
+  /** Cuts an error or a message on a full server, which accepts them from every leased job. */
+  static Slice affordable(Call call, Slice text) {
+    return text.length() > MAX_TEXT_LENGTH_WHEN_FULL && call.memory().isFull()
+        ? new Slice().wrap(text.array(), text.offset(), MAX_TEXT_LENGTH_WHEN_FULL)
+        : text;
+  }
+
+  /** Cuts the error of a job, which may have a stack trace, between two characters of UTF-8. */
+  static Slice affordableError(Call call, Slice text) {
+    if (text.length() <= MAX_ERROR_LENGTH_WHEN_NEARLY_FULL) {
+      return affordable(call, text);
+    }
+    int length =
+        call.memory().isNearlyFull() ? MAX_ERROR_LENGTH_WHEN_NEARLY_FULL : MAX_ERROR_LENGTH;
+    if (length >= text.length()) {
+      return text;
+    }
+    for (int i = 0; i < 3 && (text.array()[text.offset() + length] & 0xc0) == 0x80; i++) {
+      length--;
+    }
+    return affordable(call, new Slice().wrap(text.array(), text.offset(), length));
+  }
+
+  /**
+   * Evicts a part of the history if the server is nearly full.
+   *
+   * @param max the maximum amount of work
+   * @return the work done
+   */
+  static int makeRoom(Call call, QueueValue queue, long now, int max) {
+    JobHistory history = queue.history();
+    if (!history.isMemoryCheckDue(now)) {
+      return 0;
+    }
+    if (history.dispensableFinished() > 0 && call.memory().isNearlyFull()) {
+      int n = Math.min(history.dispensableFinished(), max);
+      evictFinished(call, queue, n);
+      return n;
+    }
+    if (evictResults(call, queue, 0) || evictTokens(call, queue)) {
+      return max;
+    }
+    history.memoryChecked(now);
+    return 0;
+  }
+
+  /**
+   * Evicts the oldest results if the memory is nearly used up: more than have just been added.
+   * Unlike finished jobs they have no limit by default, so they also give way to keys of a cache.
+   */
+  static boolean evictResults(Call call, QueueValue queue, long addedBytes) {
+    JobHistory history = queue.history();
+    if (!history.hasDispensableResults() || !call.memory().isNearLimit()) {
+      return false;
+    }
+    history.evictResults(addedBytes + STEP_BYTES);
+    QueueOperations.KEEPRESULTS.write(call, history.results());
+    return true;
+  }
+
+  /** Checks the memory now and then, since puts may fill it between two timed checks. */
+  static void afterToken(Call call, QueueValue queue) {
+    if (queue.history().tokens() % STEP_TOKENS == 0) {
+      evictTokens(call, queue);
+    }
+  }
+
+  private static boolean evictTokens(Call call, QueueValue queue) {
+    JobHistory history = queue.history();
+    if (history.dispensableTokens() == 0 || !call.memory().isNearLimit()) {
+      return false;
+    }
+    history.keepTokens(history.tokens() - Math.min(STEP_TOKENS, history.dispensableTokens()));
+    QueueOperations.KEEPTOKENS.write(call, history.tokens());
+    return true;
+  }
+
+  static boolean isKept(Call call, QueueValue queue) {
+    return queue.options().results() > 0 && !call.memory().isFull();
+  }
+
+  /** Keeps a job that is about to leave the queue at an argument. A successor is not kept. */
+  static void finish(Call call, int key, QueueValue queue, QueueJob job, JobOutcome outcome) {
+    if (isKept(call, queue) && queue.find(job.id(new Slice())) == job) {
+      long now = call.monotonicMillis().now();
+      queue.finish(job, outcome, now);
+      QueueOperations.FINISH.write(call, key, job, now, outcome);
+    }
+  }
+
+  /** Keeps the current delivery of a job, which fails. */
+  static void failedAttempt(Call call, QueueValue queue, QueueJob job, Slice error) {
+    if (isKept(call, queue)) {
+      long now = call.monotonicMillis().now();
+      queue.failedAttempt(job, now, error);
+      QueueOperations.ATTEMPT.write(call, job, now, error);
+    }
+  }
+
+  /** Evicts up to {@code count} finished jobs, the oldest first. */
+  static void evictFinished(Call call, QueueValue queue, int count) {
+    Slice id = queue.oldestFinished();
+    for (int i = 0; i < count && id != null; i++, id = queue.oldestFinished()) {
+      QueueOperations.FORGET.write(call, id);
+      queue.forgetFinished(id);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.FinishedJob;
+import io.miniredis.server.queue.value.JobAttempt;
+import io.miniredis.server.queue.value.JobChildren;
+import io.miniredis.server.queue.value.JobGroup;
+import io.miniredis.server.queue.value.JobHeaders;
+import io.miniredis.server.queue.value.JobOrigin;
+import io.miniredis.server.queue.value.JobParent;
+import io.miniredis.server.queue.value.JobProgress;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueConsumer;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Replies about jobs. */
+final class JobReply {
+  private JobReply() {}
+
+  /**
+   * Wakes the clients that wait for this job, which has made progress or is done, dead or removed.
+   */
+  static void notifyResultWaiters(Call call, QueueJob job) {
+    notifyResultWaiters(call, 1, job);
+  }
+
+  /** As {@link #notifyResultWaiters(Call, QueueJob)}, for the queue at an argument. */
+  static void notifyResultWaiters(Call call, int key, QueueJob job) {
+    if (hasResultWaiters(call, key)) {
+      call.block().changedPart(key, job.id(call.scratch()).toBytes());
+    }
+  }
+
+  static boolean hasResultWaiters(Call call, int key) {
+    return call.block().partsAreWaitedFor(key, QueueValue.TYPE);
+  }
+
+  /**
+   * Writes a job as a map: id, state, payload, deliveries, priority, when it was put (milliseconds
+   * since the epoch), in how many milliseconds it becomes ready or its lease ends (-1 if neither),
+   * and the last error or nil. A job of a group also has group; if it is ready, the waits-for and
+   * blocked-by of that group, and if it is dead, perhaps holds-group. One with headers or limits
+   * has headers, maxdeliveries or timelimit; a dead letter has origin, the key of the queue that it
+   * comes from, origin-deliveries and origin-id. A leased job has consumer; {@link #history} has
+   * the rest.
+   */
+  static void describe(Call call, QueueValue queue, QueueJob job) {
+    Slice text = call.scratch();
+    ReplyMap map = new ReplyMap(call.reply());
+    map.put("id", job.id(text));
+    map.put("state", job.state().label());
+    bulk(map.key("payload"), job.payload(text));
+    map.put("deliveries", job.deliveries());
+    map.put("priority", job.priority());
+    map.put("put", job.putAt());
+    map.put(
+        "due-in",
+        job.isTimed() && !job.flow().awaitsChildren()
+            ? Math.max(0, job.due() - call.monotonicMillis().now())
+            : -1);
+    map.put("error", job.error());
+    JobGroup group = job.group();
+    if (group != null) {
+      map.put("group", group.name(text));
+      if (job.state() == JobState.READY) {
+        QGroups.describeWait(map, queue, group);
+      } else if (job.state() == JobState.DEAD && queue.holdsGroupIfDead(job)) {
+        map.put("holds-group", 1);
+      }
+    }
+    if (job.limits().maxDeliveries() > 0) {
+      map.put("maxdeliveries", job.limits().maxDeliveries());
+    }
+    if (job.limits().timeLimit() > 0) {
+      map.put("timelimit", job.limits().timeLimit());
+    }
+    if (job.headers() != null) {
+      headers(map.key("headers"), job);
+    }
+    JobOrigin origin = job.origin();
+    if (origin != null) {
+      map.put("origin", origin.key());
+      map.put("origin-deliveries", origin.deliveries());
+      map.put("origin-id", origin.idOf(job));
+    }
+    flow(map, job);
+    QueueConsumer consumer = job.consumer();
+    if (consumer != null) {
+      map.put("consumer", consumer.name());
+    }
+    history(call, map, job.putAt(), job.progress(), job.attempts());
+    map.end();
+  }
+
+  /**
+   * Writes parent-queue and parent-id of a child. A job with steps has their number and the name of
+   * the last; if that is a gather, also children, children-unfinished and children-failed.
+   */
+  private static void flow(ReplyMap map, QueueJob job) {
+    JobParent parent = job.flow().parent();
+    if (parent != null) {
+      map.put("parent-queue", parent.queue());
+      map.put("parent-id", parent.id());
+    }
+    JobStep last = job.flow().last();
+    if (last != null) {
+      map.put("steps", job.flow().steps().size());
+      map.put("last-step", last.name());
+    }
+    JobChildren children = job.flow().open();
+    if (children != null) {
+      map.put("children", children.count());
+      map.put("children-unfinished", children.unfinished());
+      map.put("children-failed", children.failed());
+    }
+  }
+
+  /** Writes the job with an id, be it finished or not. Returns false if there is none. */
+  static boolean describe(Call call, QueueValue queue, Slice id) {
+    QueueJob job = queue.find(id);
+    FinishedJob finished = job == null ? queue.finished(id, call.monotonicMillis().now()) : null;
+    if (job != null) {
+      describe(call, queue, job);
+    } else if (finished != null) {
+      describe(call, finished);
+    }
+    return job != null || finished != null;
+  }
+
+  /**
+   * Writes a finished job as others, with its outcome as state, no payload, and the time finished.
+   */
+  static void describe(Call call, FinishedJob job) {
+    ReplyMap map = new ReplyMap(call.reply());
+    map.put("id", job.id());
+    map.put("state", job.outcome().label());
+    map.key("payload").nil();
+    map.put("deliveries", job.deliveries());
+    map.put("priority", job.priority());
+    map.put("put", job.putAt());
+    map.put("due-in", -1);
+    map.put("error", job.error().isEmpty() ? null : job.error());
+    map.put("finished", call.monotonicMillis().toEpochMillis(job.finishedAt()));
+    if (!job.group().isEmpty()) {
+      map.put("group", job.group());
+    }
+    if (!job.consumer().isEmpty()) {
+      map.put("consumer", job.consumer());
+    }
+    history(call, map, job.putAt(), job.progress(), job.attempts());
+    map.end();
+  }
+
+  /**
+   * Writes, if there are any: progress, progress-message and progress-reports; and attempts, maps
+   * of started (milliseconds since the epoch), duration and error.
+   */
+  private static void history(
+      Call call, ReplyMap map, long putAt, JobProgress progress, List<JobAttempt> attempts) {
+    if (progress.reports() > 0) {
+      map.put("progress", progress.percent());
+      map.put("progress-message", progress.message().getBytes(StandardCharsets.ISO_8859_1));
+      map.put("progress-reports", progress.reports());
+    }
+    if (!attempts.isEmpty()) {
+      map.key("attempts").array(attempts.size());
+    }
+    for (JobAttempt attempt : attempts) {
+      ReplyMap one = new ReplyMap(call.reply());
+      one.put("started", call.monotonicMillis().toEpochMillis(putAt + attempt.startedAfter()));
+      one.put("duration", attempt.millis());
+      one.put(
+          "error",
+          attempt.error().isEmpty() ? null : attempt.error().getBytes(StandardCharsets.ISO_8859_1));
+      one.end();
+    }
+  }
+
+  /** Writes the names and values of a job's headers as one array. */
+  static void headers(ReplyWriter reply, QueueJob job) {
+    byte[] packed = job.headers();
+    if (packed == null) {
+      reply.array(0);
+      return;
+    }
+    List<Slice> texts = JobHeaders.unpack(packed);
+    reply.array(texts.size());
+    texts.forEach(text -> bulk(reply, text));
+  }
+
+  static void bulk(ReplyWriter reply, Slice text) {
+    reply.element(text.array(), text.offset(), text.length());
+  }
+}

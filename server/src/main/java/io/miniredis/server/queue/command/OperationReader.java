@@ -1,0 +1,227 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.backport.MoreMath;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.RepeatingJob;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the arguments of a {@link QueueOperation} in order, and validates them without changing the
+ * queue. All commands of a {@link Call} share one instance.
+ */
+final class OperationReader {
+  private static final int FIRST = 3;
+  private static final int MAX_TEXTS = 4; // of one operation
+  private static final int KEPT_JOBS = 4096; // the longest list whose array is reused
+
+  /** The maximum of a time. */
+  static final long LATEST = 1L << 53;
+
+  /** The jobs that an operation applies to. */
+  enum Jobs {
+    ANY("job"),
+    READY("ready job"),
+    DELAYED("delayed job"),
+    WAITING("ready or delayed job"),
+    LEASED("leased job"),
+    /** Leased, or still held by a consumer after the end of its lease. */
+    HELD("leased job"),
+    DEAD("dead job"),
+    /** Suspended, and not for its children. */
+    SLEEPING("sleeping job"),
+    /** The job that was put last with its id, which may be the successor of a leased one. */
+    NEWEST("job");
+
+    private final String description;
+
+    Jobs(String description) {
+      this.description = description;
+    }
+
+    private boolean include(QueueJob job) {
+      return switch (this) {
+        case ANY, NEWEST -> true;
+        case READY -> job.state() == JobState.READY;
+        case WAITING -> job.isWaiting();
+        case DELAYED -> job.state() == JobState.DELAYED;
+        case LEASED -> job.state() == JobState.LEASED;
+        case HELD -> job.isHeld();
+        case SLEEPING -> job.state() == JobState.SUSPENDED && !job.flow().awaitsChildren();
+        case DEAD -> job.state() == JobState.DEAD;
+      };
+    }
+  }
+
+  private final Slice view = new Slice();
+  private final Slice[] texts = new Slice[MAX_TEXTS];
+  private List<QueueJob> jobs = new ArrayList<>();
+  private @Nullable Call call;
+  private @Nullable QueueValue queue;
+  private @Nullable QueueOperation operation;
+  private int next;
+  private int textCount;
+
+  OperationReader() {
+    for (int i = 0; i < texts.length; i++) {
+      texts[i] = new Slice();
+    }
+  }
+
+  /** Replays an operation on the queue at argument 1, which is created if absent. */
+  void replay(Call applying, QueueOperation replayed) {
+    if (!replayed.accepts(applying.argc() - FIRST)) {
+      throw CommandError.of("ERR wrong number of arguments for Q.APPLY key " + replayed.usage);
+    }
+    queue = applying.findOrCreate(1, QueueValue.TYPE);
+    call = applying;
+    operation = replayed;
+    next = FIRST;
+    try {
+      replayed.replay(this);
+      if (queue().hasFlowWork()) {
+        queue().flows().dropReports(); // what has come of them is logged too
+      }
+    } finally {
+      release();
+    }
+  }
+
+  /** Drops the references to the queue and to the client's input. */
+  private void release() {
+    queue = null;
+    view.clear();
+    while (textCount > 0) {
+      texts[--textCount].clear();
+    }
+    if (jobs.size() > KEPT_JOBS) {
+      jobs = new ArrayList<>();
+    }
+    jobs.clear();
+  }
+
+  Call call() {
+    return Objects.requireNonNull(call);
+  }
+
+  QueueValue queue() {
+    return Objects.requireNonNull(queue);
+  }
+
+  /** The current tick. */
+  long now() {
+    return call().monotonicMillis().now();
+  }
+
+  /** Keeps the clock from going back before the tick of a logged change. */
+  void continueFrom(long tick) {
+    if (call().isReplayed()) {
+      call().monotonicMillis().continueFrom(tick);
+    }
+  }
+
+  boolean hasNext() {
+    return next < call().argc();
+  }
+
+  /** A text that stays valid until the operation ends. */
+  Slice text() {
+    return call().arg(next++, texts[textCount++]);
+  }
+
+  Slice text(int minLength, int maxLength) {
+    Slice text = text();
+    if (text.length() < minLength || text.length() > maxLength) {
+      throw invalid("must have from " + minLength + " to " + maxLength + " bytes");
+    }
+    return text;
+  }
+
+  /** A text that is valid until the next argument is read. */
+  Slice word() {
+    return call().arg(next++, view);
+  }
+
+  long number() {
+    return number(Long.MIN_VALUE, Long.MAX_VALUE);
+  }
+
+  /** A number in a range. A log is never refused for it: its replay takes the nearest number. */
+  long number(long min, long max) {
+    if (!word().isLong()) {
+      throw invalid("must be an integer");
+    }
+    long number = view.asLong();
+    if ((number < min || number > max) && !call().isReplayed()) {
+      throw invalid("must be from " + min + " to " + max);
+    }
+    return MoreMath.clamp(number, min, max);
+  }
+
+  /** A time in milliseconds since the epoch; 0 stands for none. */
+  long time() {
+    return number(0, LATEST);
+  }
+
+  <E extends Enum<E>> E constant(E[] constants) {
+    E constant = word().oneOf(constants);
+    if (constant == null) {
+      throw invalid("must be one of " + List.of(constants));
+    }
+    return constant;
+  }
+
+  /** The job with the next id. The clients that wait for it will look at it again. */
+  QueueJob job(Jobs wanted) {
+    QueueJob job = queue().find(word());
+    if (job == null || !wanted.include(job)) {
+      throw error("there is no " + wanted.description + " " + QueueArguments.shortened(view));
+    }
+    JobReply.notifyResultWaiters(call(), job);
+    QueueJob successor = job.successor();
+    return wanted == Jobs.NEWEST && successor != null ? successor : job;
+  }
+
+  /** The jobs with the remaining ids, which must be distinct. */
+  List<QueueJob> jobs(Jobs wanted) {
+    try {
+      while (hasNext()) {
+        QueueJob job = job(wanted);
+        if (!queue().mark(job, true)) {
+          throw invalid(QueueArguments.shortened(view) + " is repeated");
+        }
+        jobs.add(job);
+      }
+      return jobs;
+    } finally {
+      for (int i = 0; i < jobs.size(); i++) {
+        queue().mark(jobs.get(i), false);
+      }
+    }
+  }
+
+  RepeatingJob repeatingJob() {
+    RepeatingJob repeat = queue().repeats().find(word());
+    if (repeat == null) {
+      throw error("there is no repeating job " + QueueArguments.shortened(view));
+    }
+    return repeat;
+  }
+
+  /** The error for the argument that was read last. */
+  CommandError invalid(String problem) {
+    return error(Objects.requireNonNull(operation).argument(next - FIRST - 1) + " " + problem);
+  }
+
+  CommandError error(String problem) {
+    return CommandError.of(
+        "ERR Q.APPLY " + Objects.requireNonNull(operation).name + ": " + problem);
+  }
+}

@@ -1,0 +1,150 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The idempotency token of a put, which lets a client repeat a put whose reply was lost. The queue
+ * keeps a receipt under the token, from which the first reply is repeated.
+ *
+ * <p>A receipt has a fingerprint of the put, so that a token that is reused for another put is
+ * refused: of its payloads, id, group and priority. Its times and headers are left out, since a
+ * client may compute them again for a retry. For automatic ids, pairs of a first id and a count
+ * follow; mostly there is one pair.
+ */
+final class PutToken {
+  private static final long KEPT_MILLIS = 120_000;
+  private static final int MAX_LENGTH = 64;
+  private static final int RUN_BYTES = Long.BYTES + Integer.BYTES;
+
+  private static final CommandError LENGTH =
+      CommandError.of("ERR TOKEN must have from 1 to " + MAX_LENGTH + " bytes");
+  private static final CommandError REUSED =
+      CommandError.of("ERR this TOKEN belongs to another put: give each put a new one");
+
+  private final Slice text = new Slice();
+  private final CRC32C checksum = new CRC32C();
+  private ByteBuffer receipt = ByteBuffer.allocate(Integer.BYTES + RUN_BYTES);
+  private int arg; // 0 if the put has no token
+  private int givenId; // the index of the id or the prefix, or 0
+
+  void clear() {
+    arg = 0;
+  }
+
+  boolean isGiven() {
+    return arg != 0;
+  }
+
+  void parse(Call call, int index) {
+    if (call.length(index) == 0 || call.length(index) > MAX_LENGTH) {
+      throw LENGTH;
+    }
+    arg = index;
+  }
+
+  /**
+   * Starts the receipt of a put. Returns that of an earlier put with this token, after its
+   * fingerprint; null if there was none.
+   *
+   * @param payloads the index of the first payload
+   */
+  @Nullable ByteBuffer begin(
+      Call call, @Nullable QueueValue queue, QPutOptions put, int payloads, int jobs, long now) {
+    if (arg == 0) {
+      return null;
+    }
+    givenId = put.id;
+    int fingerprint = fingerprint(call, put, payloads, jobs);
+    receipt.clear().putInt(fingerprint);
+    Slice kept = queue == null ? null : queue.history().receipt(call.arg(arg), now, text);
+    if (kept == null) {
+      return null;
+    }
+    ByteBuffer earlier = ByteBuffer.wrap(kept.array(), kept.offset(), kept.length());
+    if (earlier.remaining() < Integer.BYTES
+        || earlier.getInt() != fingerprint
+        || countIds(earlier.duplicate()) != (givenId == 0 ? jobs : 0)) {
+      throw REUSED;
+    }
+    return earlier;
+  }
+
+  private int fingerprint(Call call, QPutOptions put, int payloads, int jobs) {
+    checksum.reset();
+    addNumber(put.values == 0 ? 0 : jobs);
+    addNumber(put.priority);
+    addArgument(call, put.id);
+    addArgument(call, put.group);
+    for (int i = 0; i < jobs; i++) {
+      addArgument(call, payloads + i);
+    }
+    return (int) checksum.getValue();
+  }
+
+  /** Adds an argument with its length; the index 0 stands for none. */
+  private void addArgument(Call call, int index) {
+    addNumber(index == 0 ? -1 : call.length(index));
+    if (index != 0) {
+      checksum.update(call.buffer(), call.offset(index), call.length(index));
+    }
+  }
+
+  private void addNumber(long number) {
+    checksum.update(receipt.clear().putLong(number).flip());
+  }
+
+  private static long countIds(ByteBuffer runs) {
+    long count = 0;
+    while (runs.remaining() >= RUN_BYTES) {
+      runs.getLong();
+      count += Integer.toUnsignedLong(runs.getInt());
+    }
+    return runs.hasRemaining() ? -1 : count;
+  }
+
+  /** Replies with each automatic id of an earlier put. */
+  static void replyIds(Call call, ByteBuffer runs) {
+    while (runs.hasRemaining()) {
+      long first = runs.getLong();
+      for (int i = 0, count = runs.getInt(); i < count; i++) {
+        call.reply(call.scratch().number(first + i));
+      }
+    }
+  }
+
+  /** Adds a job that was put to the receipt. */
+  void add(QueueJob job) {
+    if (arg == 0 || givenId != 0) {
+      return;
+    }
+    long id = job.id(text).asLong();
+    int count = receipt.position() - Integer.BYTES; // the place of the last one
+    if (count > 0 && receipt.getLong(count - Long.BYTES) + receipt.getInt(count) == id) {
+      receipt.putInt(count, receipt.getInt(count) + 1);
+      return;
+    }
+    if (receipt.remaining() < RUN_BYTES) {
+      receipt = ByteBuffer.allocate(2 * receipt.capacity()).put(receipt.flip());
+    }
+    receipt.putLong(id).putInt(1);
+  }
+
+  /** Keeps and propagates the receipt. */
+  void keep(Call call, QueueValue queue, long now) {
+    if (arg != 0) {
+      int offset = receipt.arrayOffset();
+      text.wrap(receipt.array(), offset, receipt.position());
+      queue.history().token(call.arg(arg), text, now + KEPT_MILLIS);
+      QueueOperations.TOKEN.write(call, call.arg(arg), text, now + KEPT_MILLIS);
+      History.afterToken(call, queue);
+    }
+    text.clear();
+  }
+}

@@ -1,0 +1,40 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+
+/**
+ * Replays a change of a queue, and replies OK: for the append-only file and replicas, not for
+ * clients. {@link QueueOperations} lists the operations. An error leaves the queue as it was.
+ *
+ * <p>Checked in this order: the right to put jobs (NOPERM), the operation, the number of its
+ * arguments, the key's type, the arguments in their order.
+ */
+final class QApply implements Command {
+  static final CommandSpec Q_APPLY =
+      CommandSpec.queue("Q.APPLY", -4, "key operation argument [argument ...]")
+          .updates(1)
+          .flags(CommandFlag.DENYOOM, CommandFlag.ADMIN)
+          .acl() // not @queue, which workers have
+          .docs(
+              "0.1.0",
+              "O(N) for N jobs",
+              "Replays a change of a queue, for the append-only file and replicas.");
+
+  @Override
+  public void execute(Call call) {
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
+    QueueOperation operation = QueueOperations.named(call.arg(2));
+    if (operation == null) {
+      throw CommandError.of(
+          "ERR Q.APPLY has no operation " + QueueArguments.shortened(call.arg(2)));
+    }
+    call.reusable(OperationReader.class, OperationReader::new).replay(call, operation);
+    call.reply().simple("OK");
+    call.changed(1, operation.event);
+  }
+}

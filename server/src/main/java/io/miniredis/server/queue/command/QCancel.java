@@ -1,0 +1,50 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+
+/**
+ * Removes jobs in any state, and replies with their number. Their ids are free again, also in a
+ * queue with DEDUP. A consumer that has leased one of them gets NOTLEASED at its next Q.EXTEND,
+ * Q.DONE or Q.FAIL. Their unfinished children are cancelled too.
+ *
+ * <p>Checked: the key's type.
+ */
+final class QCancel implements Command {
+  static final CommandSpec Q_CANCEL =
+      CommandSpec.queue("Q.CANCEL", -3, "key id [id ...]")
+          .deletesFrom(1)
+          .fast()
+          .followsLinks()
+          .docs("0.1.0", "O(N) for N ids", "Removes jobs from a queue in any state.");
+
+  @Override
+  public void execute(Call call) {
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    int n = 0;
+    for (int i = 2; queue != null && i < call.argc(); i++) {
+      QueueJob job = queue.find(call.arg(i));
+      if (job != null) {
+        cancel(call, queue, job);
+        n++;
+      }
+    }
+    call.reply().integer(n);
+    if (queue != null && n > 0) {
+      Flows.settle(call, 1, queue);
+      call.changed(1, QueueEvents.CANCEL);
+    }
+  }
+
+  /** Cancels a job of the queue at argument 1. The caller announces the change. */
+  static void cancel(Call call, QueueValue queue, QueueJob job) {
+    History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
+    queue.cancel(job);
+    QueueOperations.CANCEL.write(call, 1, job);
+    JobReply.notifyResultWaiters(call, job);
+  }
+}

@@ -1,0 +1,202 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.FinishedJob;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acknowledges leased jobs, all or none, and replies with their number. RESULT stores a result for
+ * Q.RESULT. DELIVERY, with a number for each id, requires that the job has not been delivered
+ * again, and suffices also after the end of the lease. The ids end at the first option, from the
+ * second id on.
+ *
+ * <p>With REPEATABLE a job that this delivery has completed already counts as acknowledged, as long
+ * as the history has it. So a client can repeat a command whose reply was lost.
+ *
+ * <p>Checked in this order: the options in their order, that the queue exists (NOQUEUE) and is one,
+ * and that all jobs are leased (NOTLEASED names the others).
+ */
+final class QDone implements Command {
+  private static final int FIRST = 2;
+  private static final int KEPT = 4096; // delivery numbers for which the room is reused
+
+  /** The jobs that a command names. */
+  private static final class Named {
+    final List<QueueJob> jobs = new ArrayList<>();
+    long[] deliveries = new long[1];
+
+    void parseDeliveries(Call call, int first, int count) {
+      if (count > deliveries.length || deliveries.length > Math.max(count, KEPT)) {
+        deliveries = new long[count];
+      }
+      for (int i = 0; i < count; i++) {
+        deliveries[i] = QueueArguments.integer(call, first + i, "DELIVERY");
+      }
+    }
+  }
+
+  static final CommandSpec Q_DONE =
+      CommandSpec.queue(
+              "Q.DONE", -3, "key id [id ...] [RESULT r] [DELIVERY n [n ...]] [REPEATABLE]")
+          .deletesFrom(1)
+          .fast()
+          .followsLinks()
+          .docs("0.1.0", "O(N) for N ids", "Acknowledges leased jobs.");
+
+  @Override
+  public void execute(Call call) {
+    int end = FIRST + 1;
+    while (end < call.argc() && !call.argIs(end, "RESULT") && !call.argIs(end, "DELIVERY")) {
+      end++;
+    }
+    int result = 0;
+    int delivery = 0;
+    boolean repeatable = false;
+    for (int i = end; i < call.argc(); ) {
+      if (call.argIs(i, "RESULT") && i + 1 < call.argc()) {
+        result = i + 1;
+        i += 2;
+      } else if (call.argIs(i, "DELIVERY") && i + end - FIRST < call.argc()) {
+        delivery = i + 1;
+        i += 1 + end - FIRST;
+      } else if (call.argIs(i, "REPEATABLE")) {
+        repeatable = true;
+        i++;
+      } else {
+        throw QueueArguments.unexpected(call.arg(i));
+      }
+    }
+    if (repeatable && delivery == 0) {
+      throw QueueErrors.REPEATABLE;
+    }
+    Named named = call.reusable(Named.class, Named::new);
+    if (delivery > 0) {
+      named.parseDeliveries(call, delivery, end - FIRST);
+    }
+    QueueValue queue = QueueArguments.existing(call);
+    find(call, queue, end, delivery == 0 ? null : named.deliveries, repeatable, named.jobs);
+    if (result > 0 && named.jobs.size() > 1) {
+      call.memory().reserveWorking((named.jobs.size() - 1L) * call.length(result)); // a copy each
+    }
+    call.reply().integer(end - FIRST);
+    if (!named.jobs.isEmpty()) {
+      complete(call, queue, named.jobs, result);
+    }
+  }
+
+  /**
+   * Completes jobs, and clears their list.
+   *
+   * @param result the index of their result, or 0
+   */
+  private static void complete(Call call, QueueValue queue, List<QueueJob> jobs, int result) {
+    long keptAt = keptAt(call, queue, jobs.size());
+    long resultUntil = result == 0 ? 0 : resultUntil(call, queue);
+    boolean areAwaited = JobReply.hasResultWaiters(call, 1);
+    for (int i = 0; i < jobs.size(); i++) {
+      QueueJob job = jobs.get(i);
+      finish(call, queue, job, keptAt);
+      if (areAwaited) {
+        JobReply.notifyResultWaiters(call, job);
+      }
+      if (result > 0) {
+        queue.result(job.id(call.scratch()), call.arg(result), resultUntil);
+      }
+    }
+    (keptAt == 0 ? QueueOperations.DONE : QueueOperations.DONEAT).write(call, keptAt, jobs);
+    if (result > 0) {
+      QueueOperations.RESULT.write(call, call.arg(result), resultUntil, jobs);
+      History.evictResults(call, queue, (long) jobs.size() * call.length(result));
+    }
+    jobs.clear();
+    Flows.settle(call, 1, queue);
+    call.changed(1, QueueEvents.DONE);
+  }
+
+  /** A test cannot read a result while it advances the clock, so that time does not count. */
+  private static long resultUntil(Call call, QueueValue queue) {
+    MonotonicMillis ticks = call.monotonicMillis();
+    return ticks.endOfAdvance(ticks.now()) + queue.options().results();
+  }
+
+  /** Acknowledges a delivery of the job whose id is at an argument. */
+  static void acknowledge(Call call, @Nullable QueueValue queue, int id, long delivery) {
+    if (queue == null) {
+      throw QueueErrors.NO_QUEUE;
+    }
+    QueueJob job = queue.find(call.arg(id));
+    if (job == null || !job.isHeldBy(delivery)) {
+      throw QueueArguments.notLeased(call.arg(id).toString());
+    }
+    List<QueueJob> jobs = call.reusable(Named.class, Named::new).jobs;
+    jobs.clear();
+    jobs.add(job);
+    complete(call, queue, jobs, 0);
+  }
+
+  /** The tick for the history of jobs that are done; 0 if it has no room for them. */
+  private static long keptAt(Call call, QueueValue queue, int jobs) {
+    if (History.isKept(call, queue)) {
+      return call.monotonicMillis().now();
+    }
+    History.evictFinished(call, queue, jobs);
+    return 0;
+  }
+
+  private static void finish(Call call, QueueValue queue, QueueJob job, long keptAt) {
+    QueueArguments.resume(call, queue, job);
+    if (keptAt != 0) {
+      queue.finish(job, JobOutcome.DONE, keptAt);
+    }
+    queue.done(job);
+  }
+
+  private static boolean isDone(Call call, QueueValue queue, Slice id, long delivery) {
+    FinishedJob finished = queue.finished(id, call.monotonicMillis().now());
+    return finished != null && finished.wasDoneBy(delivery);
+  }
+
+  /** Finds the jobs; throws NOTLEASED with the ids that are not leased or come twice. */
+  private static void find(
+      Call call,
+      QueueValue queue,
+      int end,
+      long @Nullable [] deliveries,
+      boolean repeatable,
+      List<QueueJob> jobs) {
+    jobs.clear();
+    StringBuilder wrong = null;
+    Slice id = call.scratch();
+    for (int i = FIRST; i < end; i++) {
+      QueueJob job = queue.find(call.arg(i, id));
+      if (job != null
+          && (deliveries == null
+              ? job.state() == JobState.LEASED
+              : job.isHeldBy(deliveries[i - FIRST]))
+          && queue.mark(job, true)) {
+        jobs.add(job);
+      } else if (!repeatable
+          || deliveries == null
+          || !isDone(call, queue, id, deliveries[i - FIRST])) {
+        wrong = wrong == null ? new StringBuilder() : wrong;
+        QueueArguments.appendId(wrong, call.arg(i));
+      }
+    }
+    for (int i = 0; i < jobs.size(); i++) {
+      queue.mark(jobs.get(i), false);
+    }
+    if (wrong != null) {
+      throw QueueArguments.notLeased(wrong.toString());
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.OptionReader;
+
+/** The options of Q.FAIL. */
+final class QFailOptions {
+  /** -1: the backoff of the queue. */
+  long delay = -1;
+
+  /** Index of the text, or 0. */
+  int error;
+
+  boolean dead;
+  boolean release;
+
+  /** Index of the delivery number, or 0. */
+  int delivery;
+
+  private QFailOptions() {}
+
+  static QFailOptions parse(Call call) {
+    QFailOptions o = new QFailOptions();
+    OptionReader options = call.options(3);
+    while (options.hasNext()) {
+      if (options.accept("DEAD")) {
+        o.dead = true;
+      } else if (options.accept("RELEASE")) {
+        o.release = true;
+      } else if (options.option("DELAY")) {
+        o.delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
+      } else if (options.option("ERROR")) {
+        o.error = options.value();
+      } else if (options.option("DELIVERY")) {
+        QueueArguments.integer(call, options.value(), "DELIVERY");
+        o.delivery = options.value();
+      } else {
+        throw QueueArguments.unexpected(options.word());
+      }
+    }
+    if (o.release && (o.dead || o.error > 0)) {
+      throw QueueErrors.RELEASE;
+    }
+    return o;
+  }
+}

@@ -1,0 +1,325 @@
+package io.miniredis.server.queue.command;
+
+import static io.miniredis.server.engine.spec.KeySpec.Use.ACCESS;
+import static io.miniredis.server.engine.spec.KeySpec.Use.DELETE;
+import static io.miniredis.server.engine.spec.KeySpec.Use.INCOMPLETE;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.TimedWork;
+import io.miniredis.server.engine.blocking.TimeoutReply;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Downtime;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.queue.value.JobGroup;
+import io.miniredis.server.queue.value.JobIsolation;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueConsumer;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes up to COUNT jobs (default 1) from the first queues that have any. Replies with an array of
+ * jobs, each an array of key, id, payload, number of deliveries so far (this one included), and the
+ * unique number of this delivery. While all queues are empty or absent the client blocks, in order
+ * of arrival. After the timeout in milliseconds (default 0: no timeout) the reply is a nil array.
+ * With NOWAIT, in a transaction and in a script it does not block.
+ *
+ * <p>The job is leased to the client for LEASE milliseconds; the default is an option of the queue.
+ * With LEASE 0 the job is done at once: it is delivered at most once, and its delivery number is 0.
+ * The keys end at the first option, from the second key on.
+ *
+ * <p>WITHLEASE adds the milliseconds of the lease to each job, and WITHHEADERS then an array with
+ * the names and values of its headers, and WITHISOLATION then the ordinal of its {@link
+ * JobIsolation}, and WITHGROUP then its group or nil. CONSUMER is the {@linkplain ConsumerName
+ * name} for Q.CONSUMERS. A job that RATE, its group or its isolation holds back counts as absent.
+ *
+ * <p>DONE acknowledges the previous job first, as Q.DONE does: a worker needs one command a job.
+ * That happens once, also if the client then blocks. Every reply but NOTLEASED, NOQUEUE and those
+ * to wrong arguments means that the job is done.
+ *
+ * <p>If a blocked client has disconnected before its jobs are sent, their delivery is undone.
+ *
+ * <p>Checked in this order: the options in their order, whether a queue was deleted while the
+ * client waited (NOQUEUE), that the last of several keys is no timeout as BRPOP takes it, with DONE
+ * that the queue exists (NOQUEUE) and the job is leased (NOTLEASED), key by key the type, that not
+ * all queues are shut down and empty (QUEUESHUTDOWN).
+ */
+final class QGet implements Command {
+  private static final int LEASE_BYTES = 96;
+  private static final int MAX_NUMBER_LENGTH = 32;
+  private static final int UNCHECKED_BYTES = 4096; // of the reply, between two checks of the memory
+
+  private final Clock clock;
+  private final Downtime downtime;
+
+  QGet(Clock clock, Downtime downtime) {
+    this.clock = clock;
+    this.downtime = downtime;
+  }
+
+  @Override
+  public TimedWork timedWork() {
+    return new QueueTimedWork(downtime);
+  }
+
+  static final CommandSpec Q_GET =
+      CommandSpec.queue(
+              "Q.GET",
+              -2,
+              "key [key ...] [COUNT n] [LEASE ms] [DONE id delivery] [CONSUMER name] [WITHLEASE]"
+                  + " [WITHHEADERS] [WITHISOLATION] [WITHGROUP] [TIMEOUT ms | NOWAIT]")
+          .keys(KeySpec.readWrite(1, ACCESS, DELETE, INCOMPLETE).upTo(QGetOptions.WORDS))
+          .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.FAST)
+          .followsLinks()
+          .docs(
+              "0.1.0",
+              "O(K+N) for K keys and N jobs, O(K+N log M) in queues of M priorities",
+              "Dequeues jobs from one or more queues; blocks until one is ready.");
+
+  @Override
+  public void execute(Call call) {
+    QGetOptions options = QGetOptions.parse(call);
+    if (call.block().isValueLost()) {
+      throw QueueErrors.GONE;
+    }
+    if (!options.namesConsumer()) {
+      checkLastKey(call, options.keys);
+    }
+    QueueValue first = call.find(1, QueueValue.TYPE);
+    boolean othersFirst = false;
+    if (options.done > 0 && !call.block().isServed()) {
+      QDone.acknowledge(call, first, options.done, options.delivery);
+      othersFirst = call.block().hasEarlierWaiters(1, QueueValue.TYPE, QueueValue.GET);
+    }
+    int drained = 0;
+    for (int key = 1; key <= options.keys; key++) {
+      QueueValue queue = key == 1 ? first : call.find(key, QueueValue.TYPE);
+      if (queue != null && !othersFirst && hasJobs(call, key, queue)) {
+        take(call, options, key, queue);
+        return;
+      }
+      drained += queue != null && queue.isDrained() ? 1 : 0;
+    }
+    if (drained == options.keys) {
+      throw QueueErrors.SHUT_DOWN;
+    }
+    if (options.noWait) {
+      call.reply().nilArray();
+    } else {
+      call.memory().admitWait(options.keys); // with DONE there is one key, which is never refused
+      call.block()
+          .onKeys(1, options.keys, QueueValue.TYPE)
+          .kind(QueueValue.GET)
+          .until(options.timeout, TimeoutReply.NIL_ARRAY);
+    }
+  }
+
+  /**
+   * Refuses {@code Q.GET q 1}, which would wait indefinitely, also for a queue named 1. A worker
+   * that names its CONSUMER means such a queue.
+   */
+  private static void checkLastKey(Call call, int last) {
+    if (last > 1
+        && !call.block().isServed()
+        && isNumber(call.arg(last))
+        && call.find(last, QueueValue.TYPE) == null) {
+      throw CommandError.of(
+          "ERR there is no queue named "
+              + call.arg(last)
+              + ": for a timeout, write TIMEOUT and the milliseconds");
+    }
+  }
+
+  /** Unlike a parser of doubles, this allocates nothing. */
+  private static boolean isNumber(Slice key) {
+    int sign = !key.isEmpty() && key.array()[key.offset()] == '-' ? 1 : 0;
+    int digits = 0;
+    int points = 0;
+    for (int i = 0; i < key.length() && i < MAX_NUMBER_LENGTH; i++) {
+      byte b = key.array()[key.offset() + i];
+      digits += b >= '0' && b <= '9' ? 1 : 0;
+      points += b == '.' ? 1 : 0;
+    }
+    return digits > 0 && points <= 1 && sign + digits + points == key.length();
+  }
+
+  /** Takes jobs from the first keys that have any. */
+  private void take(Call call, QGetOptions options, int first, QueueValue firstQueue) {
+    for (int key = first + 1; key <= options.keys && options.count > 1; key++) {
+      call.find(key, QueueValue.TYPE); // an error must come before any job is taken
+    }
+    QueueGetUndo undo = call.block().isServed() ? new QueueGetUndo() : null;
+    long array = call.reply().beginArray();
+    int n = 0;
+    for (int key = first;
+        key <= options.keys && n < options.count && (n == 0 || mayTakeMore(call, n));
+        key++) {
+      QueueValue queue = key == first ? firstQueue : call.find(key, QueueValue.TYPE);
+      int before = n;
+      while (queue != null
+          && (n == 0 && key == first
+              || (n < options.count && mayTakeMore(call, n) && hasJobs(call, key, queue)))) {
+        n += take(call, options, key, queue, options.count - n, undo);
+      }
+      if (queue != null && n > before) {
+        Flows.settle(call, key, queue);
+        call.changed(key, QueueEvents.GET);
+      }
+    }
+    call.reply().endArray(array, n);
+    if (undo != null) {
+      call.block().ifUndelivered(undo);
+    }
+  }
+
+  /**
+   * Whether a job can be taken. Stale ones are dropped, in case their timers are late. Groups at
+   * their rate limit are throttled.
+   */
+  private static boolean hasJobs(Call call, int key, QueueValue queue) {
+    for (QueueJob first = queue.first();
+        first != null && first.hasConditions();
+        first = queue.first()) {
+      long now = call.monotonicMillis().now();
+      if (first.isStale(now)) {
+        QueueTimedWork.dropStale(call, key, queue, first);
+      } else if (!throttle(call, key, queue, first, now)) {
+        break;
+      }
+    }
+    if (queue.isThrottled()
+        && !call.block().hasEarlierWaiters(key, QueueValue.TYPE, QueueValue.GET)) {
+      queue.slideRate(call.monotonicMillis().now()); // its timer may be late
+    }
+    return queue.canGet();
+  }
+
+  /** Throttles the group of a job if it has reached its rate limit. Returns whether it has. */
+  private static boolean throttle(Call call, int key, QueueValue queue, QueueJob job, long now) {
+    long free = queue.groupFreeAt(job, now);
+    Slice group = free == 0 ? null : job.group(new Slice());
+    if (group != null) {
+      QueueOperations.THROTTLE.apply(call, key, queue, group, free);
+    }
+    return group != null;
+  }
+
+  /** Whether the delivery of a job has used up the rate of a group in which others are ready. */
+  private static boolean exhaustsRate(QueueValue queue, QueueJob job, long now) {
+    JobGroup group = job.group();
+    return group != null && group.count(JobState.READY) > 0 && queue.groupFreeAt(job, now) > 0;
+  }
+
+  private static boolean mayTakeNext(QueueValue queue, long now) {
+    return queue.canGet()
+        && !queue.next().isStale(now)
+        && queue.groupFreeAt(queue.next(), now) == 0;
+  }
+
+  /** Takes one to {@code max} jobs from a queue that has some; returns their number. */
+  private int take(
+      Call call,
+      QGetOptions options,
+      int key,
+      QueueValue queue,
+      long max,
+      @Nullable QueueGetUndo undo) {
+    long lease = options.lease < 0 ? queue.options().lease() : options.lease;
+    long nanos = clock.nanos();
+    long now = call.monotonicMillis().at(nanos);
+    long tick = call.monotonicMillis().after(nanos, 0);
+    long until = lease == 0 ? 0 : call.monotonicMillis().endOfAdvance(tick) + lease;
+    QueueConsumer consumer = queue.consumer(options.consumer(call), now);
+    if (options.withLease) {
+      consumer.renews();
+    }
+    boolean kept = lease == 0 && History.isKept(call, queue);
+    OperationWriter logged =
+        lease == 0
+            ? QueueOperations.TAKEBY.write(call, key, consumer, tick, kept)
+            : QueueOperations.DELIVERTO.write(
+                call, key, consumer, tick, until, queue.nextDelivery(now));
+    int n = 0;
+    QueueJob exhausting = null;
+    for (long checked = call.reply().size();
+        n == 0 || (n < max && exhausting == null && mayTakeNext(queue, now));
+        n++) {
+      if (call.reply().size() - checked > UNCHECKED_BYTES) {
+        if (!mayTakeMore(call, n)) {
+          break;
+        }
+        checked = call.reply().size();
+      }
+      QueueJob job = queue.next();
+      logged.id(job);
+      queue.deliver(job, consumer, tick);
+      if (kept) {
+        queue.finish(job, JobOutcome.DONE, tick);
+      }
+      if (lease > 0) {
+        queue.lease(job, until, now);
+      } else {
+        queue.take(job);
+        JobReply.notifyResultWaiters(call, key, job);
+      }
+      reply(call, key, job, options, lease);
+      if (undo != null) {
+        undo.add(key, job);
+      }
+      exhausting = exhaustsRate(queue, job, now) ? job : null;
+    }
+    call.monotonicMillis().stamp(queue.lastTick());
+    logged.end();
+    if (exhausting != null) {
+      throttle(call, key, queue, exhausting, now); // now, or one get might find a million of them
+    }
+    return n;
+  }
+
+  /** A full server hands out fewer jobs than COUNT asks for. */
+  private static boolean mayTakeMore(Call call, int taken) {
+    return call.memory().mayDeliver((long) LEASE_BYTES * taken);
+  }
+
+  /** Writes a job, with the further elements that the options ask for. */
+  private static void reply(Call call, int key, QueueJob job, QGetOptions options, long lease) {
+    ReplyWriter reply = call.reply();
+    reply.array(
+        5
+            + (options.withLease ? 1 : 0)
+            + (options.withHeaders ? 1 : 0)
+            + (options.withIsolation ? 1 : 0)
+            + (options.withGroup ? 1 : 0));
+    call.reply(call.arg(key));
+    Slice text = call.scratch();
+    JobReply.bulk(reply, job.id(text));
+    JobReply.bulk(reply, job.payload(text));
+    reply.integer(job.deliveries());
+    reply.integer(job.delivery());
+    if (options.withLease) {
+      reply.integer(lease);
+    }
+    if (options.withHeaders) {
+      JobReply.headers(reply, job);
+    }
+    if (options.withIsolation) {
+      reply.integer(job.isolation().ordinal());
+    }
+    if (options.withGroup) {
+      Slice group = job.group(text);
+      if (group == null) {
+        reply.nil();
+      } else {
+        JobReply.bulk(reply, group);
+      }
+    }
+  }
+}

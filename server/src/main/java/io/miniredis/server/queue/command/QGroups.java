@@ -1,0 +1,143 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.command.shared.ScanArguments;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.JobGroup;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.WaitReason;
+import io.miniredis.server.value.bytes.GlobPattern;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the job groups of a queue in steps, as SCAN lists keys: replies with the cursor of the next
+ * step, and a {@linkplain #describe map} for each group that this one has found. MATCH is a glob
+ * pattern for the name, and WAITSFOR selects the groups that wait for that reason. COUNT (100) is
+ * the number of groups that a step looks at.
+ *
+ * <p>Checked in this order: the cursor, the options in their order, the key's type.
+ */
+final class QGroups implements Command {
+  private static final int COUNT = 100;
+  private static final WaitReason[] REASONS = WaitReason.ofGroups().toArray(WaitReason[]::new);
+  private static final String CHOICE =
+      Arrays.stream(REASONS).map(WaitReason::name).collect(Collectors.joining(" | ", "<", ">"));
+  private static final CommandError REASON =
+      CommandError.of("ERR WAITSFOR must be one of " + WaitReason.ofGroups());
+
+  static final CommandSpec Q_GROUPS =
+      CommandSpec.queue(
+              "Q.GROUPS", -3, "key cursor [MATCH pattern] [WAITSFOR " + CHOICE + "] [COUNT count]")
+          .reads(1)
+          .docs(
+              "0.1.0",
+              "O(1) for a step, O(N) for all of N groups",
+              "Lists the job groups of a queue, and why they wait.");
+
+  @Override
+  public void execute(Call call) {
+    long cursor = ScanArguments.cursor(call, 2);
+    Step step = new Step(call);
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    long next = queue == null ? 0 : step.take(queue, cursor);
+    call.reply().array(2);
+    call.reply().bulk(ScanArguments.text(next));
+    call.reply().array(step.found.size());
+    if (queue != null) {
+      step.found.forEach(group -> describe(call, queue, group.name(new Slice()), group));
+    }
+  }
+
+  /**
+   * Writes a group as a map: name, the number of jobs in each state, paused, and next-age, the
+   * milliseconds since the put of its next ready job or -1. A pause with an end adds resumes-in,
+   * and {@link #describeWait} has the rest.
+   *
+   * @param group null if there is none of that name
+   */
+  static void describe(Call call, QueueValue queue, Slice name, @Nullable JobGroup group) {
+    ReplyMap map = new ReplyMap(call.reply());
+    map.put("name", name);
+    for (JobState state : JobState.values()) {
+      map.put(state.label(), group == null ? 0 : group.count(state));
+    }
+    map.put("paused", group != null && group.isPaused() ? 1 : 0);
+    QueueJob first = group == null ? null : group.firstReady();
+    map.put("next-age", first == null ? -1 : Math.max(0, call.now() - first.putAt()));
+    if (group != null) {
+      describeWait(map, queue, group);
+      if (group.pauseEnd() != 0) {
+        map.put("resumes-in", Math.max(0, group.pauseEnd() - call.monotonicMillis().now()));
+      }
+    }
+    map.end();
+  }
+
+  /**
+   * Writes waits-for if a group delivers no job, and blocked-by if it waits for one of its jobs.
+   */
+  static void describeWait(ReplyMap map, QueueValue queue, JobGroup group) {
+    WaitReason reason = group.waitsFor(queue.options());
+    if (reason != null) {
+      map.put("waits-for", reason.label());
+    }
+    QueueJob blocker = group.blocker(queue.options());
+    if (blocker != null) {
+      map.put("blocked-by", blocker.id(new Slice()));
+    }
+  }
+
+  /** The filter of one call, with its findings. */
+  private static final class Step {
+    private final List<JobGroup> found = new ArrayList<>();
+    private final Slice text = new Slice();
+    private @Nullable Slice pattern;
+    private @Nullable WaitReason reason;
+    private long workLeft = COUNT;
+
+    Step(Call call) {
+      OptionReader options = call.options(3);
+      while (options.hasNext()) {
+        if (options.option("MATCH")) {
+          pattern = Slice.of(call.arg(options.value()).toBytes());
+        } else if (options.option("WAITSFOR")) {
+          reason = call.arg(options.value()).oneOf(REASONS);
+          if (reason == null) {
+            throw REASON;
+          }
+        } else if (options.option("COUNT")) {
+          workLeft = QueueArguments.within(call, options.value(), 1, Integer.MAX_VALUE);
+        } else {
+          throw QueueArguments.unexpected(options.word());
+        }
+      }
+    }
+
+    long take(QueueValue queue, long cursor) {
+      long next = cursor;
+      do {
+        next = queue.scanGroups(next, group -> visit(queue, group));
+      } while (next != 0 && --workLeft > 0);
+      return next;
+    }
+
+    private void visit(QueueValue queue, JobGroup group) {
+      workLeft--;
+      if ((reason == null || group.waitsFor(queue.options()) == reason)
+          && (pattern == null || GlobPattern.matches(pattern, group.name(text)))) {
+        found.add(group);
+      }
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.AppendFsync;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Replies with a map of a queue's options, the number of jobs in each state, counters since its
+ * creation, the numbers of blocked clients, and crash-loses: the jobs that a crash would lose. That
+ * is {@code everything} without files, {@code since-snapshot}, {@code since-fsync} if the machine
+ * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds. With
+ * GROUP the reply is the map of that group, as in Q.GROUPS.
+ *
+ * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
+ */
+final class QInfo implements Command {
+  private final Config config;
+  private final ClusterMode cluster;
+  private final Persistence persistence;
+
+  QInfo(Config config, ClusterMode cluster, Persistence persistence) {
+    this.config = config;
+    this.cluster = cluster;
+    this.persistence = persistence;
+  }
+
+  static final CommandSpec Q_INFO =
+      CommandSpec.queue("Q.INFO", -2, "key [GROUP name]")
+          .reads(1)
+          .followsLinks()
+          .fast()
+          .docs("0.1.0", "O(1)", "Returns the options and statistics of a queue.");
+
+  @Override
+  public void execute(Call call) {
+    Slice group = QueueArguments.group(call, 2);
+    QueueValue queue = QueueArguments.existing(call);
+    if (group != null) {
+      QGroups.describe(call, queue, group, queue.group(group));
+      return;
+    }
+    ReplyMap reply = new ReplyMap(call.reply());
+    QueueInfoReply.options(reply, queue.options());
+    QueueInfoReply.jobs(reply, queue, call.now());
+    QueueInfoReply.totals(reply, queue.totals());
+    reply.put("waiting-gets", call.block().waiting(1, QueueValue.TYPE, QueueValue.GET));
+    reply.put("waiting-puts", call.block().waiting(1, QueueValue.TYPE, QueueValue.PUT));
+    reply.put("waiting-joins", call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN));
+    QueueInfoReply.ends(reply, call, queue);
+    reply.put("throttled", queue.isThrottled() ? 1 : 0);
+    if (queue.pauseEnd() != 0) {
+      reply.put("resumes-in", Math.max(0, queue.pauseEnd() - call.monotonicMillis().now()));
+    }
+    reply.put("crash-loses", crashLoses());
+    QueueInfoReply.groups(reply, queue);
+    reply.end();
+  }
+
+  private String crashLoses() {
+    ClusterNode node = cluster.node();
+    if (node != null) {
+      return node.hasLogOnDisk() ? "nothing" : "everything";
+    }
+    if (persistence.hasWholeAppendOnlyFile()) {
+      boolean syncs =
+          config.get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
+              && !config.get(Settings.NO_APPENDFSYNC_ON_REWRITE);
+      return syncs ? "nothing" : "since-fsync";
+    }
+    return config.get(Settings.SAVE).isEmpty() ? "everything" : "since-snapshot";
+  }
+}

@@ -1,0 +1,58 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Removes the jobs in a state; without one, all that are not leased. GROUP restricts that to the
+ * jobs of one group. Replies with how many. A client that has leased one of them gets NOTLEASED
+ * when it ends it. 0 if the key does not exist.
+ *
+ * <p>Checked in this order: the options, the key's type.
+ */
+final class QPurge implements Command {
+  static final CommandSpec Q_PURGE =
+      CommandSpec.queue(
+              "Q.PURGE",
+              -2,
+              "key [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD>] [GROUP name]")
+          .deletesFrom(1)
+          .followsLinks()
+          .docs(
+              "0.1.0",
+              "O(N) for all N jobs of the queue, or of the group",
+              "Deletes jobs of a queue.");
+
+  @Override
+  public void execute(Call call) {
+    JobState state = null;
+    Slice group = null;
+    OptionReader options = call.options(2);
+    while (options.hasNext()) {
+      if (state == null && options.option("STATE")) {
+        state = QueueArguments.parse(call, options.value() - 1);
+      } else if (group == null && options.option("GROUP")) {
+        group = QueueArguments.groupName(call, options.value());
+      } else {
+        throw QueueArguments.unexpected(options.word());
+      }
+    }
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    long n = 0;
+    for (JobState each : JobState.values()) {
+      if (queue != null && (state == null ? each != JobState.LEASED : each == state)) {
+        n += queue.purge(each, group, job -> JobReply.notifyResultWaiters(call, job));
+      }
+    }
+    call.reply().integer(n);
+    if (queue != null && n > 0) {
+      Flows.settleAfterPurge(call, queue);
+      call.changed(1, QueueEvents.PURGE);
+    }
+  }
+}

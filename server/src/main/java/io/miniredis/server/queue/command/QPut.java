@@ -1,0 +1,126 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts a job into a queue, created with default options if absent, and replies with the job's id:
+ * the given one, or the next number. While the queue is full (MAXSIZE jobs are ready, or delayed
+ * after a failure) the client blocks, in order of priority and arrival. After the timeout in
+ * milliseconds (default 0: no timeout) the reply is nil. With NOWAIT, in a transaction and in a
+ * script, a full queue is an error (QUEUEFULL).
+ *
+ * <p>Groups take turns. Jobs of a GROUP are delivered one at a time and in the order of their puts,
+ * unless the queue has another GROUPLEASED.
+ *
+ * <p>The reply is 0, and nothing is put, if the id is taken: by a ready, delayed or leased job, or
+ * in a queue with DEDUP by one that was put so recently. The id of a dead job is free. REPLACE puts
+ * the job in any case: a ready or delayed one gets its payload, priority, delay, headers and TTL,
+ * and a leased one is followed by it as soon as that delivery has ended. The job keeps its
+ * deliveries, errors and backoff; it starts afresh after a success or a death, and with RESET.
+ * MAXDELAY is the longest wait of a debounced job, counted from its first put.
+ *
+ * <p>With TTL the job is dropped unless it was delivered within that many milliseconds. Each HEADER
+ * stays with the job, apart from its payload. MAXDELIVERIES and TIMELIMIT override the queue's
+ * options for this job. AT is the delay as a Unix time in milliseconds.
+ *
+ * <p>A put with the {@linkplain PutToken TOKEN} of an earlier one changes nothing, and gets the
+ * same reply; it is an error if its payload, id, group or priority differs. FOLLOWUP marks the put
+ * of a running job, which may use the reserve of a full server.
+ *
+ * <p>Checked in this order: the options in their order, whether the queue was deleted while the
+ * client waited (NOQUEUE), the key's type, the token, the id, that the queue is not shut down
+ * (QUEUESHUTDOWN), that it has priorities if one is given, that there is room.
+ */
+final class QPut implements Command {
+  private final PersistenceWarning warning;
+
+  QPut(PersistenceWarning warning) {
+    this.warning = warning;
+  }
+
+  static final CommandSpec Q_PUT =
+      CommandSpec.queue(
+              "Q.PUT",
+              -3,
+              "key payload [PRIORITY p] [DELAY ms | AT unix-time-ms] [ID id [REPLACE [MAXDELAY ms] [RESET]]]"
+                  + " [GROUP name] [TTL ms]"
+                  + " [MAXDELIVERIES n] [TIMELIMIT ms]"
+                  + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP]"
+                  + " [TIMEOUT ms | NOWAIT]")
+          .insertsInto(1)
+          .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING, CommandFlag.FAST)
+          .docs(
+              "0.1.0",
+              "O(1), O(log N) in a priority queue",
+              "Enqueues a job; blocks while the queue is full.");
+
+  @Override
+  public boolean mayUseReserve(Call call) {
+    return QPutOptions.isFollowUp(call, 3, false);
+  }
+
+  @Override
+  public void execute(Call call) {
+    QPutOptions options = QPutOptions.parse(call, 3, false);
+    if (call.block().isValueLost()) {
+      throw QueueErrors.GONE;
+    }
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    long now = options.now(call);
+    ByteBuffer earlier = options.token.begin(call, queue, options, 2, 1, now);
+    Slice id = options.id == 0 ? null : call.arg(options.id);
+    if (earlier != null) {
+      if (id == null) {
+        PutToken.replyIds(call, earlier);
+      } else {
+        call.reply(id);
+      }
+      return;
+    }
+    if (id != null && queue != null && !options.replace && queue.isTaken(id, now)) {
+      call.reply().integer(0);
+      return;
+    }
+    options.check(queue);
+    QueueJob replaced =
+        id != null && queue != null && queue.isUnfinished(id) ? queue.find(id) : null;
+    if (replaced != null) {
+      DeadLetters.requireRightAtOrigin(call, replaced);
+    } else if (options.waits(call, queue, 1)) {
+      return;
+    }
+    QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
+    long due = replaced == null ? options.due(call) : options.due(call, replaced);
+    Slice keptGroup = replaced == null || options.group > 0 ? null : groupOfSuccessor(replaced);
+    QueueJob job = target.put(id, call.arg(2), options.priority, due, now, call.time());
+    options.finish(call, target, job, due);
+    if (keptGroup != null) {
+      QPutOptions.setAttribute(call, target, job, JobAttribute.GROUP, keptGroup);
+    }
+    options.token.keep(call, target, now);
+    call.reply(job.id(call.scratch()));
+    call.changed(1, QueueEvents.PUT);
+  }
+
+  /**
+   * The group that the successor of a leased job inherits: the last one that a put has named. Null
+   * for other jobs, which are changed in place and so keep theirs.
+   */
+  private static @Nullable Slice groupOfSuccessor(QueueJob replaced) {
+    if (replaced.state() != JobState.LEASED) {
+      return null;
+    }
+    QueueJob former = replaced.successor();
+    return (former == null ? replaced : former).group(new Slice());
+  }
+}

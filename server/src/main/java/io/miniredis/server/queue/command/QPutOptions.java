@@ -1,0 +1,331 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.command.shared.TimeoutArgument;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.blocking.TimeoutReply;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.JobHeaders;
+import io.miniredis.server.queue.value.JobLimits;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOrder;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** The options of Q.PUT and Q.MPUT, and the wait for room in the queue. */
+final class QPutOptions {
+  private static final CommandError HEADERS =
+      CommandError.of(
+          "ERR the headers of a job must have at most " + JobHeaders.MAX_BYTES + " bytes");
+
+  private static final int MAX_PREFIX_LENGTH = 500;
+  private static final CommandError PREFIX =
+      CommandError.of(
+          "ERR IDPREFIX must have from 1 to "
+              + MAX_PREFIX_LENGTH
+              + " bytes, and must not be a number");
+
+  /** The heap of an attribute beyond its bytes, or its record in the log. */
+  private static final long ATTRIBUTE_OVERHEAD = 128;
+
+  final PutToken token = new PutToken();
+
+  /** Index of the id or, in a batch, of the prefix of the ids; or 0. */
+  int id;
+
+  /** Index of the name of the group, or 0. */
+  int group;
+
+  /** Index of the number of payloads, or 0; the payloads follow. */
+  int values;
+
+  /** Whether the job replaces one with the same id. */
+  boolean replace;
+
+  /** Whether the job that is replaced starts afresh. */
+  boolean reset;
+
+  /** The time within which the job must be delivered; 0 for no limit. */
+  long ttl;
+
+  boolean hasPriority;
+  long priority;
+  long delay;
+  private long maxDelay; // 0 for no limit
+  private boolean hasDelay;
+  private boolean hasInstant;
+  private int maxDeliveries;
+  private long timeLimit;
+  private long timeout;
+  private boolean followUp;
+  private boolean noWait;
+  private boolean hasTimeout;
+
+  private @Nullable ByteBuffer headers; // created with the first one, and reused
+
+  private long tick;
+  private long tickReadAt = -1; // by the wall clock
+
+  private QPutOptions() {}
+
+  /**
+   * Parses the options from an argument on. The object is shared by all commands of a {@link Call}.
+   *
+   * @param batch whether VALUES ends the options, and ID and REPLACE are not allowed
+   */
+  static QPutOptions parse(Call call, int from, boolean batch) {
+    QPutOptions o = call.reusable(QPutOptions.class, QPutOptions::new);
+    o.clear();
+    OptionReader options = call.options(from);
+    while (options.hasNext() && o.values == 0) {
+      o.option(call, options, batch);
+    }
+    if (batch && o.values == 0) {
+      throw QMPut.COUNT;
+    }
+    if (o.replace && o.id == 0) {
+      throw QueueErrors.REPLACE;
+    }
+    if ((o.reset || o.maxDelay > 0) && !o.replace) {
+      throw QueueErrors.NEEDS_REPLACE;
+    }
+    if (o.maxDelay > 0 && (o.hasInstant || o.delay == 0 || o.delay > o.maxDelay)) {
+      throw QueueErrors.MAX_DELAY;
+    }
+    if (o.ttl > 0 && o.ttl <= o.delay) {
+      throw QueueErrors.STALE;
+    }
+    return o;
+  }
+
+  /** Whether a put has the option FOLLOWUP. Its arguments may be malformed. */
+  static boolean isFollowUp(Call call, int from, boolean batch) {
+    try {
+      return parse(call, from, batch).followUp;
+    } catch (CommandError malformed) {
+      return false;
+    }
+  }
+
+  private void clear() {
+    token.clear();
+    followUp = false;
+    id = 0;
+    group = 0;
+    values = 0;
+    replace = false;
+    reset = false;
+    maxDelay = 0;
+    hasDelay = false;
+    hasInstant = false;
+    maxDeliveries = 0;
+    timeLimit = 0;
+    ttl = 0;
+    hasPriority = false;
+    priority = 0;
+    delay = 0;
+    timeout = 0;
+    noWait = false;
+    hasTimeout = false;
+    if (headers != null) {
+      headers.clear();
+    }
+  }
+
+  private void option(Call call, OptionReader options, boolean batch) {
+    if (!hasTimeout && options.accept("NOWAIT")) {
+      noWait = true;
+    } else if (options.option("PRIORITY")) {
+      hasPriority = true;
+      priority = QueueArguments.integer(call, options.value(), "PRIORITY");
+    } else if (!hasDelay && options.option("AT")) {
+      hasInstant = true;
+      delay = QueueArguments.millisUntil(call, options.value(), "AT");
+    } else if (options.option("MAXDELIVERIES")) {
+      maxDeliveries = QueueArguments.positive(call, options.value(), "MAXDELIVERIES");
+    } else if (options.option("TIMELIMIT")) {
+      timeLimit = QueueArguments.millis(call, options.value(), "TIMELIMIT", 1);
+    } else if (!hasInstant && options.option("DELAY")) {
+      hasDelay = true;
+      delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
+    } else if (options.option("TTL")) {
+      ttl = QueueArguments.millis(call, options.value(), "TTL", 1);
+    } else if (!noWait && options.option("TIMEOUT")) {
+      timeout = TimeoutArgument.millisArg(call, options.value());
+      hasTimeout = true;
+    } else if (options.option("GROUP")) {
+      group = options.value();
+      QueueArguments.id(call, group);
+    } else if (options.option("HEADER", 2)) {
+      addHeader(call, options.value());
+    } else if (options.option("TOKEN")) {
+      token.parse(call, options.value());
+    } else if (options.accept("FOLLOWUP")) {
+      followUp = true;
+    } else if (batch && options.option("IDPREFIX")) {
+      id = options.value();
+      checkPrefix(call.arg(id));
+    } else if (!batch && options.option("ID")) {
+      id = options.value();
+      checkId(call, id);
+    } else if (!batch && options.accept("REPLACE")) {
+      replace = true;
+    } else if (!batch && options.accept("RESET")) {
+      reset = true;
+    } else if (!batch && options.option("MAXDELAY")) {
+      maxDelay = QueueArguments.millis(call, options.value(), "MAXDELAY", 1);
+    } else if (batch && options.option("VALUES")) {
+      values = options.value();
+    } else {
+      throw QueueArguments.unexpected(options.word());
+    }
+  }
+
+  private void addHeader(Call call, int name) {
+    if (headers == null) {
+      headers = ByteBuffer.allocate(JobHeaders.MAX_BYTES);
+    }
+    if (JobHeaders.size(call.length(name)) + JobHeaders.size(call.length(name + 1))
+        > headers.remaining()) {
+      throw HEADERS;
+    }
+    JobHeaders.pack(headers, call.arg(name));
+    JobHeaders.pack(headers, call.arg(name + 1));
+  }
+
+  /** Reserves memory for the headers, the limits and the group of each job of a batch. */
+  void reserveAttributes(Call call, long jobs) {
+    int headerBytes = headers == null ? 0 : headers.position();
+    int attributes = (headerBytes > 0 ? 1 : 0) + (maxDeliveries > 0 || timeLimit > 0 ? 1 : 0);
+    attributes += group > 0 ? 1 : 0;
+    if (attributes > 0) {
+      long bytes = jobs * (attributes * ATTRIBUTE_OVERHEAD + headerBytes);
+      call.memory().reserve(bytes);
+      call.memory().reserveEffects(bytes + (group > 0 ? jobs * call.length(group) : 0));
+    }
+  }
+
+  private static void checkId(Call call, int arg) {
+    if (QueueArguments.id(call, arg).isLong()) {
+      throw QueueErrors.NUMERIC_ID;
+    }
+    if (call.argIs(arg, "ALL") || call.argIs(arg, "DELIVERY") || call.argIs(arg, "RESULT")) {
+      throw QueueErrors.KEYWORD_ID;
+    }
+  }
+
+  private static void checkPrefix(Slice prefix) {
+    if (prefix.length() > MAX_PREFIX_LENGTH || Slice.of(prefix + "1").isLong()) {
+      throw PREFIX;
+    }
+  }
+
+  /** The id of a job of a batch with IDPREFIX. */
+  Slice idInBatch(Call call, int index) {
+    return Slice.of((call.arg(id).toString() + index).getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** Reserves memory for the ids of a batch, which may be much longer than its payloads. */
+  void reserveIds(Call call, long jobs) {
+    if (id != 0) {
+      call.memory().reserve(2 * jobs * call.length(id)); // DEDUP keeps a copy
+      call.memory().reserveEffects(jobs * call.length(id));
+    }
+  }
+
+  /** Checks that the queue accepts jobs. */
+  void check(@Nullable QueueValue queue) {
+    if (queue != null && queue.isShutDown()) {
+      throw QueueErrors.SHUT_DOWN;
+    }
+    QueueOrder order = queue == null ? QueueOrder.FIFO : queue.options().order();
+    if (hasPriority && order != QueueOrder.PRIORITY) {
+      throw QueueErrors.NO_PRIORITIES;
+    }
+  }
+
+  /** Blocks the client if the queue has no room for the jobs; returns whether it does. */
+  boolean waits(Call call, @Nullable QueueValue queue, long jobs) {
+    if (queue == null
+        || (queue.fits(jobs)
+            && !call.block().hasEarlierWaiters(1, QueueValue.TYPE, QueueValue.PUT))) {
+      return false;
+    }
+    if (noWait || call.isNested()) {
+      throw QueueErrors.FULL;
+    }
+    call.block()
+        .onKeys(1, 1, QueueValue.TYPE)
+        .kind(QueueValue.PUT)
+        .strictFifo()
+        .rank(priority)
+        .until(timeout, TimeoutReply.NIL);
+    return true;
+  }
+
+  /**
+   * The current tick. A plain job needs it only for its age, so these share one reading of the
+   * clock a millisecond.
+   */
+  long now(Call call) {
+    if (call.time() != tickReadAt || id != 0 || delay != 0 || token.isGiven()) {
+      tick = call.monotonicMillis().now();
+      tickReadAt = call.time();
+    }
+    return tick;
+  }
+
+  /** The time when a job that is put now becomes ready; 0: at once. */
+  long due(Call call) {
+    return delay == 0 ? 0 : call.monotonicMillis().after(delay);
+  }
+
+  /**
+   * As {@link #due(Call)}, for the put that replaces an unfinished job. MAXDELAY counts from the
+   * first put that has not been delivered, and a backoff is never shortened without RESET.
+   */
+  long due(Call call, QueueJob replaced) {
+    QueueJob waiting = replaced.isWaiting() ? replaced : replaced.successor();
+    long left = delay;
+    if (maxDelay > 0 && waiting != null) {
+      left = Math.min(delay, maxDelay - Math.max(0, call.time() - waiting.putAt()));
+    }
+    long due = left <= 0 ? 0 : call.monotonicMillis().after(left);
+    return reset ? due : Math.max(due, replaced.heldUntil());
+  }
+
+  /** Propagates a job that was put, and sets its attributes. */
+  void finish(Call call, QueueValue queue, QueueJob job, long due) {
+    (id > 0 ? QueueOperations.PUTID : QueueOperations.PUT).write(call, job, due);
+    token.add(job);
+    if (reset) {
+      setAttribute(call, queue, job, JobAttribute.RESET, new Slice());
+    }
+    if (group > 0) {
+      setAttribute(call, queue, job, JobAttribute.GROUP, call.arg(group));
+    }
+    if (headers != null && headers.position() > 0) {
+      Slice packed = new Slice().wrap(headers.array(), 0, headers.position());
+      setAttribute(call, queue, job, JobAttribute.HEADERS, packed);
+    }
+    if (maxDeliveries > 0 || timeLimit > 0) {
+      setAttribute(
+          call, queue, job, JobAttribute.LIMITS, new JobLimits(maxDeliveries, timeLimit).text());
+    }
+    if (ttl > 0) {
+      Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));
+      setAttribute(call, queue, job, JobAttribute.EXPIRY, expiry);
+    }
+  }
+
+  /** Sets and propagates an attribute of a job of the queue at argument 1. */
+  static void setAttribute(
+      Call call, QueueValue queue, QueueJob job, JobAttribute attribute, Slice value) {
+    queue.attribute(job, attribute, value);
+    QueueOperations.ATTRIBUTE.write(call, 1, job, attribute, value);
+  }
+}

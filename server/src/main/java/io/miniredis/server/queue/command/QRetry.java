@@ -1,0 +1,151 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.JobOrigin;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a dead job ready again, with its deliveries counted anew, or a delayed or sleeping one
+ * ready at once; with ALL, all dead jobs. A dead letter that is not leased goes back to the queue
+ * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
+ * job that is not retried keeps its own.
+ *
+ * <p>Checked in this order: the option, for PAYLOAD the right to put jobs (NOPERM), that the queue
+ * exists (NOQUEUE) and is one, that it was not shut down with IMMEDIATE (QUEUESHUTDOWN), since no
+ * client could take the jobs, that the user may put jobs into the queues of all these letters
+ * (NOPERM), that there is room for the payload (OOM).
+ */
+final class QRetry implements Command {
+  static final CommandSpec Q_RETRY =
+      CommandSpec.queue("Q.RETRY", -3, "key <id [PAYLOAD payload] | ALL>")
+          .updates(1)
+          .locksAll() // letters come from any queue
+          .docs("0.1.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
+
+  @Override
+  public void execute(Call call) {
+    Slice payload = newPayload(call);
+    QueueValue queue = QueueArguments.existing(call);
+    if (queue.isEmptied()) {
+      throw QueueErrors.SHUT_DOWN;
+    }
+    List<QueueJob> jobs = new ArrayList<>();
+    QueueJob job = queue.find(call.arg(2));
+    if (call.argIs(2, "ALL")) {
+      addDead(queue, jobs);
+      queue.forEach(JobState.DELAYED, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
+      queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
+    } else if (job != null) {
+      jobs.add(job);
+    }
+    checkOrigins(call, jobs);
+    if (payload != null && job != null) {
+      call.memory().admitGrowth(payload.length());
+    }
+    int n = 0;
+    for (QueueJob each : jobs) {
+      if (retry(call, queue, each, payload)) {
+        propagate(call, each, payload);
+        n++;
+      }
+    }
+    call.reply().integer(n);
+    if (n > 0) {
+      Flows.settle(call, 1, queue);
+      call.changed(1, QueueEvents.RETRY);
+    }
+  }
+
+  /** Jobs that hold a group return to its front, so the one that died first must come last. */
+  private static void addDead(QueueValue queue, List<QueueJob> jobs) {
+    Deque<QueueJob> holding = new ArrayDeque<>();
+    queue.forEach(
+        JobState.DEAD,
+        0,
+        Integer.MAX_VALUE,
+        job -> {
+          if (queue.holdsGroupIfDead(job) && queue.options().ordersGroups()) {
+            holding.push(job);
+          } else {
+            jobs.add(job);
+          }
+        });
+    jobs.addAll(holding);
+  }
+
+  /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */
+  static void propagate(Call call, QueueJob job, @Nullable Slice payload) {
+    if (call.propagation().isPropagated()) {
+      Effects effect =
+          call.propagation()
+              .effect("Q.RETRY")
+              .add(call.arg(1, new Slice()))
+              .add(job.id(new Slice()));
+      (payload == null ? effect : effect.add("PAYLOAD").add(payload)).end();
+    }
+  }
+
+  private static @Nullable Slice newPayload(Call call) {
+    if (call.argc() == 3) {
+      return null;
+    }
+    if (call.argc() != 5 || !call.argIs(3, "PAYLOAD") || call.argIs(2, "ALL")) {
+      throw CommandError.SYNTAX;
+    }
+    call.permissions().require(Right.PUT_JOBS, call.arg(1));
+    return call.arg(4);
+  }
+
+  private static void checkOrigins(Call call, List<QueueJob> jobs) {
+    for (QueueJob job : jobs) {
+      JobOrigin origin = job.origin();
+      if (origin != null && job.state() != JobState.LEASED) {
+        call.permissions().require(Slice.of(origin.key()), false, true);
+        DeadLetters.requireRightAtOrigin(call, job);
+      }
+    }
+  }
+
+  private static void addLetter(QueueJob job, List<QueueJob> letters) {
+    if (job.origin() != null) {
+      letters.add(job);
+    }
+  }
+
+  /** Whether neither a worker nor a child of a job is at work, so that it can be retried. */
+  static boolean isIdle(QueueJob job) {
+    return job.state() != JobState.LEASED && !job.flow().awaitsChildren();
+  }
+
+  private static boolean retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
+    JobOrigin origin = job.origin();
+    if (!isIdle(job)) {
+      return false;
+    }
+    if (origin != null) {
+      return DeadLetters.sendBack(
+          call, queue, job, origin, payload == null ? job.payload(new Slice()) : payload);
+    }
+    if (job.state() == JobState.READY) {
+      return false;
+    }
+    if (payload != null) {
+      queue.payload(job, payload);
+    }
+    queue.retry(job, call.monotonicMillis().now());
+    return true;
+  }
+}

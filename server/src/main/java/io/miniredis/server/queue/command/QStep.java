@@ -1,0 +1,44 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+
+/**
+ * Stores the value of a named step with a leased job, or overwrites it, and replies OK. Later
+ * deliveries read it with Q.STEPS. It may use the reserve of a full server.
+ *
+ * <p>Checked in this order: DELIVERY, that the queue exists (NOQUEUE) and is one, that this
+ * delivery holds the job (NOTLEASED), the name, the type of a step of that name, the job's limits.
+ */
+final class QStep implements Command {
+  private static final int VALUE = 4;
+  private static final int DELIVERY = 6;
+
+  static final CommandSpec Q_STEP =
+      CommandSpec.queue("Q.STEP", 7, "key id name value DELIVERY n")
+          .updates(1)
+          .denyOom()
+          .fast()
+          .docs("0.1.0", "O(1)", "Stores the value of a step of a leased job.");
+
+  @Override
+  public boolean mayUseReserve(Call call) {
+    return true;
+  }
+
+  @Override
+  public void execute(Call call) {
+    Flows.checkDelivery(call, DELIVERY);
+    QueueValue queue = QueueArguments.existing(call);
+    QueueJob job = Flows.held(call, queue, DELIVERY);
+    Flows.checkStep(call, job, JobStep.Type.VALUE, call.length(VALUE));
+    queue.flows().store(job, call.arg(3), call.arg(VALUE));
+    QueueOperations.STEP.write(call, job, call.arg(3), call.arg(VALUE));
+    call.reply().simple("OK");
+    call.changed(1, QueueEvents.STEP);
+  }
+}

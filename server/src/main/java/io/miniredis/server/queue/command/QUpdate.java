@@ -1,0 +1,88 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOrder;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Changes the payload, priority or delay of a ready or delayed job. It keeps its deliveries, errors
+ * and backoff, unless RESET is given. Replies with 1, or 0 if there is no such job. DELAY 0 makes a
+ * delayed job ready.
+ *
+ * <p>Checked in this order: the options in their order, for PAYLOAD the right to put jobs (NOPERM),
+ * the key's type, the job, that the queue has priorities if one is given.
+ */
+final class QUpdate implements Command {
+  private static final int FIRST = 3;
+
+  static final CommandSpec Q_UPDATE =
+      CommandSpec.queue("Q.UPDATE", -4, "key id <[PAYLOAD p] [PRIORITY p] [DELAY ms] [RESET]>")
+          .updates(1)
+          .denyOom()
+          .fast()
+          .docs(
+              "0.1.0",
+              "O(1), O(log N) in a priority queue",
+              "Changes a job that is ready or delayed.");
+
+  @Override
+  public void execute(Call call) {
+    int payload = 0;
+    int priority = 0;
+    long delay = -1;
+    boolean reset = false;
+    OptionReader options = call.options(FIRST);
+    while (options.hasNext()) {
+      if (options.option("PAYLOAD")) {
+        payload = options.value();
+        call.permissions().require(Right.PUT_JOBS, call.arg(1));
+      } else if (options.option("PRIORITY")) {
+        priority = options.value();
+        QueueArguments.integer(call, priority, "PRIORITY");
+      } else if (options.option("DELAY")) {
+        delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
+      } else if (options.accept("RESET")) {
+        reset = true;
+      } else {
+        throw QueueArguments.unexpected(options.word());
+      }
+    }
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    QueueJob job = queue == null ? null : queue.find(call.arg(2));
+    if (queue == null || job == null || !job.isWaiting()) {
+      call.reply().integer(0);
+      return;
+    }
+    if (priority > 0 && queue.options().order() != QueueOrder.PRIORITY) {
+      throw QueueErrors.NO_PRIORITIES;
+    }
+    if (payload > 0) {
+      DeadLetters.requireRightAtOrigin(call, job);
+    }
+    boolean endsBackoff = reset && job.awaitsRetry();
+    long due = job.state() == JobState.DELAYED && !endsBackoff ? job.due() : 0;
+    if (delay >= 0) {
+      due = delay == 0 ? 0 : call.monotonicMillis().after(delay);
+    }
+    queue.replace(
+        job,
+        payload == 0 ? job.payload(new Slice()) : call.arg(payload),
+        priority == 0 ? job.priority() : call.longArg(priority),
+        due,
+        call.monotonicMillis().now());
+    (payload == 0 ? QueueOperations.RESCHEDULE : QueueOperations.UPDATE).write(call, job);
+    if (reset) {
+      QPutOptions.setAttribute(call, queue, job, JobAttribute.RESET, new Slice());
+    }
+    call.reply().integer(1);
+    call.changed(1, QueueEvents.UPDATE);
+  }
+}

@@ -1,0 +1,269 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.protocol.Numbers;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOption;
+import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The arguments of queue commands: numbers within bounds, ids, and the queues and jobs they name.
+ */
+final class QueueArguments {
+
+  private static final int MAX_ID_LENGTH = 512;
+
+  private static final int MAX_LIST_LENGTH = 4096;
+  private static final int MAX_WORD_LENGTH = 32;
+
+  private QueueArguments() {}
+
+  /**
+   * A duration in milliseconds.
+   *
+   * @param name its name in the error message
+   * @param min the shortest valid duration
+   */
+  static long millis(Call call, int arg, String name, long min) {
+    Slice text = call.arg(arg);
+    if (!text.isLong() || text.asLong() < min || text.asLong() > QueueOptions.MAX_MILLIS) {
+      throw CommandError.of(
+          "ERR "
+              + name
+              + " must be from "
+              + min
+              + " to "
+              + QueueOptions.MAX_MILLIS
+              + " milliseconds");
+    }
+    return text.asLong();
+  }
+
+  /** The milliseconds from now until a Unix time in milliseconds; 0 if it has passed. */
+  static long millisUntil(Call call, int arg, String name) {
+    long at = integer(call, arg, name);
+    if (at < 0 || at - call.time() > QueueOptions.MAX_MILLIS) {
+      throw CommandError.of(
+          "ERR " + name + " must be a Unix time in milliseconds within the next 100 years");
+    }
+    return Math.max(0, at - call.time());
+  }
+
+  /** The value of an option as a positive 32-bit integer. */
+  static int positive(Call call, int arg, String name) {
+    long value = integer(call, arg, name);
+    if (value < 1 || value > Integer.MAX_VALUE) {
+      throw CommandError.of("ERR " + name + " must be from 1 to " + Integer.MAX_VALUE);
+    }
+    return (int) value;
+  }
+
+  /** The value of an option as an integer. */
+  static long integer(Call call, int arg, String name) {
+    long value = Numbers.parseLong(call.buffer(), call.offset(arg), call.length(arg), 0);
+    if (value == 0 && !call.arg(arg).isLong()) {
+      throw CommandError.of("ERR " + name + " must be an integer");
+    }
+    return value;
+  }
+
+  /** The error for an option that is unknown, lacks its value, or contradicts an earlier one. */
+  static CommandError unexpected(Slice word) {
+    return CommandError.of("ERR syntax error at " + shortened(word));
+  }
+
+  /** The start of an argument, for an error message. */
+  static String shortened(Slice word) {
+    return new Slice()
+        .wrap(word.array(), word.offset(), Math.min(word.length(), MAX_WORD_LENGTH))
+        .toString();
+  }
+
+  /** A number in a range. */
+  static long within(Call call, int arg, long min, long max) {
+    long n = call.longArg(arg);
+    if (n < min || n > max) {
+      throw CommandError.OUT_OF_RANGE;
+    }
+    return n;
+  }
+
+  /**
+   * The options from argument 2 to before {@code end}, and those of {@code others} that are not
+   * named.
+   */
+  static QueueOptions options(Call call, int end, QueueOptions others) {
+    QueueOptions options = others;
+    boolean linked = false;
+    for (int i = 2; i < end; i += 2) {
+      QueueOption option = call.arg(i).oneOf(QueueOption.values());
+      if (option == null) {
+        throw CommandError.of("ERR a queue has no option " + call.arg(i));
+      }
+      if (i + 1 == end) {
+        throw CommandError.of("ERR " + option + " needs a value");
+      }
+      if (option == QueueOption.DEADLETTER) {
+        checkDeadLetter(call, i, linked);
+        linked = true;
+      }
+      try {
+        options = options.with(option, call.arg(i + 1));
+      } catch (IllegalArgumentException e) {
+        throw CommandError.of("ERR " + e.getMessage());
+      }
+    }
+    return options;
+  }
+
+  /**
+   * Returns the new options of the queue at argument 1, if the user has the rights for what they
+   * will do. Repeating an option that is in force needs none.
+   */
+  static QueueOptions permitted(Call call, QueueOptions present, QueueOptions wanted) {
+    byte[] letters = wanted.deadLetterKey();
+    if (letters.length > 0 && !Arrays.equals(letters, present.deadLetterKey())) {
+      call.permissions().require(Right.PUT_JOBS, Slice.of(letters));
+    }
+    long idle = wanted.value(QueueOption.IDLE);
+    if (idle != 0 && idle != present.value(QueueOption.IDLE)) {
+      call.permissions().require(Right.DELETE_KEYS, call.arg(1));
+    }
+    return wanted;
+  }
+
+  /** Only the first DEADLETTER is a declared key. */
+  private static void checkDeadLetter(Call call, int option, boolean isRepeated) {
+    if (isRepeated) {
+      throw unexpected(call.arg(option));
+    }
+    if (call.arg(option + 1).contentEquals(call.arg(1))) {
+      throw QueueErrors.OWN_DEAD_LETTER;
+    }
+    if (call.length(option + 1) > 0) {
+      call.permissions().require(call.arg(1), true, true); // the link gives its jobs away
+    }
+  }
+
+  static Slice id(Call call, int arg) {
+    Slice id = call.arg(arg);
+    if (id.isEmpty() || id.length() > MAX_ID_LENGTH) {
+      throw QueueErrors.ID_LENGTH;
+    }
+    return id;
+  }
+
+  /** The name after GROUP, which must be the last option, at an argument; null if there is none. */
+  static @Nullable Slice group(Call call, int arg) {
+    if (arg == call.argc()) {
+      return null;
+    }
+    if (arg + 2 != call.argc() || !call.argIs(arg, "GROUP")) {
+      throw unexpected(call.arg(arg));
+    }
+    return groupName(call, arg + 1);
+  }
+
+  /** The name of a job group, in a view that stays valid while other arguments are read. */
+  static Slice groupName(Call call, int arg) {
+    id(call, arg);
+    return call.arg(arg, new Slice());
+  }
+
+  /** The queue at argument 1; throws NOQUEUE if it is absent. */
+  static QueueValue existing(Call call) {
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    if (queue == null) {
+      throw QueueErrors.NO_QUEUE;
+    }
+    return queue;
+  }
+
+  /** Refuses a command whose OK would suggest that a closed queue works again. */
+  static void checkNotClosed(QueueValue queue) {
+    if (queue.isClosed()) {
+      throw QueueErrors.CLOSED;
+    }
+  }
+
+  /** The queue at argument 1, for a command that may have blocked. */
+  static QueueValue existingOrGone(Call call) {
+    if (call.block().isValueLost()) {
+      throw QueueErrors.GONE;
+    }
+    return existing(call);
+  }
+
+  /**
+   * The job with the id at an argument, or null if no consumer has it. With its delivery number,
+   * the last consumer has it until it is delivered again, also after the end of the lease.
+   *
+   * @param delivery the argument with the required delivery number, or 0
+   */
+  static @Nullable QueueJob find(Call call, QueueValue queue, int id, int delivery) {
+    QueueJob job = queue.find(call.arg(id));
+    boolean held =
+        job != null
+            && (delivery == 0
+                ? job.state() == JobState.LEASED
+                : job.isHeldBy(call.longArg(delivery)));
+    return held ? job : null;
+  }
+
+  /** As {@link #find}, but leases the job again if it is late, and throws NOTLEASED for null. */
+  static QueueJob held(Call call, QueueValue queue, int id, int delivery) {
+    QueueJob job = find(call, queue, id, delivery);
+    if (job == null) {
+      throw notLeased(call.arg(id).toString());
+    }
+    resume(call, queue, job);
+    return job;
+  }
+
+  /** The tick from which the time limit of a job's delivery counts. */
+  static long timeLimitStart(Call call, QueueJob job) {
+    return call.monotonicMillis().endOfAdvance(job.deliveredAt());
+  }
+
+  /** Leases a job again whose consumer is late. */
+  static void resume(Call call, QueueValue queue, QueueJob job) {
+    if (job.state() != JobState.LEASED) {
+      queue.resume(job, call.monotonicMillis().now());
+    }
+  }
+
+  static CommandError notLeased(String ids) {
+    return CommandError.of("NOTLEASED there is no such lease: " + ids);
+  }
+
+  /** Appends an id to the list of an error message, up to a maximal length. */
+  static void appendId(StringBuilder ids, Slice id) {
+    if (ids.length() > MAX_LIST_LENGTH) {
+      return;
+    }
+    ids.append(ids.isEmpty() ? "" : " ").append(id);
+    if (ids.length() > MAX_LIST_LENGTH) {
+      ids.append(" ...");
+    }
+  }
+
+  /** The state at an argument and the next one; null if the argument is not STATE. */
+  static @Nullable JobState parse(Call call, int arg) {
+    if (arg >= call.argc() || !call.argIs(arg, "STATE")) {
+      return null;
+    }
+    for (JobState state : JobState.values()) {
+      if (arg + 1 < call.argc() && call.argIs(arg + 1, state.name())) {
+        return state;
+      }
+    }
+    throw QueueErrors.STATE;
+  }
+}

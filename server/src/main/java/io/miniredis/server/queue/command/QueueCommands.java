@@ -1,0 +1,55 @@
+package io.miniredis.server.queue.command;
+
+import static io.miniredis.server.engine.CommandDefinition.command;
+
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.engine.CommandDefinition;
+import io.miniredis.server.engine.Engine;
+import java.util.List;
+
+/** The queue commands. */
+public final class QueueCommands {
+  private QueueCommands() {}
+
+  public static List<CommandDefinition> all(ServerParts server) {
+    Engine engine = server.engine();
+    PersistenceWarning warning = new PersistenceWarning(engine.config());
+    return List.of(
+        command(QAlter.Q_ALTER, new QAlter()),
+        command(QApply.Q_APPLY, new QApply()),
+        command(QCancel.Q_CANCEL, new QCancel()),
+        command(QCheck.Q_CHECK, new QCheck()),
+        command(QConsumers.Q_CONSUMERS, new QConsumers()),
+        command(QCreate.Q_CREATE, new QCreate(warning)),
+        command(QDone.Q_DONE, new QDone()),
+        command(QExtend.Q_EXTEND, new QExtend()),
+        command(QFail.Q_FAIL, new QFail()),
+        command(QFollow.Q_FOLLOW, new QFollow()),
+        command(QGather.Q_GATHER, new QGather(warning)),
+        command(QGet.Q_GET, new QGet(engine.clock(), engine.downtime())),
+        command(QGroups.Q_GROUPS, new QGroups()),
+        command(QInfo.Q_INFO, new QInfo(engine.config(), server.cluster(), server.persistence())),
+        command(QJob.Q_JOB, new QJob()),
+        command(QJoin.Q_JOIN, new QJoin()),
+        command(QLen.Q_LEN, new QLen()),
+        command(QMPut.Q_MPUT, new QMPut(warning)),
+        command(QPause.Q_PAUSE, QPause::qPause),
+        command(QPeek.Q_PEEK, new QPeek()),
+        command(QProgress.Q_PROGRESS, new QProgress()),
+        command(QPurge.Q_PURGE, new QPurge()),
+        command(QPut.Q_PUT, new QPut(warning)),
+        command(QueueRepeats.Q_REPEAT, QueueRepeats::repeat),
+        command(QueueRepeats.Q_REPEATS, QueueRepeats::list),
+        command(QResult.Q_RESULT, new QResult()),
+        command(QPause.Q_RESUME, QPause::qResume),
+        command(QRetry.Q_RETRY, new QRetry()),
+        command(QScan.Q_SCAN, new QScan()),
+        command(QShutdown.Q_SHUTDOWN, new QShutdown()),
+        command(QSleep.Q_SLEEP, new QSleep()),
+        command(QStep.Q_STEP, new QStep()),
+        command(QSteps.Q_STEPS, new QSteps()),
+        command(QueueRepeats.Q_TRIGGER, QueueRepeats::trigger),
+        command(QueueRepeats.Q_UNREPEAT, QueueRepeats::end),
+        command(QUpdate.Q_UPDATE, new QUpdate()));
+  }
+}

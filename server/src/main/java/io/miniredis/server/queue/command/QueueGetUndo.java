@@ -1,0 +1,86 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.DeliveryUndo;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Undoes the delivery of jobs to a blocked client that has disconnected. */
+final class QueueGetUndo implements DeliveryUndo {
+  private record Job(
+      int key,
+      byte[] id,
+      int before,
+      long delivery,
+      Slice payload,
+      long priority,
+      long put,
+      Slice group,
+      byte @Nullable [] headers) {}
+
+  private static final Slice NOTHING = new Slice();
+
+  private final List<Job> jobs = new ArrayList<>(1);
+
+  void add(int key, QueueJob job) {
+    Slice view = new Slice();
+    long delivery = job.delivery();
+    Slice group = job.group() == null ? null : job.group(new Slice());
+    jobs.add(
+        new Job(
+            key,
+            job.id(view).toBytes(),
+            job.deliveries() - 1,
+            delivery,
+            delivery > 0
+                ? NOTHING
+                : DeliveryUndo.keep(job.payload(view), HeapReservation.unlimited()),
+            job.priority(),
+            job.putAt(),
+            group == null ? NOTHING : group,
+            job.headers()));
+  }
+
+  @Override
+  public void run(Call call) {
+    for (int i = jobs.size() - 1;
+        i >= 0;
+        i--) { // the last first, so that the first is the next to be taken
+      Job given = jobs.get(i);
+      QueueValue queue = call.find(given.key, QueueValue.TYPE);
+      if (queue != null) {
+        release(call, queue, given);
+        call.changed(given.key, QueueEvents.RELEASE);
+      }
+    }
+  }
+
+  private static void release(Call call, QueueValue queue, Job given) {
+    Slice id = Slice.of(given.id);
+    if (given.delivery == 0) {
+      Slice payload = given.payload;
+      QueueJob restored =
+          queue.restoreTaken(id, payload, given.before, given.priority, given.put, given.group);
+      QueueOperations.UNTAKE.write(
+          call, given.key, id, payload, given.put, given.before, given.priority, given.group);
+      if (restored != null && given.headers != null) {
+        Slice headers = Slice.of(given.headers);
+        queue.attribute(restored, JobAttribute.HEADERS, headers);
+        QueueOperations.ATTRIBUTE.write(call, given.key, restored, JobAttribute.HEADERS, headers);
+      }
+      return;
+    }
+    QueueJob job = queue.find(id);
+    if (job != null && job.state() == JobState.LEASED && job.delivery() == given.delivery) {
+      queue.release(job);
+      QueueOperations.RELEASE.write(call, given.key, job);
+    }
+  }
+}

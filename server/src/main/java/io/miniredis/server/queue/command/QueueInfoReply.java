@@ -1,0 +1,105 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOption;
+import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.queue.value.QueueStats;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.WaitReason;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.Arrays;
+import java.util.Locale;
+
+/** The map that Q.INFO replies with. */
+final class QueueInfoReply {
+  private QueueInfoReply() {}
+
+  static void options(ReplyMap map, QueueOptions options) {
+    for (QueueOption option : QueueOption.values()) {
+      String name = name(option);
+      if (option.isChoice()) {
+        map.put(name, options.text(option).toLowerCase(Locale.ROOT));
+      } else if (option == QueueOption.FACTOR) {
+        map.put(name, options.factor());
+      } else if (option == QueueOption.DEADLETTER) {
+        byte[] key = options.deadLetterKey();
+        map.put(name, key.length == 0 ? null : key);
+      } else {
+        map.put(name, options.value(option));
+      }
+    }
+  }
+
+  private static String name(QueueOption option) {
+    return switch (option) {
+      case FACTOR -> "backoff-factor";
+      case MAX -> "backoff-max";
+      default -> option.name().toLowerCase(Locale.ROOT);
+    };
+  }
+
+  static void jobs(ReplyMap map, QueueValue queue, long millis) {
+    for (JobState state : JobState.values()) {
+      map.put(state.label(), queue.count(state));
+    }
+    map.put("unfinished", queue.unfinished());
+    map.put("paused", queue.isPaused() ? 1 : 0);
+    map.put("shutdown", queue.isShutDown() ? 1 : 0);
+    QueueJob first = queue.firstReady();
+    map.put("next-age", first == null ? -1 : Math.max(0, millis - first.putAt()));
+  }
+
+  /** Writes the numbers of groups, and why no ready job can be taken if that is so. */
+  static void groups(ReplyMap map, QueueValue queue) {
+    map.put("groups", queue.countGroups());
+    map.put("groups-paused", queue.countPausedGroups());
+    map.put("groups-held", queue.countHeldGroups());
+    WaitReason reason = queue.waitsFor();
+    if (reason != null) {
+      map.put("waits-for", reason.label());
+    }
+    QueueJob first = queue.firstReady();
+    if (reason == WaitReason.GROUP && first != null) {
+      map.put("next-group", first.group(new Slice()));
+    }
+  }
+
+  /**
+   * Writes how jobs have ended: finished, and unless they are 0: finished-OUTCOME for those that
+   * were not done, dead-letters for the jobs of this queue in its dead-letter queue, and letters
+   * for the dead letters of other queues in this one.
+   */
+  static void ends(ReplyMap map, Call call, QueueValue queue) {
+    int[] outcomes = queue.countOutcomes(call.monotonicMillis().now());
+    map.put("finished", Arrays.stream(outcomes).sum());
+    for (JobOutcome outcome : JobOutcome.values()) {
+      if (outcome != JobOutcome.DONE) {
+        putUnlessZero(map, "finished-" + outcome.label(), outcomes[outcome.ordinal()]);
+      }
+    }
+    putUnlessZero(map, "dead-letters", DeadLetters.count(call, queue));
+    putUnlessZero(map, "letters", queue.letters());
+  }
+
+  private static void putUnlessZero(ReplyMap map, String name, int count) {
+    if (count != 0) {
+      map.put(name, count);
+    }
+  }
+
+  static void totals(ReplyMap map, QueueStats totals) {
+    map.put("total-put", totals.put());
+    map.put("total-delivered", totals.delivered());
+    map.put("total-done", totals.done());
+    map.put("total-failed", totals.failed());
+    map.put("total-expired", totals.expired());
+    map.put("total-dead", totals.dead());
+    map.put("total-stale", totals.stale());
+    map.put("total-discarded", totals.discarded());
+    map.put("total-skipped", totals.skipped());
+  }
+}

@@ -1,0 +1,182 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.command.shared.StatePropagation;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.TimedWork;
+import io.miniredis.server.engine.clock.Downtime;
+import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.queue.value.GroupHold;
+import io.miniredis.server.queue.value.JobExpiry;
+import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueNode;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.RepeatingJob;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * The timed work of queues: delayed jobs become ready, leases end, which is a failed delivery,
+ * pauses and sleeps end, and repeating jobs are put. Surplus dead jobs and idle queues are deleted,
+ * and the history makes room.
+ */
+final class QueueTimedWork implements TimedWork {
+  private static final long AFTER_FAILURE = 1000; // milliseconds until the next attempt
+  private static final Slice TIME_LIMIT = Slice.of("time limit exceeded");
+  private static final Slice LEASE_EXPIRED = Slice.of("lease expired");
+
+  private final Downtime downtime;
+
+  QueueTimedWork(Downtime downtime) {
+    this.downtime = downtime;
+  }
+
+  @Override
+  public io.miniredis.server.value.ValueType<?> type() {
+    return QueueValue.TYPE;
+  }
+
+  @Override
+  public int run(Call call, int max) {
+    QueueValue queue = call.find(1, QueueValue.TYPE);
+    if (queue == null) {
+      return 0;
+    }
+    int n = run(call, queue, max);
+    return n + Flows.step(call, queue, max); // at least all that this run has caused
+  }
+
+  private int run(Call call, QueueValue queue, int max) {
+    long now = call.monotonicMillis().now();
+    if (queue.isIdle(now) && !hasWaiters(call)) {
+      call.delete(1);
+      StatePropagation.ofExpiry(call, 1);
+      call.changed(1, KeyspaceEvent.DEL);
+      return 1;
+    }
+    if (queue.pauseEnd() != 0 && queue.pauseEnd() <= now) {
+      queue.pause(false);
+      QueueOperations.RESUME.write(call, now);
+      call.changed(1, QueueEvents.RESUME);
+    }
+    relaxLimits(call, queue, now);
+    if (queue.history().hasExpired(now)) {
+      QueueOperations.SWEEP.write(call, now); // a replica has no timers
+    }
+    int n = queue.turn(now, max);
+    n += DeadLetters.discard(call, queue, max - n);
+    n += History.makeRoom(call, queue, now, max - n);
+    for (; n < max; n++) {
+      if (n > 0 && !call.memory().mayDeliver(0)) {
+        return max; // ends the step, whose effects are large
+      }
+      QueueNode node = queue.pollDue();
+      if (node == null) {
+        break;
+      }
+      try {
+        if (node instanceof RepeatingJob repeat) {
+          RepeatScheduler.fire(call, queue, repeat);
+        } else if (node instanceof JobExpiry expiry) {
+          dropStale(call, 1, queue, expiry.job());
+        } else if (node instanceof GroupHold hold) {
+          endHold(call, queue, hold, now);
+        } else if (node instanceof QueueJob job && job.state() == JobState.SUSPENDED) {
+          n += Flows.wakeOrCheck(call, queue, job, max - n);
+        } else {
+          handle(call, queue, (QueueJob) node, now, downtime);
+        }
+      } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+        queue.reschedule(node, now + AFTER_FAILURE, now);
+        throw e;
+      }
+    }
+    return n;
+  }
+
+  /**
+   * Moves the window of the rate limit, ends the spacing of jobs that have lost a lease, and wakes
+   * the consumers that these have held back.
+   */
+  private static void relaxLimits(Call call, QueueValue queue, long now) {
+    boolean heldBack = queue.isThrottled();
+    queue.slideRate(now);
+    heldBack |= queue.endSpacing(now);
+    if (heldBack && queue.canGet()) {
+      QueueOperations.SLIDE.write(call, now);
+      call.changed(1, QueueEvents.READY);
+    }
+  }
+
+  private static void endHold(Call call, QueueValue queue, GroupHold hold, long now) {
+    Slice name = hold.group().name(new Slice());
+    if (hold.isPauseOver(now)) {
+      QueueOperations.RESUMEGROUP.apply(call, 1, queue, name, now);
+    }
+    if (hold.isThrottleOver(now)) {
+      QueueOperations.UNTHROTTLE.apply(call, 1, queue, name, now);
+    }
+  }
+
+  private static boolean hasWaiters(Call call) {
+    return call.block().waiting(1, QueueValue.TYPE, QueueValue.GET) > 0
+        || call.block().waiting(1, QueueValue.TYPE, QueueValue.PUT) > 0
+        || call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN) > 0
+        || call.block().partsAreWaitedFor(1, QueueValue.TYPE);
+  }
+
+  private static void handle(
+      Call call, QueueValue queue, QueueJob job, long now, Downtime downtime) {
+    if (job.state() == JobState.DELAYED) {
+      endDelay(call, queue, job);
+      return;
+    }
+    long earliest = downtime.earliestEnd(job.deliveredAt(), queue.options().lease());
+    if (earliest > now) {
+      queue.extend(job, earliest, now);
+      QueueOperations.EXTEND.write(call, 1, job, job.due());
+      call.changed(1, QueueEvents.EXTEND);
+      return;
+    }
+    boolean exceeded = job.due() >= queue.latestEnd(job, QueueArguments.timeLimitStart(call, job));
+    Slice reason = exceeded ? TIME_LIMIT : LEASE_EXPIRED;
+    History.failedAttempt(call, queue, job, reason);
+    if (exceeded || queue.isSpent(job)) {
+      queue.error(job, reason.toBytes());
+      QueueOperations.ERROR.write(call, job, reason);
+    }
+    if (queue.isSpent(job)) {
+      DeadLetters.deadLetter(call, queue, job, true);
+      call.changed(1, QueueEvents.EXPIRE);
+      call.changed(1, QueueEvents.DEAD);
+      return;
+    }
+    queue.fail(job, true);
+    requeue(call, queue, job, now); // without a backoff: the lease was the wait
+    QueueOperations.EXPIRE.write(call, 1, job, 0);
+    call.changed(1, QueueEvents.EXPIRE);
+  }
+
+  /** Makes a delayed job ready. */
+  static void endDelay(Call call, QueueValue queue, QueueJob job) {
+    requeue(call, queue, job, call.monotonicMillis().now());
+    QueueOperations.READY.write(call, 1, job);
+    call.changed(1, QueueEvents.READY);
+  }
+
+  /** Drops a job whose TTL has expired, from the queue at an argument. */
+  static void dropStale(Call call, int key, QueueValue queue, QueueJob job) {
+    History.finish(call, key, queue, job, JobOutcome.STALE);
+    queue.dropStale(job);
+    QueueOperations.STALE.write(call, key, job);
+    JobReply.notifyResultWaiters(call, key, job);
+    call.changed(key, QueueEvents.STALE);
+  }
+
+  private static void requeue(Call call, QueueValue queue, QueueJob job, long now) {
+    queue.requeue(job, now, now);
+    if (job.hasEnded()) {
+      JobReply.notifyResultWaiters(call, job);
+    }
+  }
+}

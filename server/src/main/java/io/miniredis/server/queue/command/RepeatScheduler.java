@@ -1,0 +1,145 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.backport.MoreMath;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.queue.value.CronExpression;
+import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.RepeatSchedule;
+import io.miniredis.server.queue.value.RepeatingJob;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Puts repeating jobs at their times. Intervals follow the monotonic clock, and cron expressions
+ * the wall clock, which may be adjusted at any moment.
+ */
+final class RepeatScheduler {
+  private static final long LOOKED_AFTER = 60_000; // the longest sleep
+  private static final long LATE = 600_000; // for instance after a restart; later is missed
+  private static final int MAX_COUNTED =
+      1000; // times of a cron expression that were missed in a row
+
+  private RepeatScheduler() {}
+
+  /**
+   * Puts a repeating job, whether the queue is full or not, unless its previous job is neither done
+   * nor dead, its time was missed, or the heap is beyond its limit of growth. A previous job that
+   * waits for its retry runs now instead, so that a backoff does not silence the schedule, and
+   * failed jobs neither pile up nor overlap.
+   */
+  static void fire(Call call, QueueValue queue, RepeatingJob repeat) {
+    long now = now(call, repeat);
+    long at = repeat.at();
+    if (now < at) {
+      schedule(call, queue, repeat, corrected(call, repeat, now));
+      if (repeat.at() != at) {
+        QueueOperations.NEXT.write(call, repeat);
+      }
+      call.resized(1);
+      return;
+    }
+    boolean missed = now - at > LATE && !repeat.schedule().runsMissed();
+    QueueJob pending = repeat.pending();
+    boolean put = pending == null && !missed && hasRoom(call, repeat);
+    boolean retries = pending != null && pending.awaitsRetry() && !missed;
+    long skipped = timesDue(repeat, now) - (put || retries ? 1 : 0);
+    if (skipped > 0) {
+      queue.skip(repeat, skipped);
+      QueueOperations.SKIP.write(call, repeat, skipped);
+    }
+    if (pending != null && retries) {
+      QueueTimedWork.endDelay(call, queue, pending);
+    }
+    if (put) {
+      put(call, queue, repeat);
+    }
+    schedule(call, queue, repeat, next(call, repeat));
+    QueueOperations.NEXT.write(call, repeat);
+    if (put) {
+      call.changed(1, QueueEvents.PUT);
+    } else {
+      call.resized(1);
+    }
+  }
+
+  /** The number of times of a repeating job that have come, from its next one on. */
+  private static long timesDue(RepeatingJob repeat, long now) {
+    long every = repeat.schedule().every();
+    if (every > 0) {
+      return (now - repeat.at()) / every + 1;
+    }
+    CronExpression cron = CronExpression.parse(repeat.schedule().cron());
+    int times = 0;
+    for (long at = repeat.at(); at <= now && times < MAX_COUNTED; times++) {
+      at = cron == null ? Long.MAX_VALUE : cron.next(at);
+    }
+    return times;
+  }
+
+  private static boolean hasRoom(Call call, RepeatingJob repeat) {
+    return !call.memory().isBeyondGrowth()
+        && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()).length());
+  }
+
+  /** Puts and propagates the next job of a repeating job. */
+  static QueueJob put(Call call, QueueValue queue, RepeatingJob repeat) {
+    long now = call.monotonicMillis().now();
+    RepeatSchedule schedule = repeat.schedule();
+    QueueJob job =
+        queue.put(null, repeat.payload(new Slice()), schedule.priority(), 0, now, call.time());
+    QueueOperations.PUT.write(call, job, 0);
+    if (!schedule.group().isEmpty()) {
+      QPutOptions.setAttribute(call, queue, job, JobAttribute.GROUP, schedule.groupName());
+    }
+    queue.repeats().pending(repeat, job);
+    return job;
+  }
+
+  /** The time by the clock that a repeating job follows. */
+  private static long now(Call call, RepeatingJob repeat) {
+    return repeat.schedule().every() == 0 ? call.time() : call.monotonicMillis().now();
+  }
+
+  /** The next time of a repeating job, in milliseconds since the epoch. */
+  static long next(Call call, RepeatingJob repeat) {
+    long every = repeat.schedule().every();
+    if (every == 0) {
+      CronExpression cron = CronExpression.parse(repeat.schedule().cron());
+      return cron == null ? Long.MAX_VALUE : cron.next(call.time());
+    }
+    long now = call.monotonicMillis().now();
+    long last = repeat.at();
+    return last == 0
+        ? call.monotonicMillis().after(every)
+        : last + (Math.max(0, now - last) / every + 1) * every;
+  }
+
+  /** The time of a repeating job that is not due yet; an earlier one if the clock was set back. */
+  private static long corrected(Call call, RepeatingJob repeat, long now) {
+    RepeatSchedule schedule = repeat.schedule();
+    if (schedule.every() > 0) {
+      return Math.min(repeat.at(), call.monotonicMillis().after(schedule.every()));
+    }
+    // Another start of the search may give another time, so only a clock that went back is a
+    // reason.
+    CronExpression cron = now < repeat.foundAt() ? CronExpression.parse(schedule.cron()) : null;
+    return cron == null ? repeat.at() : cron.corrected(repeat.at(), now);
+  }
+
+  /** Schedules the timer of a repeating job: at its time, or earlier. */
+  static void schedule(Call call, QueueValue queue, RepeatingJob repeat, long at) {
+    long due = repeat.schedule().every() > 0 ? at : cronTimer(call, at);
+    long foundAt = at == repeat.at() ? repeat.foundAt() : call.time();
+    queue.repeats().next(repeat, at, due, call.monotonicMillis().now());
+    repeat.foundAt(foundAt);
+  }
+
+  /** The tick of a time of the wall clock, or that of the next check for an adjustment. */
+  private static long cronTimer(Call call, long at) {
+    MonotonicMillis ticks = call.monotonicMillis();
+    long left = MoreMath.clamp(at - call.time(), 0, Long.MAX_VALUE / 2);
+    return Math.min(ticks.after(left), ticks.nextCheck(LOOKED_AFTER));
+  }
+}

@@ -1,0 +1,196 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.command.OperationReader.Jobs;
+import io.miniredis.server.queue.value.ChildOutcome;
+import io.miniredis.server.queue.value.JobChildren;
+import io.miniredis.server.queue.value.JobParent;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.value.bytes.Slice;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link QueueOperations} for steps. The ids of children are packed as 64-bit numbers in the
+ * order of their step, with 0 for one that the operation leaves alone.
+ */
+final class StepOperations {
+  private StepOperations() {}
+
+  static final class Step extends QueueOperation {
+    Step() {
+      super("STEP id name value", QueueEvents.STEP);
+    }
+
+    void write(Call call, QueueJob job, Slice name, Slice value) {
+      begin(call, 1).id(job).text(name).text(value).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.HELD);
+      Slice name = in.text();
+      Slice value = in.text();
+      check(in, job, name, JobStep.Type.VALUE);
+      in.queue().flows().store(job, name, value);
+    }
+  }
+
+  static final class Sleep extends QueueOperation {
+    Sleep() {
+      super("SLEEP id name millis until", QueueEvents.SUSPEND);
+    }
+
+    void write(Call call, QueueJob job, Slice name, long millis, long until) {
+      begin(call, 1).id(job).text(name).number(millis).number(until).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.HELD);
+      Slice name = in.text();
+      long millis = in.number(0, QueueOptions.MAX_MILLIS);
+      long until = in.time();
+      check(in, job, name, JobStep.Type.SLEEP);
+      QueueArguments.resume(in.call(), in.queue(), job);
+      in.queue().flows().sleep(job, name, millis, until, in.now());
+    }
+  }
+
+  static final class Adopt extends QueueOperation {
+    Adopt() {
+      super("ADOPT parent-queue parent-id token children", QueueEvents.STEP);
+    }
+
+    void write(Call call, JobParent parent, long[] ids) {
+      OperationWriter out = begin(call, 1).text(Slice.of(parent.queue()));
+      out.text(Slice.of(parent.id())).number(parent.token()).text(pack(ids)).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      JobParent parent = new JobParent(in.text(), in.text(), in.number());
+      long[] ids = unpack(in);
+      in.call().permissions().require(Slice.of(parent.queue()), false, true);
+      in.call().permissions().require(in.call().arg(1), true, true);
+      @Nullable QueueJob[] children = new QueueJob[ids.length];
+      Slice id = new Slice();
+      for (int i = 0; i < ids.length; i++) {
+        children[i] = ids[i] == 0 ? null : in.queue().find(id.number(ids[i]));
+        if (ids[i] != 0 && children[i] == null) {
+          throw in.error("there is no job " + ids[i]);
+        }
+      }
+      for (int i = 0; i < ids.length; i++) {
+        QueueJob child = children[i];
+        if (child != null) {
+          in.queue().flows().adopt(child, parent, i);
+        }
+      }
+    }
+  }
+
+  static final class Gather extends QueueOperation {
+    Gather() {
+      super("GATHER id name queue token children check", QueueEvents.SUSPEND);
+    }
+
+    void write(
+        Call call, QueueJob job, Slice name, Slice queue, long token, long[] ids, long check) {
+      OperationWriter out = begin(call, 1).id(job).text(name).text(queue);
+      out.number(token).text(pack(ids)).number(check).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.HELD);
+      Slice name = in.text();
+      Slice queue = in.text();
+      long token = in.number();
+      long[] ids = unpack(in);
+      long check = in.time();
+      check(in, job, name, JobStep.Type.GATHER);
+      JobStep step = job.flow().step(name);
+      JobChildren open = job.flow().open();
+      if (step != null && (step.children() != open || open == null || open.count() != ids.length)) {
+        throw in.error("the step has other children");
+      }
+      in.call().permissions().require(queue, true, true);
+      QueueArguments.resume(in.call(), in.queue(), job);
+      in.queue().flows().gather(job, name, queue, token, ids, check, in.now());
+    }
+  }
+
+  static final class Child extends QueueOperation {
+    private static final ChildOutcome[] OUTCOMES = ChildOutcome.values();
+
+    Child() {
+      super("CHILD id index outcome [value]", QueueEvents.STEP);
+    }
+
+    void write(
+        Call call, QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value) {
+      OperationWriter out = begin(call, 1).id(parent).number(index).constant(outcome);
+      (value == null ? out : out.text(Slice.of(value))).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob parent = in.job(Jobs.ANY);
+      int index = (int) in.number(0, JobChildren.MAX_COUNT);
+      ChildOutcome outcome = in.constant(OUTCOMES);
+      byte[] value = in.hasNext() ? in.word().toBytes() : null;
+      JobChildren open = parent.flow().open();
+      if (open == null
+          || index >= open.count()
+          || (outcome == ChildOutcome.UNFINISHED && parent.state() != JobState.SUSPENDED)) {
+        throw in.error("the job does not wait for such a child");
+      }
+      in.queue().flows().settle(parent, index, outcome, value, in.now());
+    }
+  }
+
+  static final class Disown extends QueueOperation {
+    Disown() {
+      super("DISOWN token", QueueEvents.STEP);
+    }
+
+    void write(Call call, int key, long token) {
+      begin(call, key).number(token).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      long token = in.number();
+      in.queue().flows().forgetOrphans(token);
+    }
+  }
+
+  private static void check(OperationReader in, QueueJob job, Slice name, JobStep.Type type) {
+    JobStep step = job.flow().step(name);
+    if (job.flow().awaitsChildren()
+        || (step != null && step.type() != type)
+        || (type != JobStep.Type.VALUE && job.successor() != null)) {
+      throw in.error("the job cannot have this step");
+    }
+  }
+
+  private static Slice pack(long[] ids) {
+    ByteBuffer out = ByteBuffer.allocate(Long.BYTES * ids.length);
+    out.asLongBuffer().put(ids);
+    return Slice.of(out.array());
+  }
+
+  private static long[] unpack(OperationReader in) {
+    Slice packed = in.text(0, Long.BYTES * JobChildren.MAX_COUNT);
+    if (packed.length() % Long.BYTES != 0) {
+      throw in.invalid("must be 64-bit numbers");
+    }
+    long[] ids = new long[packed.length() / Long.BYTES];
+    ByteBuffer.wrap(packed.array(), packed.offset(), packed.length()).asLongBuffer().get(ids);
+    return ids;
+  }
+}

@@ -1,0 +1,24 @@
+package io.miniredis.server.queue.value;
+
+import java.util.Locale;
+
+/** What a parent knows of one of its children. */
+public enum ChildOutcome {
+  UNFINISHED,
+  DONE,
+  /** The child is dead, or there was no room for its result. */
+  DEAD,
+  /** The child was removed before it was done: cancelled, purged or dropped by a shutdown. */
+  CANCELLED,
+  /** The child has vanished with its queue, which was deleted, renamed or replaced. */
+  LOST;
+
+  /** The name in replies. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  boolean isFailure() {
+    return this != UNFINISHED && this != DONE;
+  }
+}

@@ -1,0 +1,155 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts of a job that has left its queue, without its payload. The history has them packed into
+ * a record, with times that are relative to the record's expiry.
+ *
+ * @param putAt in milliseconds since the epoch
+ * @param finishedAt a tick
+ * @param error of the last failure; empty if there was none, as {@code group} and {@code consumer}
+ */
+public record FinishedJob(
+    Slice id,
+    JobOutcome outcome,
+    int deliveries,
+    long priority,
+    long putAt,
+    long finishedAt,
+    Slice consumer,
+    Slice group,
+    Slice error,
+    JobProgress progress,
+    List<JobAttempt> attempts) {
+  private static final int HEAD = 5 * Long.BYTES + 1 + Integer.BYTES + 5 * Short.BYTES;
+  private static final int MAX_ERROR_LENGTH = 1024;
+  private static final int NO_ATTEMPT = -1;
+  private static final Slice NOTHING = new Slice();
+
+  /** Whether the consumer of the delivery with this number has completed the job. */
+  public boolean wasDoneBy(long delivery) {
+    return outcome == JobOutcome.DONE
+        && !attempts.isEmpty()
+        && putAt + attempts.get(attempts.size() - 1).startedAfter()
+            == delivery / QueueJob.DELIVERIES_PER_MILLI;
+  }
+
+  /**
+   * Packs a job that is about to leave its queue.
+   *
+   * @param order a number that orders the records of one millisecond, too
+   */
+  static byte[] pack(QueueJob job, JobOutcome outcome, long now, long until, long order) {
+    boolean taken = outcome == JobOutcome.DONE && job.state != JobState.LEASED;
+    boolean running = job.state == JobState.LEASED && outcome != JobOutcome.MOVED;
+    QueueConsumer holder = job.consumer;
+    Slice consumer = holder == null || !(taken || running) ? NOTHING : holder.name();
+    JobDetails details = job.details;
+    Slice group =
+        details == null || details.member == null
+            ? NOTHING
+            : details.member.group.name(new Slice());
+    Slice error = details == null ? NOTHING : upTo(details.error, MAX_ERROR_LENGTH);
+    Slice progress =
+        details == null || details.progress == null ? NOTHING : details.progress.text();
+    Slice attempts = details == null ? NOTHING : upTo(details.attempts, Short.MAX_VALUE);
+    int length =
+        HEAD
+            + consumer.length()
+            + group.length()
+            + error.length()
+            + progress.length()
+            + attempts.length();
+    byte[] record =
+        PackedRecord.create(
+            PackedRecord.NO_EXPIRY,
+            job.record,
+            PackedRecord.keyOffset(job.record),
+            PackedRecord.keyLength(job.record),
+            length);
+    ByteBuffer out = ByteBuffer.wrap(record, record.length - length, length);
+    out.putLong(order).put((byte) outcome.ordinal()).putInt(job.deliveries + (taken ? 1 : 0));
+    out.putLong(job.priority()).putLong(until - job.putAt()).putLong(until - now);
+    out.putLong(running ? Math.max(0, now - job.deliveredAt()) : taken ? 0 : NO_ATTEMPT);
+    put(out, consumer);
+    put(out, group);
+    put(out, error);
+    put(out, progress);
+    put(out, attempts);
+    return record;
+  }
+
+  private static Slice upTo(byte @Nullable [] bytes, int max) {
+    return bytes == null ? NOTHING : new Slice().wrap(bytes, 0, Math.min(bytes.length, max));
+  }
+
+  private static void put(ByteBuffer out, Slice text) {
+    int length = Math.min(text.length(), Short.MAX_VALUE);
+    out.putShort((short) length).put(text.array(), text.offset(), length);
+  }
+
+  /** The number that orders a record. */
+  static long order(byte[] record) {
+    return ByteBuffer.wrap(record).getLong(PackedRecord.valueOffset(record));
+  }
+
+  /** The ordinal of a record's outcome. */
+  static int outcomeOrdinal(byte[] record) {
+    return record[PackedRecord.valueOffset(record) + Long.BYTES];
+  }
+
+  /**
+   * Unpacks the value of a record.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
+  static FinishedJob unpack(Slice id, Slice value, long until) {
+    try {
+      return unpack(id, ByteBuffer.wrap(value.array(), value.offset(), value.length()), until);
+    } catch (BufferUnderflowException | IndexOutOfBoundsException | NegativeArraySizeException e) {
+      throw new IllegalArgumentException("the finished job " + id + " is invalid", e);
+    }
+  }
+
+  private static FinishedJob unpack(Slice id, ByteBuffer in, long until) {
+    in.getLong(); // the order
+    JobOutcome outcome = JobOutcome.values()[in.get()];
+    int deliveries = in.getInt();
+    long priority = in.getLong();
+    long putAt = until - in.getLong();
+    long finishedAt = until - in.getLong();
+    long lastMillis = in.getLong();
+    Slice consumer = text(in);
+    Slice group = text(in);
+    Slice error = text(in);
+    Slice progress = text(in);
+    List<JobAttempt> attempts = JobAttempt.unpack(text(in).array());
+    if (lastMillis != NO_ATTEMPT) {
+      attempts.add(new JobAttempt(finishedAt - lastMillis - putAt, lastMillis, ""));
+    }
+    return new FinishedJob(
+        id,
+        outcome,
+        deliveries,
+        priority,
+        putAt,
+        finishedAt,
+        consumer,
+        group,
+        error,
+        progress.isEmpty() ? JobProgress.NONE : JobProgress.parse(progress),
+        attempts);
+  }
+
+  private static Slice text(ByteBuffer in) {
+    byte[] bytes = new byte[in.getShort()];
+    in.get(bytes);
+    return Slice.of(bytes);
+  }
+}

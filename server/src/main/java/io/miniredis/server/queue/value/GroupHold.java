@@ -1,0 +1,48 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+
+/** The pause of a group and the wait for its rate limit, and the timer that ends them. */
+public final class GroupHold extends QueueNode {
+  static final int BYTES = 56;
+  static final long NO_END = Long.MAX_VALUE;
+
+  private final JobGroup group;
+
+  /** Ticks; 0 unless the group is paused, or throttled. */
+  long pauseEnd;
+
+  long throttleEnd;
+
+  GroupHold(JobGroup group) {
+    super(group.record);
+    this.group = group;
+  }
+
+  public JobGroup group() {
+    return group;
+  }
+
+  public boolean isPauseOver(long now) {
+    return pauseEnd != 0 && pauseEnd <= now;
+  }
+
+  public boolean isThrottleOver(long now) {
+    return throttleEnd != 0 && throttleEnd <= now;
+  }
+
+  /** The earlier of the two ends; {@link #NO_END} if there is none. */
+  long nextEnd() {
+    return Math.min(pauseEnd == 0 ? NO_END : pauseEnd, throttleEnd == 0 ? NO_END : throttleEnd);
+  }
+
+  void show(QueueVisitor image) {
+    Slice name = group.name(new Slice());
+    if (pauseEnd != 0) {
+      image.entry(QueueEntry.GROUP_PAUSE, name, new Slice(), group.pauseEnd());
+    }
+    if (throttleEnd != 0) {
+      image.entry(QueueEntry.GROUP_THROTTLE, name, new Slice(), throttleEnd);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A delivery of a job that has ended. A job has its last failed ones, packed into an array.
+ *
+ * @param startedAfter milliseconds from the put to the delivery
+ * @param error one character per byte; empty if there was none
+ */
+public record JobAttempt(long startedAfter, long millis, String error) {
+  private static final int MAX_KEPT = 10;
+  private static final int MAX_ERROR_LENGTH = 512;
+  private static final int HEAD = 2 * Long.BYTES + Short.BYTES;
+
+  /** The attempt of a leased job that fails at a tick. A long error is cut. */
+  static JobAttempt failed(QueueJob job, long now, Slice error) {
+    int length = Math.min(error.length(), MAX_ERROR_LENGTH);
+    return new JobAttempt(
+        job.deliveredAt() - job.putAt(),
+        Math.max(0, now - job.deliveredAt()),
+        new String(error.array(), error.offset(), length, StandardCharsets.ISO_8859_1));
+  }
+
+  /** The same attempt of a job whose put was later by some milliseconds. */
+  JobAttempt ifPutLater(long later) {
+    return new JobAttempt(startedAfter - later, millis, error);
+  }
+
+  /** Packs the last attempts of a list; null if there are none. */
+  static byte @Nullable [] pack(List<JobAttempt> attempts) {
+    List<JobAttempt> kept =
+        attempts.subList(Math.max(0, attempts.size() - MAX_KEPT), attempts.size());
+    ByteBuffer out =
+        ByteBuffer.allocate(kept.stream().mapToInt(each -> HEAD + each.error.length()).sum());
+    for (JobAttempt each : kept) {
+      out.putLong(each.startedAfter).putLong(each.millis).putShort((short) each.error.length());
+      out.put(each.error.getBytes(StandardCharsets.ISO_8859_1));
+    }
+    return kept.isEmpty() ? null : out.array();
+  }
+
+  /**
+   * Unpacks attempts into a new list.
+   *
+   * @throws IllegalArgumentException if the bytes are invalid
+   */
+  static List<JobAttempt> unpack(byte @Nullable [] packed) {
+    List<JobAttempt> attempts = new ArrayList<>();
+    ByteBuffer in = packed == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(packed);
+    while (in.hasRemaining()) {
+      int length = in.remaining() < HEAD ? -1 : in.getShort(in.position() + 2 * Long.BYTES);
+      if (length < 0 || length > Math.min(MAX_ERROR_LENGTH, in.remaining() - HEAD)) {
+        throw new IllegalArgumentException("a job has an invalid attempt");
+      }
+      long startedAfter = in.getLong();
+      long millis = in.getLong();
+      byte[] error = new byte[in.getShort()];
+      in.get(error);
+      attempts.add(new JobAttempt(startedAfter, millis, Slice.of(error).toString()));
+    }
+    return attempts;
+  }
+}

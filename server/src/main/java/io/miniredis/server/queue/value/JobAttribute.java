@@ -1,0 +1,40 @@
+package io.miniredis.server.queue.value;
+
+/** An optional attribute of a job. In files and in the change log it has a name and a text. */
+public enum JobAttribute {
+  /** The time in ticks at which the job is dropped, unless it was delivered before. */
+  EXPIRY,
+
+  /** The name of the job's group. */
+  GROUP,
+
+  /** The same for a ready or delayed job that does not have the turn in its group. */
+  WAITING_GROUP,
+
+  /** The {@link JobOrigin} of a dead letter. */
+  ORIGIN,
+  /** The name of the consumer that holds the job. */
+  CONSUMER,
+  /** The {@link JobProgress}. */
+  PROGRESS,
+  /** The last failed {@linkplain JobAttempt attempts}. */
+  ATTEMPTS,
+  /** The job was postponed, and keeps its turn in its group. No text. */
+  THROTTLED,
+  /** The packed {@link JobHeaders}. */
+  HEADERS,
+
+  /** The name of the {@link JobIsolation}. */
+  ISOLATION,
+  /** The {@link JobLimits}. */
+  LIMITS,
+  /**
+   * The job starts afresh, without its deliveries, errors and backoff; a successor does so when it
+   * takes its place. No text.
+   */
+  RESET,
+  /** The packed {@link JobParent} of a child, with its index. */
+  PARENT,
+  /** A packed {@link JobStep}; a job has one for each of its steps, in their order. */
+  STEP
+}

@@ -1,0 +1,214 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.queue.value.JobMembership.Place;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.RecordTable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The jobs of a queue that have the same group name. {@link JobGroups} has the rules. */
+public final class JobGroup extends RecordTable.Holder {
+  private static final int OBJECT_BYTES = 72;
+  static final long NO_BACKLOG = Long.MAX_VALUE;
+
+  final JobLine line = new JobLine();
+
+  /** The ready jobs that have lost a lease; created with the first. */
+  private @Nullable JobLine suspects;
+
+  @Nullable GroupHold hold;
+
+  /** The put time of {@link #oldestInLine}, as the backlog of {@link JobGroups} knows it. */
+  long backlogSince = NO_BACKLOG;
+
+  /** The {@link #bytes} that {@link JobGroups} has counted. */
+  long accountedBytes;
+
+  // Two rings hold all members. A job that can block the group is first in its ring.
+  private @Nullable JobMembership active; // leased jobs, then retrying and suspended ones
+  private @Nullable JobMembership others; // dead jobs, then the rest
+
+  private int ready;
+  private int scheduled;
+  private int retrying;
+  private int leased;
+  private int suspended;
+  private int dead;
+
+  JobGroup(Slice name) {
+    super(PackedRecord.of(name, new Slice()));
+  }
+
+  /** Points {@code into} at the name. */
+  public Slice name(Slice into) {
+    return PackedRecord.key(record, into);
+  }
+
+  public int count(JobState state) {
+    return switch (state) {
+      case READY -> ready;
+      case DELAYED -> scheduled + retrying;
+      case LEASED -> leased;
+      case SUSPENDED -> suspended;
+      case DEAD -> dead;
+    };
+  }
+
+  /** The number of jobs in any state. */
+  public int size() {
+    return ready + scheduled + retrying + leased + suspended + dead;
+  }
+
+  public boolean isPaused() {
+    return hold != null && hold.pauseEnd != 0;
+  }
+
+  /** The tick at which the pause ends; 0 if it has no end, or the group is not paused. */
+  public long pauseEnd() {
+    return hold == null || hold.pauseEnd == GroupHold.NO_END ? 0 : hold.pauseEnd;
+  }
+
+  /** Why the group delivers no job; null if it would deliver one. */
+  public @Nullable WaitReason waitsFor(QueueOptions options) {
+    if (isPaused()) {
+      return WaitReason.PAUSE;
+    } else if (dead > 0 && options.holdsGroups()) {
+      return WaitReason.DEAD;
+    } else if (isFull(options)) {
+      return WaitReason.LEASE;
+    } else if (retrying > 0 && options.ordersGroups()) {
+      return WaitReason.RETRY;
+    } else if (suspended > 0 && options.ordersGroups()) {
+      return WaitReason.SUSPENSION;
+    }
+    return hold == null ? null : WaitReason.RATE;
+  }
+
+  boolean isFull(QueueOptions options) {
+    long limit = options.value(QueueOption.GROUPLEASED);
+    return limit > 0 && leased >= limit;
+  }
+
+  /** A job that the group waits for; null if it does not wait for a job. */
+  public @Nullable QueueJob blocker(QueueOptions options) {
+    WaitReason reason = waitsFor(options);
+    JobMembership first =
+        reason == WaitReason.DEAD
+            ? others
+            : reason == WaitReason.LEASE
+                    || reason == WaitReason.RETRY
+                    || reason == WaitReason.SUSPENSION
+                ? active
+                : null;
+    return first == null ? null : first.job;
+  }
+
+  /** The ready job at the front of the group; null if there is none. */
+  public @Nullable QueueJob firstReady() {
+    return older(older(line.offered, suspects == null ? null : suspects.offered), oldestInLine());
+  }
+
+  /** The first of the ready jobs that are not offered; null if there is none. */
+  @Nullable QueueJob oldestInLine() {
+    return older(line.head(), suspects == null ? null : suspects.head());
+  }
+
+  private static @Nullable QueueJob older(@Nullable QueueJob a, @Nullable QueueJob b) {
+    return a == null || (b != null && b.putAt() < a.putAt()) ? b : a;
+  }
+
+  /** Whether the group has something that it waits for under some options. */
+  boolean mayWait() {
+    return active != null || dead > 0 || hold != null || suspects != null;
+  }
+
+  /** Whether no job of the group has a turn that is not over. */
+  boolean isIdle() {
+    return active == null;
+  }
+
+  /** Whether the group has no member, and nothing else to remember. */
+  boolean isUnused() {
+    return active == null && others == null && hold == null;
+  }
+
+  @Nullable JobLine suspects() {
+    return suspects;
+  }
+
+  /** The line to which a ready job belongs. */
+  JobLine lineOf(QueueJob job) {
+    if (!job.isSuspect()) {
+      return line;
+    }
+    if (suspects == null) {
+      suspects = new JobLine();
+    }
+    return suspects;
+  }
+
+  /** Visits the jobs, without successors. The visitor must not change the queue. */
+  public void forEach(Consumer<QueueJob> visitor) {
+    forEach(active, visitor);
+    forEach(others, visitor);
+  }
+
+  private static void forEach(@Nullable JobMembership first, Consumer<QueueJob> visitor) {
+    for (JobMembership m = first; m != null; m = m.next == first ? null : m.next) {
+      if (m.place != Place.NONE) {
+        visitor.accept(m.job);
+      }
+    }
+  }
+
+  void add(JobMembership member) {
+    count(member.place, 1);
+    boolean isActive =
+        member.place == Place.LEASED
+            || member.place == Place.RETRYING
+            || member.place == Place.SUSPENDED;
+    JobMembership first = isActive ? active : others;
+    if (first != null) {
+      member.next = first;
+      member.previous = first.previous;
+      first.previous.next = member;
+      first.previous = member;
+    }
+    if (first == null || member.place == Place.LEASED || member.place == Place.DEAD) {
+      active = isActive ? member : active;
+      others = isActive ? others : member;
+    }
+  }
+
+  void remove(JobMembership member) {
+    count(member.place, -1);
+    JobMembership next = member.next == member ? null : member.next;
+    active = active == member ? next : active;
+    others = others == member ? next : others;
+    member.previous.next = member.next;
+    member.next.previous = member.previous;
+    member.previous = member;
+    member.next = member;
+  }
+
+  private void count(Place place, int change) {
+    switch (place) {
+      case OFFERED, IN_LINE -> ready += change;
+      case SCHEDULED -> scheduled += change;
+      case RETRYING -> retrying += change;
+      case LEASED -> leased += change;
+      case SUSPENDED -> suspended += change;
+      case DEAD -> dead += change;
+      case NONE, HEIR -> {}
+    }
+  }
+
+  /** The heap size, without members and hold. */
+  long bytes() {
+    return OBJECT_BYTES
+        + PackedRecord.heapBytes(record)
+        + line.bytes()
+        + (suspects == null ? 0 : suspects.bytes());
+  }
+}

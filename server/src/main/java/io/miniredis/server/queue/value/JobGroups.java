@@ -1,0 +1,437 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.queue.value.JobMembership.Place;
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of a queue. A group exists while it has jobs, or is paused or throttled.
+ *
+ * <p>A group keeps its ready jobs in a {@link JobLine}, and <i>offers</i> the next one to the queue
+ * unless it {@linkplain JobGroup#waitsFor waits} for something. The offer joins the queue's ready
+ * jobs at the end. So groups take turns, and a get never passes over a job. Every change of a group
+ * ends in {@link #settle}, which alone makes and withdraws offers.
+ *
+ * <p>In an ordered group (GROUPLEASED 1) a job keeps its <i>turn</i> until it ends: after a failure
+ * it returns to the front of the line. In other groups it returns to the end, and the line follows
+ * the order of the queue. Jobs that have lost a lease have a line and an offer of their own, so
+ * that their {@linkplain SuspectJobs isolation} holds up only an ordered group.
+ *
+ * <p>Nothing here reads a clock, so a replica arrives at the same offers.
+ */
+final class JobGroups {
+  private static final int OBJECT_BYTES = 48 + 16 + 48;
+  private static final int BACKLOG_ENTRY_BYTES = 40;
+  private static final Comparator<RecordTable.Holder> BY_NAME =
+      (a, b) -> Arrays.compareUnsigned(a.record, b.record);
+  private static final Comparator<JobGroup> BY_BACKLOG =
+      Comparator.<JobGroup>comparingLong(group -> group.backlogSince).thenComparing(BY_NAME);
+
+  private final QueueJobs jobs;
+  private final RecordTable byName = new RecordTable();
+  private final RecordTable holds = new RecordTable();
+
+  /** The groups that have jobs in line; first the one whose job was put first. */
+  private final TreeSet<JobGroup> backlog = new TreeSet<>(BY_BACKLOG);
+
+  private long bytes = OBJECT_BYTES;
+  private int paused;
+  private int withDead;
+
+  JobGroups(QueueJobs jobs) {
+    this.jobs = jobs;
+  }
+
+  long bytes() {
+    return bytes
+        + byName.heapBytes()
+        + holds.heapBytes()
+        + (long) holds.size() * GroupHold.BYTES
+        + (long) backlog.size() * BACKLOG_ENTRY_BYTES;
+  }
+
+  int size() {
+    return byName.size();
+  }
+
+  int paused() {
+    return paused;
+  }
+
+  /** The number of groups that have dead jobs. */
+  int withDead() {
+    return withDead;
+  }
+
+  @Nullable JobGroup find(Slice name) {
+    return (JobGroup) byName.find(name);
+  }
+
+  /** The group of a name, created if absent. The caller must give it a member or a hold. */
+  JobGroup named(Slice name) {
+    JobGroup group = find(name);
+    if (group == null) {
+      group = new JobGroup(name);
+      byName.insert(group, Hashing.hash(name));
+      account(group);
+    }
+    return group;
+  }
+
+  long scan(long cursor, Consumer<JobGroup> visitor) {
+    return size() == 0 ? 0 : byName.scan(cursor, group -> visitor.accept((JobGroup) group));
+  }
+
+  // ---- members
+
+  /** Removes a job, which is in no list of ready jobs, from its group. */
+  void leave(JobMembership member) {
+    move(member, Place.NONE);
+    member.group.remove(member);
+    settle(member.group, null);
+  }
+
+  /** Counts a job at another place. The caller settles the group. */
+  void move(JobMembership member, Place place) {
+    JobGroup group = member.group;
+    withDead -= Math.min(1, group.count(JobState.DEAD));
+    group.remove(member);
+    member.place = place;
+    group.add(member);
+    withDead += Math.min(1, group.count(JobState.DEAD));
+  }
+
+  /** Whether it is, or has been until now, the turn of a job. */
+  boolean hasTurn(JobMembership member) {
+    return switch (member.place) {
+      case HEIR, OFFERED, RETRYING, LEASED, SUSPENDED -> true;
+      case DEAD -> jobs.options().holdsGroups();
+      case IN_LINE -> isNext(member);
+      case NONE, SCHEDULED -> false;
+    };
+  }
+
+  /** Whether a job in line waits for no other job of its group, but for the end of a pause, say. */
+  private boolean isNext(JobMembership member) {
+    JobGroup group = member.group;
+    JobLine suspects = group.suspects();
+    JobLine line = suspects == null || suspects.isEmpty() ? group.line : suspects;
+    return line.offered == null
+        && line.head() == member.job
+        && group.isIdle()
+        && (group.count(JobState.DEAD) == 0 || !jobs.options().holdsGroups());
+  }
+
+  /** Takes a ready job out of its line. The caller places it anew, or removes it. */
+  void unlink(JobMembership member) {
+    JobGroup group = member.group;
+    if (member.place == Place.OFFERED) {
+      group.lineOf(member.job).offered = null;
+      move(member, Place.HEIR);
+    } else if (member.place == Place.IN_LINE) {
+      move(member, isNext(member) ? Place.HEIR : Place.NONE);
+      group.lineOf(member.job).remove(member.job);
+    }
+  }
+
+  /**
+   * Adds a job that has become ready.
+   *
+   * @param isNext whether it goes before the other jobs of its group in any case
+   */
+  void ready(JobMembership member, boolean isNext) {
+    boolean first = isNext || (jobs.options().ordersGroups() && hasTurn(member));
+    JobLine line = member.group.lineOf(member.job);
+    if (first || lineOrder() == QueueOrder.LIFO) {
+      withdraw(line);
+    }
+    enqueue(member, line, first);
+    settle(member.group, member.job);
+  }
+
+  /** Adds a job that is in the queue's list of ready jobs. It stays there if it is its turn. */
+  void adopt(JobMembership member) {
+    JobGroup group = member.group;
+    if (group.count(JobState.READY) == 0 && group.waitsFor(jobs.options()) == null) {
+      group.lineOf(member.job).offered = member.job;
+      move(member, Place.OFFERED);
+      account(group);
+    } else {
+      jobs.unlink(member.job);
+      ready(member, false);
+    }
+  }
+
+  /** Notes that a job is delayed, leased or dead now. */
+  void placed(JobMembership member) {
+    QueueJob job = member.job;
+    boolean retries = (job.deliveries > 0 || job.throttled) && hasTurn(member);
+    move(member, placeOf(job, retries));
+    settle(member.group, null);
+  }
+
+  private static Place placeOf(QueueJob job, boolean hasTurn) {
+    return switch (job.state) {
+      case READY -> hasTurn ? Place.OFFERED : Place.IN_LINE;
+      case DELAYED -> hasTurn ? Place.RETRYING : Place.SCHEDULED;
+      case LEASED -> Place.LEASED;
+      case SUSPENDED -> Place.SUSPENDED;
+      case DEAD -> Place.DEAD;
+    };
+  }
+
+  /** Changes the priority of a job in line. It keeps its position in an ordered group. */
+  void prioritize(JobMembership member, QueueJob.Prioritized job, long priority) {
+    JobGroup group = member.group;
+    group.lineOf(job).prioritize(job, priority);
+    settle(group, null);
+  }
+
+  // ---- offers
+
+  private QueueOrder lineOrder() {
+    return jobs.options().ordersGroups() ? QueueOrder.FIFO : jobs.order();
+  }
+
+  private void enqueue(JobMembership member, JobLine line, boolean isNext) {
+    line.add(member.job, isNext && lineOrder() != QueueOrder.LIFO);
+    move(member, Place.IN_LINE);
+  }
+
+  private void withdraw(JobLine line) {
+    QueueJob offered = line.offered;
+    JobMembership member = offered == null ? null : offered.member();
+    if (member != null) {
+      jobs.unlink(member.job);
+      enqueue(member, line, true);
+    }
+  }
+
+  /**
+   * Makes the offers of a group what they should be, and deletes it if it is unused.
+   *
+   * @param arrived the job that has just become ready, if that is the change
+   */
+  private void settle(JobGroup group, @Nullable QueueJob arrived) {
+    if (jobs.isRestoring()) {
+      return;
+    }
+    boolean open = group.waitsFor(jobs.options()) == null;
+    JobLine suspects = group.suspects();
+    if (suspects != null) {
+      settle(suspects, open, arrived);
+      open &= suspects.isEmpty() || !jobs.options().ordersGroups();
+    }
+    settle(group.line, open, arrived);
+    updateBacklog(group);
+    if (group.isUnused()) {
+      remove(byName, group);
+      bytes -= group.accountedBytes;
+    } else {
+      account(group);
+    }
+  }
+
+  private void account(JobGroup group) {
+    long now = group.bytes();
+    bytes += now - group.accountedBytes;
+    group.accountedBytes = now;
+  }
+
+  private void settle(JobLine line, boolean open, @Nullable QueueJob arrived) {
+    QueueOrder order = lineOrder();
+    QueueJob next = line.next(order);
+    QueueJob offered = line.offered;
+    if (!open
+        || (order == QueueOrder.PRIORITY
+            && offered != null
+            && next != null
+            && next.priority() < offered.priority())) {
+      withdraw(line);
+    }
+    JobMembership member = open && line.offered == null && next != null ? next.member() : null;
+    if (member != null) {
+      jobs.beforeChange(member.job);
+      line.remove(member.job);
+      line.offered = member.job;
+      move(member, Place.OFFERED);
+      jobs.offer(member.job, member.job == arrived);
+    }
+  }
+
+  private void updateBacklog(JobGroup group) {
+    QueueJob oldest = group.oldestInLine();
+    long since = oldest == null ? JobGroup.NO_BACKLOG : oldest.putAt();
+    if (since != group.backlogSince) {
+      if (group.backlogSince != JobGroup.NO_BACKLOG) {
+        backlog.remove(group);
+      }
+      group.backlogSince = since;
+      if (oldest != null) {
+        backlog.add(group);
+      }
+    }
+  }
+
+  private static void remove(RecordTable table, RecordTable.Holder element) {
+    byte[] record = element.record;
+    int at = PackedRecord.keyOffset(record);
+    int length = PackedRecord.keyLength(record);
+    table.removeAt(table.locate(record, at, length, Hashing.hash(record, at, length)));
+  }
+
+  /** Applies the present options to the groups for which they differ from the former ones. */
+  void optionsChanged(QueueOptions former) {
+    QueueOptions now = jobs.options();
+    Predicate<QueueOption> differs = option -> former.value(option) != now.value(option);
+    boolean rate = differs.test(QueueOption.GROUPRATE) || differs.test(QueueOption.GROUPWINDOW);
+    if (!rate && !differs.test(QueueOption.GROUPLEASED) && !differs.test(QueueOption.GROUPDEAD)) {
+      return;
+    }
+    boolean prioritizes = former.ordersGroups() && lineOrder() == QueueOrder.PRIORITY;
+    List<JobGroup> affected = select(group -> prioritizes || group.mayWait());
+    affected.sort(BY_BACKLOG); // the order of their offers is the same on a replica
+    for (JobGroup group : affected) {
+      if (rate && group.hold != null) {
+        throttle(group, 0);
+      } else {
+        settle(group, null);
+      }
+    }
+  }
+
+  /** Settles the groups after a restore. */
+  void settleAll() {
+    select(group -> true).forEach(group -> settle(group, null));
+  }
+
+  private List<JobGroup> select(Predicate<JobGroup> filter) {
+    List<JobGroup> selected = new ArrayList<>();
+    byName.forEach(
+        each -> {
+          if (each instanceof JobGroup group && filter.test(group)) {
+            selected.add(group);
+          }
+        });
+    return selected;
+  }
+
+  // ---- pauses and rate limits
+
+  /** Sets the tick at which the pause of a group ends; 0 resumes it. */
+  void pause(JobGroup group, long end) {
+    GroupHold hold = holdToChange(group);
+    paused += (end == 0 ? 0 : 1) - (hold.pauseEnd == 0 ? 0 : 1);
+    hold.pauseEnd = end;
+    changed(hold);
+  }
+
+  /** Sets the tick until which a group waits for its rate limit; 0 ends the wait. */
+  void throttle(JobGroup group, long end) {
+    GroupHold hold = holdToChange(group);
+    hold.throttleEnd = end;
+    changed(hold);
+  }
+
+  private GroupHold holdToChange(JobGroup group) {
+    GroupHold hold = group.hold;
+    if (hold == null) {
+      hold = new GroupHold(group);
+      group.hold = hold;
+      holds.insert(hold, RecordTable.hashOf(hold));
+    }
+    holds.beforeChange(hold);
+    return hold;
+  }
+
+  private void changed(GroupHold hold) {
+    hold.leave();
+    if (hold.pauseEnd == 0 && hold.throttleEnd == 0) {
+      remove(holds, hold);
+      hold.group().hold = null;
+    } else if (hold.nextEnd() != GroupHold.NO_END) {
+      jobs.timed(hold, hold.nextEnd(), 0);
+    }
+    settle(hold.group(), null);
+  }
+
+  // ---- all groups
+
+  /** The job that was put first of those at the front of a line; null if no job is in line. */
+  @Nullable QueueJob oldestInLine() {
+    return backlog.isEmpty() ? null : backlog.first().oldestInLine();
+  }
+
+  /** Visits the jobs in line, group by group. */
+  void forEachInLine(JobPager page) {
+    for (JobGroup group : backlog) {
+      if (page.isComplete()) {
+        return;
+      }
+      JobLine suspects = group.suspects();
+      if (suspects != null) {
+        page.walk(suspects, true);
+      }
+      page.walk(group.line, true);
+    }
+  }
+
+  /** Shows the pauses and the waits for the rate limit. */
+  void show(QueueVisitor image) {
+    List<GroupHold> all = new ArrayList<>();
+    holds.forEach(hold -> all.add((GroupHold) hold));
+    all.sort(BY_NAME);
+    all.forEach(hold -> hold.show(image));
+  }
+
+  /** As {@link #show}, in steps. */
+  TableSnapshotIterator walk(QueueVisitor image) {
+    return holds.walk(hold -> ((GroupHold) hold).show(image));
+  }
+
+  void moved() {
+    holds.moved();
+  }
+
+  /** Adds a job as it was shown. A ready one is in the queue's list so far. */
+  void restore(JobMembership member, boolean hasTurn) {
+    QueueJob job = member.job;
+    if (job.state != JobState.READY) {
+      move(member, placeOf(job, hasTurn));
+      return;
+    }
+    JobLine line = member.group.lineOf(member.job);
+    if (hasTurn && line.offered == null) {
+      line.offered = job;
+      move(member, Place.OFFERED);
+    } else {
+      jobs.unlink(job);
+      line.restore(job);
+      move(member, Place.IN_LINE);
+    }
+  }
+
+  /** Puts the jobs in line into the order of their numbers. */
+  void sort() {
+    byName.forEach(
+        each -> {
+          JobGroup group = (JobGroup) each;
+          JobLine suspects = group.suspects();
+          if (suspects != null) {
+            suspects.sort();
+          }
+          group.line.sort();
+        });
+  }
+}

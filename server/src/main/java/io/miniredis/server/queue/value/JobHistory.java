@@ -1,0 +1,359 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The past of a queue: finished jobs, their results, the ids that count as duplicates, and the
+ * tokens of recent puts. Beyond a limit of size the oldest go first. A finished job goes with its
+ * result, or it would seem to have had none.
+ */
+public final class JobHistory {
+  private static final Slice NOTHING = new Slice();
+
+  /** The finished jobs that stay on a server that is nearly full. */
+  private static final int MIN_FINISHED = 100;
+
+  /** The same for results and tokens. */
+  private static final long MIN_RESULT_BYTES = 4 << 20;
+
+  private static final int MIN_TOKENS = 10_000;
+
+  private static final int MAX_TOKENS = 1_000_000;
+  private static final long MILLIS_PER_MEMORY_CHECK = 1000;
+
+  // Each is created with its first entry.
+  private @Nullable RecentIds ids; // of recent jobs, existing or not
+  private @Nullable RecentIds results;
+  private @Nullable RecentIds finished;
+  private @Nullable RecentIds tokens;
+  private long memoryCheck; // the tick of the next one
+
+  JobHistory() {}
+
+  long bytes() {
+    return bytes(ids) + bytes(results) + bytes(finished) + bytes(tokens);
+  }
+
+  private static long bytes(@Nullable RecentIds table) {
+    return table == null ? 0 : table.bytes();
+  }
+
+  /** Whether a client may still rely on an id, a result or a token. Finished jobs only inform. */
+  boolean isNeeded() {
+    return size(ids) + size(results) + size(tokens) > 0;
+  }
+
+  private static int size(@Nullable RecentIds table) {
+    return table == null ? 0 : table.size();
+  }
+
+  /** Remembers an id until a time, which must not be before those of the others. */
+  void remember(Slice id, long until) {
+    if (ids == null) {
+      ids = new RecentIds();
+    }
+    ids.remember(id, NOTHING, until);
+  }
+
+  void forgetId(Slice id) {
+    if (ids != null) {
+      ids.forget(id);
+    }
+  }
+
+  boolean knows(Slice id, long now) {
+    return ids != null && ids.knows(id, now);
+  }
+
+  /** Keeps a result until a time, which must not be before those of the others. */
+  void result(Slice id, Slice result, long until) {
+    if (results == null) {
+      results = new RecentIds();
+    }
+    results.remember(id, result, until);
+  }
+
+  /** Points {@code into} at the result of a job; null if there is none. */
+  @Nullable Slice result(Slice id, long now, Slice into) {
+    return results == null ? null : results.find(id, now, into);
+  }
+
+  /** Keeps the token of a put until a time, which must not be before those of the others. */
+  public void token(Slice token, Slice receipt, long until) {
+    if (tokens == null) {
+      tokens = new RecentIds();
+    }
+    tokens.remember(token, receipt, until);
+    keepTokens(MAX_TOKENS);
+  }
+
+  /** Points {@code into} at the receipt of a put; null if its token is unknown. */
+  public @Nullable Slice receipt(Slice token, long now, Slice into) {
+    return tokens == null ? null : tokens.find(token, now, into);
+  }
+
+  public int tokens() {
+    return size(tokens);
+  }
+
+  /** The number of tokens that a server that is nearly full may evict. */
+  public int dispensableTokens() {
+    return Math.max(0, size(tokens) - MIN_TOKENS);
+  }
+
+  /** Evicts the oldest tokens that exceed a count. */
+  public void keepTokens(long count) {
+    while (tokens != null && tokens.size() > count) {
+      tokens.forgetFirst();
+    }
+  }
+
+  public int results() {
+    return size(results);
+  }
+
+  public boolean hasDispensableResults() {
+    return size(results) > 1 && entryBytes(results) > MIN_RESULT_BYTES;
+  }
+
+  /** Evicts about {@code bytes} of the oldest results, as far as they are dispensable. */
+  public void evictResults(long bytes) {
+    limitResults(Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes));
+  }
+
+  private void limitResults(long maxBytes) {
+    while (size(results) > 1 && entryBytes(results) > maxBytes) {
+      keepResults(size(results) - 1);
+    }
+  }
+
+  /** Evicts the oldest results that exceed a count. */
+  public void keepResults(long count) {
+    while (results != null && results.size() > count) {
+      forget(PackedRecord.key(results.inOrder().after.record, new Slice()));
+    }
+  }
+
+  /** Keeps the facts of a job that is about to leave the queue. */
+  void finish(QueueJob job, JobOutcome outcome, long now, long until) {
+    RecentIds table = finished();
+    table.expire(now, 2); // no timer does it on a replica
+    long last = table.isEmpty() ? 0 : FinishedJob.order(table.inOrder().before.record);
+    long order = Math.max(last + 1, now * QueueJobs.NUMBERS_PER_MILLI);
+    table.remember(FinishedJob.pack(job, outcome, now, until, order), until);
+  }
+
+  /**
+   * Adds a finished job of a file.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
+  void restoreFinished(Slice id, Slice value, long until) {
+    FinishedJob.unpack(id, value, until);
+    finished().remember(id, value, until);
+  }
+
+  private RecentIds finished() {
+    if (finished == null) {
+      finished = new RecentIds(JobOutcome.values().length, FinishedJob::outcomeOrdinal);
+    }
+    return finished;
+  }
+
+  @Nullable FinishedJob finished(Slice id, long now) {
+    QueueNode entry = finished == null ? null : finished.entry(id, now);
+    return entry == null ? null : unpack(entry);
+  }
+
+  private static FinishedJob unpack(QueueNode entry) {
+    return FinishedJob.unpack(
+        PackedRecord.key(entry.record, new Slice()),
+        PackedRecord.value(entry.record, new Slice()),
+        entry.due);
+  }
+
+  /** A replica has no timer that drops the expired ones, which are the oldest. */
+  int[] countOutcomes(long now) {
+    if (finished == null) {
+      return new int[JobOutcome.values().length];
+    }
+    int[] counts = finished.countsByKind();
+    QueueNode end = finished.inOrder();
+    for (QueueNode entry = end.after; entry != end && entry.due <= now; entry = entry.after) {
+      counts[FinishedJob.outcomeOrdinal(entry.record)]--;
+    }
+    return counts;
+  }
+
+  /** The id of the oldest finished job, or null. */
+  @Nullable Slice oldestFinished() {
+    return finished == null || finished.isEmpty()
+        ? null
+        : PackedRecord.key(finished.inOrder().after.record, new Slice());
+  }
+
+  /** Visits finished jobs, the newest first, after skipping {@code start} of them. */
+  void forEachFinished(long start, long count, long now, Consumer<FinishedJob> visitor) {
+    QueueNode end = finished == null ? QueueNode.end() : finished.inOrder();
+    long index = 0;
+    for (QueueNode entry = end.before;
+        entry != end && index < start + count;
+        entry = entry.before) {
+      if (entry.due > now && index++ >= start) {
+        visitor.accept(unpack(entry));
+      }
+    }
+  }
+
+  /** Visits the finished jobs of one step of a scan, and returns the next cursor; 0 at the end. */
+  long scanFinished(long cursor, long now, Consumer<FinishedJob> visitor) {
+    if (finished == null) {
+      return 0;
+    }
+    return finished.scan(
+        cursor,
+        entry -> {
+          if (entry.due > now) {
+            visitor.accept(unpack(entry));
+          }
+        });
+  }
+
+  /** Forgets the end and the result of a job. */
+  void forget(Slice id) {
+    forgetFinished(id);
+    if (results != null) {
+      results.forget(id);
+    }
+  }
+
+  void forgetFinished(Slice id) {
+    if (finished != null) {
+      finished.forget(id);
+    }
+  }
+
+  /** Drops the finished jobs and results for which the options leave no room, but for the last. */
+  void limit(QueueOptions options) {
+    if (options.results() == 0) {
+      forEachOf(table -> table.expire(Long.MAX_VALUE, Integer.MAX_VALUE), results, finished);
+    }
+    long resultBytes = options.value(QueueOption.RESULTBYTES);
+    if (resultBytes > 0) {
+      limitResults(resultBytes);
+    }
+    long maxBytes = options.value(QueueOption.HISTORYBYTES);
+    while (maxBytes > 0
+        && finished != null
+        && finished.size() > 1
+        && finished.entryBytes() > maxBytes) {
+      finished.forgetFirst();
+    }
+  }
+
+  private static long entryBytes(@Nullable RecentIds table) {
+    return table == null ? 0 : table.entryBytes();
+  }
+
+  /** The number of finished jobs that a server that is nearly full may evict. */
+  public int dispensableFinished() {
+    return Math.max(0, size(finished) - MIN_FINISHED);
+  }
+
+  /** A queue with anything dispensable is due once a second, to check the memory. */
+  public boolean isMemoryCheckDue(long now) {
+    return nextMemoryCheck() <= now;
+  }
+
+  public void memoryChecked(long now) {
+    memoryCheck = now + MILLIS_PER_MEMORY_CHECK;
+  }
+
+  private long nextMemoryCheck() {
+    return dispensableFinished() > 0 || dispensableTokens() > 0 || hasDispensableResults()
+        ? memoryCheck
+        : Long.MAX_VALUE;
+  }
+
+  /** The time of the next expiry or check of the memory; Long.MAX_VALUE if there is none. */
+  long nextDue() {
+    long next = Math.min(next(ids), Math.min(next(results), next(tokens)));
+    return Math.min(next, Math.min(nextMemoryCheck(), next(finished)));
+  }
+
+  /** Whether {@link #expire} would remove an id, a result or a token. */
+  public boolean hasExpired(long now) {
+    return hasExpired(ids, now) || hasExpired(results, now) || hasExpired(tokens, now);
+  }
+
+  private static boolean hasExpired(@Nullable RecentIds table, long now) {
+    return table != null && !table.isEmpty() && table.inOrder().after.due <= now;
+  }
+
+  private static long next(@Nullable RecentIds table) {
+    return table == null ? Long.MAX_VALUE : table.next();
+  }
+
+  /** Removes expired entries, with a limited amount of work. Returns the work done. */
+  public int expire(long now, int max) {
+    int n = ids == null ? 0 : ids.expire(now, max);
+    n += results == null ? 0 : results.expire(now, max - n);
+    n += tokens == null ? 0 : tokens.expire(now, max - n);
+    return finished == null ? n : n + finished.expire(now, max - n);
+  }
+
+  void show(QueueVisitor image) {
+    visit(image, RecentIds::forEach);
+  }
+
+  /** Starts to visit everything in steps, in no order. */
+  List<TableSnapshotIterator> walk(QueueVisitor image) {
+    List<TableSnapshotIterator> tables = new ArrayList<>();
+    visit(image, (table, visitor) -> tables.add(table.walk(visitor)));
+    return tables;
+  }
+
+  private void visit(QueueVisitor image, BiConsumer<RecentIds, RecentIds.Visitor> visit) {
+    if (ids != null) {
+      visit.accept(ids, (id, value, until) -> image.remembered(id, until));
+    }
+    if (results != null) {
+      visit.accept(results, image::result);
+    }
+    if (tokens != null) {
+      visit.accept(
+          tokens, (token, receipt, until) -> image.entry(QueueEntry.TOKEN, token, receipt, until));
+    }
+    if (finished != null) {
+      visit.accept(
+          finished, (id, value, until) -> image.entry(QueueEntry.FINISHED, id, value, until));
+    }
+  }
+
+  void moved() {
+    forEachOf(RecentIds::moved, ids, results, finished, tokens);
+  }
+
+  /** Orders the entries that were loaded in no order. */
+  void sort() {
+    forEachOf(RecentIds::sort, ids, results, tokens);
+    if (finished != null) {
+      finished.inOrder().sort(entry -> FinishedJob.order(entry.record));
+    }
+  }
+
+  private static void forEachOf(Consumer<RecentIds> action, @Nullable RecentIds... tables) {
+    for (RecentIds table : tables) {
+      if (table != null) {
+        action.accept(table);
+      }
+    }
+  }
+}

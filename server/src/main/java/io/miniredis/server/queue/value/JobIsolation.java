@@ -1,0 +1,15 @@
+package io.miniredis.server.queue.value;
+
+/**
+ * How far a job is kept apart from others that have lost a lease: see {@link SuspectJobs}. Q.GET
+ * replies with the ordinal.
+ */
+public enum JobIsolation {
+  NONE,
+
+  /** The job has lost one lease. */
+  SPACED,
+
+  /** The job has lost several leases in a row, or has lost one and has only one delivery left. */
+  ALONE
+}

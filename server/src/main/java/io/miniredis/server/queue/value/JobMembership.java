@@ -1,0 +1,36 @@
+package io.miniredis.server.queue.value;
+
+/** The membership of a job in a group. The members of a group are linked in rings. */
+final class JobMembership {
+  static final int BYTES = 32;
+
+  /** Where a job is, as its group sees it. */
+  enum Place {
+    /** Nowhere yet: a successor, or a job that is about to be placed. */
+    NONE,
+    /** Nowhere yet, but it takes over the turn of a job that is gone. */
+    HEIR,
+    /** Ready, in the queue's list. */
+    OFFERED,
+    /** Ready, in a {@link JobLine} of the group. */
+    IN_LINE,
+    /** Delayed before it had its turn. */
+    SCHEDULED,
+    /** Delayed during its turn: it has failed, or was postponed. */
+    RETRYING,
+    LEASED,
+    SUSPENDED,
+    DEAD
+  }
+
+  final JobGroup group;
+  final QueueJob job;
+  Place place = Place.NONE;
+  JobMembership previous = this;
+  JobMembership next = this;
+
+  JobMembership(JobGroup group, QueueJob job) {
+    this.group = group;
+    this.job = job;
+  }
+}

@@ -1,0 +1,188 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a queue from the output of {@link QueueValue#show}. */
+public final class QueueBuilder implements QueueVisitor {
+  private static final long NOW = 0; // before any time in the input
+
+  private static final Comparator<QueueJob> BY_TIME =
+      Comparator.<QueueJob>comparingLong(job -> job.due)
+          .thenComparingLong(QueueJob::putAt)
+          .thenComparingInt(job -> job.id(new Slice()).length())
+          .thenComparing(job -> job.id(new Slice()), Slice::compare);
+
+  private final List<QueueJob> timed = new ArrayList<>(); // of an unordered queue
+  private QueueValue queue = new QueueValue(QueueOptions.DEFAULT);
+  private @Nullable QueueJob last;
+  private @Nullable QueueJob successor; // of the job that was copied last
+  private boolean unordered;
+  private final int expected;
+
+  public QueueBuilder() {
+    this(0);
+  }
+
+  /** Creates a builder of a queue with this many jobs whose id was given. */
+  private QueueBuilder(int expected) {
+    this.expected = expected;
+  }
+
+  /** Returns a copy of a queue. It comes in order, and needs no sorting. */
+  static QueueValue copy(QueueValue original) {
+    QueueBuilder copy = new QueueBuilder(original.jobs().named());
+    original.show(copy);
+    copy.queue.jobs().endRestore();
+    return copy.queue;
+  }
+
+  /** Returns the queue. The builder must not be used afterwards. */
+  public QueueValue build() {
+    queue.sort();
+    if (unordered) {
+      timed.sort(BY_TIME);
+      timed.forEach(job -> queue.jobs().timed(job, job.due, NOW));
+    }
+    queue.jobs().endRestore();
+    return queue;
+  }
+
+  @Override
+  public void queue(
+      QueueOptions options, long lastId, long lastDelivery, int flags, long[] totals) {
+    queue = new QueueValue(options, QueueStats.of(totals), false);
+    queue.restore(lastId, lastDelivery, flags);
+    queue.jobs().reserve(expected);
+    queue.jobs().beginRestore();
+    unordered = (flags & QueueVisitor.UNORDERED) != 0;
+  }
+
+  /** Adds a copy of a job. */
+  @Override
+  public void job(QueueJob job) {
+    if (job == successor) {
+      succeed(job.record, job.priority(), job.due);
+      return;
+    }
+    successor = job.successor();
+    add(job.record, job.state, job.deliveries, job.delivery, job.priority(), job.due, job.error());
+  }
+
+  /**
+   * Adds a job.
+   *
+   * @param deliveries the number of deliveries
+   * @param delivery the number of the current lease, if any
+   * @param due the end of the delay or lease; for other jobs a number that orders those of a state
+   * @param putAt in milliseconds since the epoch
+   * @throws IllegalArgumentException if the id is a duplicate, and not that of a leased job without
+   *     a successor
+   */
+  public void job(
+      Slice id,
+      Slice payload,
+      JobState state,
+      int deliveries,
+      long delivery,
+      long priority,
+      long due,
+      long putAt,
+      byte @Nullable [] error) {
+    byte[] record = QueueJob.record(id, payload, putAt);
+    if (queue.find(id) == null) {
+      add(record, state, deliveries, delivery, priority, due, error);
+    } else {
+      succeed(record, priority, due);
+    }
+  }
+
+  private void succeed(byte[] record, long priority, long due) {
+    Slice id = PackedRecord.key(record, new Slice());
+    QueueJob leased = queue.find(id);
+    if (leased == null || leased.state != JobState.LEASED || leased.successor() != null) {
+      throw new IllegalArgumentException("duplicate job id " + id);
+    }
+    last = queue.jobs().succeed(leased, record, priority, due);
+  }
+
+  private void add(
+      byte[] record,
+      JobState state,
+      int deliveries,
+      long delivery,
+      long priority,
+      long due,
+      byte @Nullable [] error) {
+    QueueJobs jobs = queue.jobs();
+    QueueJob job = jobs.add(record, priority);
+    last = job;
+    job.deliveries = deliveries;
+    job.delivery = delivery;
+    if (error != null) {
+      jobs.error(job, error);
+    }
+    jobs.restore(job, state, due);
+    if (unordered && job.isTimed()) {
+      timed.add(job);
+    } else if (job.isTimed()) {
+      jobs.timed(job, due, NOW);
+    }
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws IllegalArgumentException if the value is invalid, or there is no job yet
+   */
+  @Override
+  public void attribute(JobAttribute attribute, Slice value) {
+    QueueJob job = last;
+    if (job == null) {
+      throw new IllegalArgumentException("an attribute precedes the jobs");
+    }
+    queue.jobs().attribute(job, attribute, value);
+  }
+
+  @Override
+  public void remembered(Slice id, long until) {
+    queue.remember(id, until);
+  }
+
+  @Override
+  public void result(Slice id, Slice result, long until) {
+    queue.history.result(id, result, until);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws IllegalArgumentException if the value is invalid
+   */
+  @Override
+  public void entry(QueueEntry kind, Slice key, Slice value, long time) {
+    switch (kind) {
+      case FINISHED -> queue.history.restoreFinished(key, value, time);
+      case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
+      case TOKEN -> queue.history.token(key, value, time);
+      case SKIPPED -> queue.repeats().restoreSkipped(key, value);
+      case ORPHANS -> queue.flows().restoreOrphans(value);
+      case PAUSE_END -> queue.restorePauseEnd(time);
+      case GROUP_PAUSE -> queue.pauseGroup(key, time);
+      case GROUP_THROTTLE -> queue.throttleGroup(key, time);
+      case UNREPEATED -> queue.repeats().rememberRemoved(key);
+    }
+  }
+
+  @Override
+  public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
+    RepeatingJobRegistry repeats = queue.repeats();
+    RepeatingJob repeat = repeats.put(name, payload, schedule);
+    repeat.lastId(pending);
+    repeats.next(repeat, at, NOW, NOW); // the wall clock may have been adjusted meanwhile
+  }
+}

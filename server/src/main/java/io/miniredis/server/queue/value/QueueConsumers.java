@@ -1,0 +1,71 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.RecordTable;
+import java.util.function.Consumer;
+
+/**
+ * The consumers of a queue by name: all that hold a lease, and the last few that have held one.
+ * Files have only the former, as an attribute of their jobs.
+ */
+final class QueueConsumers {
+  private static final int MAX_IDLE = 64;
+
+  private final RecordTable byName = new RecordTable();
+  private final QueueNode idle = QueueNode.end(); // without a lease, the oldest first
+  private int holding;
+  private long bytes = 32 + QueueNode.END_BYTES;
+
+  long bytes() {
+    return bytes + byName.heapBytes();
+  }
+
+  /** Returns a consumer, created if absent, that gets a job at a tick. */
+  QueueConsumer named(Slice name, long now) {
+    QueueConsumer consumer = (QueueConsumer) byName.find(name);
+    if (consumer == null) {
+      while (byName.size() - holding >= MAX_IDLE) {
+        remove((QueueConsumer) idle.after);
+      }
+      consumer = new QueueConsumer(name);
+      byName.insert(consumer, Hashing.hash(name));
+      idle.precededBy(consumer);
+      bytes += consumer.bytes();
+    }
+    consumer.due = Math.max(consumer.due, now);
+    return consumer;
+  }
+
+  private void remove(QueueConsumer consumer) {
+    Slice name = consumer.name();
+    byName.removeAt(byName.locate(name.array(), name.offset(), name.length(), Hashing.hash(name)));
+    consumer.leave();
+    consumer.listed = false;
+    bytes -= consumer.bytes();
+  }
+
+  /** Counts a lease. Returns the consumer, which is a new one if the given one was removed. */
+  QueueConsumer leaseBegins(QueueConsumer given) {
+    QueueConsumer consumer = given.listed ? given : named(given.name(), given.due);
+    if (consumer.leased++ == 0) {
+      consumer.leave();
+      holding++;
+    }
+    return consumer;
+  }
+
+  void leaseEnds(QueueConsumer consumer) {
+    if (--consumer.leased == 0) {
+      idle.precededBy(consumer);
+      holding--;
+      if (byName.size() - holding > MAX_IDLE) {
+        remove((QueueConsumer) idle.after);
+      }
+    }
+  }
+
+  void forEach(Consumer<QueueConsumer> visitor) {
+    byName.forEach(consumer -> visitor.accept((QueueConsumer) consumer));
+  }
+}

@@ -1,0 +1,291 @@
+package io.miniredis.server.queue.value;
+
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+
+import io.miniredis.backport.MoreMath;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job of a queue. Its record contains the id, the time of its put, and the payload. Its fields
+ * change after {@link QueueJobs#beforeChange} only.
+ */
+public class QueueJob extends QueueNode {
+  private static final int HEAD = Long.BYTES;
+  private static final int OBJECT_BYTES = 64;
+  public static final long DELIVERIES_PER_MILLI = 1000; // more than are possible
+
+  /** Leaves room for the numbers of any batch of deliveries. */
+  public static final long MAX_DELIVERY = Long.MAX_VALUE - Integer.MAX_VALUE - 1;
+
+  JobState state = JobState.READY;
+  int deliveries;
+  long delivery;
+  @Nullable JobDetails details;
+  @Nullable QueueConsumer consumer; // of the last delivery
+  boolean marked;
+  boolean scheduled; // put with a delay that is not over
+  boolean throttled; // postponed, by its consumer or during its turn in its group
+  boolean ended;
+  boolean resets; // of a successor: it inherits nothing from a failed delivery
+
+  /** A job in a priority queue. */
+  static final class Prioritized extends QueueJob {
+    private static final int OBJECT_BYTES = 72;
+    private static final int NOWHERE = -1;
+
+    long priority;
+    int place = NOWHERE; // index in the heap of ready jobs
+
+    Prioritized(byte[] record, long priority) {
+      super(record);
+      this.priority = priority;
+    }
+
+    @Override
+    public long priority() {
+      return priority;
+    }
+
+    @Override
+    int objectBytes() {
+      return OBJECT_BYTES;
+    }
+
+    boolean isOut() {
+      return place == NOWHERE;
+    }
+
+    void takenOut() {
+      place = NOWHERE;
+    }
+
+    boolean comesBefore(Prioritized other) {
+      return priority < other.priority || (priority == other.priority && due < other.due);
+    }
+  }
+
+  QueueJob(byte[] record) {
+    super(record);
+  }
+
+  /** Creates a record, which never changes: copies of a queue share it. */
+  static byte[] record(Slice id, Slice payload, long millis) {
+    byte[] record =
+        PackedRecord.create(
+            PackedRecord.NO_EXPIRY, id.array(), id.offset(), id.length(), HEAD + payload.length());
+    LONG_LE.set(record, PackedRecord.valueOffset(record), millis);
+    payload.copyTo(record, PackedRecord.valueOffset(record) + HEAD);
+    return record;
+  }
+
+  final void payload(Slice payload, Slice id) {
+    record = record(id(id), payload, putAt());
+  }
+
+  /** Points {@code into} at the id. */
+  public final Slice id(Slice into) {
+    return PackedRecord.key(record, into);
+  }
+
+  /** Points {@code into} at the payload. */
+  public final Slice payload(Slice into) {
+    int at = PackedRecord.valueOffset(record) + HEAD;
+    return into.wrap(record, at, record.length - at);
+  }
+
+  /** The time when the job was put, in milliseconds since the epoch. */
+  public final long putAt() {
+    return (long) LONG_LE.get(record, PackedRecord.valueOffset(record));
+  }
+
+  public final JobState state() {
+    return state;
+  }
+
+  /** Whether a consumer can end its delivery, perhaps only with the delivery number. */
+  public final boolean isHeld() {
+    return state == JobState.LEASED || delivery != 0;
+  }
+
+  /** Whether the consumer of this delivery can end it. */
+  public final boolean isHeldBy(long number) {
+    return isHeld() && delivery == number;
+  }
+
+  /** The number of deliveries, including the current one. */
+  public final int deliveries() {
+    return deliveries;
+  }
+
+  /**
+   * The number of the last delivery; 0 once its consumer has ended it. It stays when the lease
+   * ends, so that a late consumer can still end the delivery, until the job is delivered again.
+   */
+  public final long delivery() {
+    return delivery;
+  }
+
+  /** The tick of the last delivery: its number contains it. */
+  public final long deliveredAt() {
+    return delivery / DELIVERIES_PER_MILLI;
+  }
+
+  /** Changes the number of deliveries, which stops at the ends of its range. */
+  final void countDeliveries(int change) {
+    deliveries = MoreMath.clamp((long) deliveries + change, 0, Integer.MAX_VALUE);
+  }
+
+  /** Orders the jobs of one state: by the time when they are due, became ready, or died. */
+  public final long rank() {
+    return due;
+  }
+
+  /** Whether the job has left the queue. */
+  public final boolean hasEnded() {
+    return ended;
+  }
+
+  /** The message of the last failure, or null. */
+  public final byte @Nullable [] error() {
+    JobDetails d = details;
+    return d == null ? null : d.error;
+  }
+
+  /** The packed {@link JobHeaders}, or null. Must not be changed. */
+  public final byte @Nullable [] headers() {
+    JobDetails d = details;
+    return d == null ? null : d.headers;
+  }
+
+  /** The consumer that holds the lease; null if there is none, or it is unknown. */
+  public final @Nullable QueueConsumer consumer() {
+    return state == JobState.LEASED ? consumer : null;
+  }
+
+  public final JobProgress progress() {
+    JobDetails d = details;
+    return d == null || d.progress == null ? JobProgress.NONE : d.progress;
+  }
+
+  /** The last failed attempts, the oldest first, in a new list. */
+  public final List<JobAttempt> attempts() {
+    JobDetails d = details;
+    return JobAttempt.unpack(d == null ? null : d.attempts);
+  }
+
+  /** The job of the same id that takes this one's place when its delivery ends; null if none. */
+  public final @Nullable QueueJob successor() {
+    JobDetails d = details;
+    return d == null ? null : d.successor;
+  }
+
+  public final JobLimits limits() {
+    JobDetails d = details;
+    return d == null ? JobLimits.NONE : d.limits;
+  }
+
+  /** The steps and the parent. */
+  public final JobFlow flow() {
+    JobDetails d = details;
+    return d == null ? JobFlow.NONE : d.flow;
+  }
+
+  /** Whether the job has had a step, or has a parent. */
+  public final boolean hasFlow() {
+    return flow() != JobFlow.NONE;
+  }
+
+  public final JobIsolation isolation() {
+    JobDetails d = details;
+    return d == null ? JobIsolation.NONE : d.isolation;
+  }
+
+  /** Whether the job is one of the {@link SuspectJobs}. */
+  final boolean isSuspect() {
+    return isolation() != JobIsolation.NONE;
+  }
+
+  /** Whether the job is delayed because it has failed. */
+  public final boolean awaitsRetry() {
+    return state == JobState.DELAYED && deliveries > 0 && !throttled;
+  }
+
+  /** The tick before which a put must not make the job ready: the end of its backoff, or 0. */
+  public final long heldUntil() {
+    return state == JobState.DELAYED && (deliveries > 0 || throttled) ? due : 0;
+  }
+
+  /** The membership in its group, or null. */
+  final @Nullable JobMembership member() {
+    JobDetails d = details;
+    return d == null ? null : d.member;
+  }
+
+  /** The group, or null. */
+  public final @Nullable JobGroup group() {
+    JobMembership member = member();
+    return member == null ? null : member.group;
+  }
+
+  /** Whether the job is ready, but its group does not offer it yet. */
+  final boolean waitsForGroup() {
+    JobMembership member = member();
+    return member != null && member.place == JobMembership.Place.IN_LINE;
+  }
+
+  /** Points {@code into} at the name of the group; null if there is none. */
+  public final @Nullable Slice group(Slice into) {
+    JobGroup group = group();
+    return group == null ? null : group.name(into);
+  }
+
+  /** The queue that it comes from, if it is a dead letter, or null. */
+  public final @Nullable JobOrigin origin() {
+    JobDetails d = details;
+    return d == null ? null : d.origin;
+  }
+
+  /** The priority, in a priority queue; the lowest is taken first. */
+  public long priority() {
+    return 0;
+  }
+
+  /** The end of the delay or lease in ticks, for delayed and leased jobs. */
+  public final long due() {
+    return due;
+  }
+
+  /** Whether the job is ready or delayed. */
+  public final boolean isWaiting() {
+    return state == JobState.READY || state == JobState.DELAYED;
+  }
+
+  /** Whether its delivery may depend on the time: it has a TTL or a group. */
+  public final boolean hasConditions() {
+    JobDetails d = details;
+    return d != null && (d.expiry != null || d.member != null);
+  }
+
+  /** Whether the TTL of the job has expired. */
+  public final boolean isStale(long now) {
+    JobDetails d = details;
+    return d != null && d.expiry != null && d.expiry.due <= now;
+  }
+
+  /** Whether the job is delayed, leased or suspended. */
+  public final boolean isTimed() {
+    return state == JobState.DELAYED || state == JobState.LEASED || state == JobState.SUSPENDED;
+  }
+
+  int objectBytes() {
+    return OBJECT_BYTES;
+  }
+
+  final long bytes() {
+    JobDetails d = details;
+    return objectBytes() + PackedRecord.heapBytes(record) + (d == null ? 0 : d.bytes());
+  }
+}

@@ -1,0 +1,1136 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
+ * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
+ * a linked list. Ready jobs that have lost a lease are with the {@link SuspectJobs}, and those that
+ * wait for their group with the {@link JobGroups}.
+ */
+final class QueueJobs {
+  static final long NUMBERS_PER_MILLI = 1000; // more than are possible
+
+  /** A purge of at least 1 / REBUILT_SHARE of the jobs builds a new index. */
+  private static final int REBUILT_SHARE = 4;
+
+  private final QueueOrder order;
+  private JobIndex byId = new JobIndex();
+  private final QueueNode ready = QueueNode.end();
+  private final @Nullable QueueHeap heap; // in a priority queue
+  private final QueueNode dead = QueueNode.end();
+  private final int[] counts = new int[JobState.values().length];
+  private int scheduled;
+  private @Nullable TimerWheel wheel; // created with the first timed job
+  private @Nullable JobGroups groups; // created with the first
+  private @Nullable QueueConsumers consumers; // created with the first
+  private @Nullable SuspectJobs suspects; // created with the first
+  private QueueOptions options;
+  @Nullable QueueFlows flows; // created with the first step or child
+  private boolean restoring;
+  private @Nullable LetterCounts letters; // null without dead letters
+  private long bytes;
+  private long lastReady = Long.MAX_VALUE; // the tick; the wall clock of a put may be far ahead
+  private final Slice text = new Slice();
+
+  QueueJobs(QueueOptions options) {
+    this.options = options;
+    this.order = options.order();
+    this.heap = order == QueueOrder.PRIORITY ? new QueueHeap() : null;
+  }
+
+  QueueOrder order() {
+    return order;
+  }
+
+  QueueOptions options() {
+    return options;
+  }
+
+  /** Changes the options, except for the order. */
+  void options(QueueOptions changed) {
+    QueueOptions former = options;
+    options = changed;
+    if (groups != null) {
+      groups.optionsChanged(former);
+    }
+  }
+
+  private long spread() {
+    return options.value(QueueOption.ISOLATE);
+  }
+
+  /** The groups; null if there has never been one. */
+  @Nullable JobGroups groupsIfAny() {
+    return groups;
+  }
+
+  JobGroups groups() {
+    if (groups == null) {
+      groups = new JobGroups(this);
+    }
+    return groups;
+  }
+
+  /** The heap size, without this object. */
+  long bytes() {
+    QueueHeap h = heap;
+    TimerWheel w = wheel;
+    JobGroups g = groups;
+    return byId.bytes()
+        + bytes
+        + (h == null ? 0 : h.bytes())
+        + (w == null ? 0 : w.bytes())
+        + (suspects == null ? 0 : suspects.bytes())
+        + (letters == null ? 0 : letters.bytes())
+        + (flows == null ? 0 : flows.bytes())
+        + (consumers == null ? 0 : consumers.bytes())
+        + (g == null ? 0 : g.bytes());
+  }
+
+  /** The number of jobs with a given id. */
+  int named() {
+    return byId.named();
+  }
+
+  int count(JobState state) {
+    return counts[state.ordinal()];
+  }
+
+  /** The number of delayed jobs that were put so, and did not come back from a consumer. */
+  int scheduled() {
+    return scheduled;
+  }
+
+  /** Returns the job with this id, or null. */
+  @Nullable QueueJob find(Slice id) {
+    return byId.find(id);
+  }
+
+  long nextFreeId(long last) {
+    return byId.nextFree(last);
+  }
+
+  /** The next job to take, or null. */
+  @Nullable QueueJob first() {
+    QueueJob first = first(ready, heap);
+    SuspectJobs s = suspects;
+    QueueJob suspect = s == null ? null : first(s.ready, s.heap);
+    if (s == null || suspect == null || !s.admits(suspect, spread())) {
+      return first;
+    }
+    return first == null || comesBefore(suspect, first) ? suspect : first;
+  }
+
+  private boolean comesBefore(QueueJob job, QueueJob other) {
+    return switch (order) {
+      case FIFO -> job.due < other.due;
+      case LIFO -> job.due > other.due;
+      case PRIORITY -> ((QueueJob.Prioritized) job).comesBefore((QueueJob.Prioritized) other);
+    };
+  }
+
+  private @Nullable QueueJob first(QueueNode end, @Nullable QueueHeap h) {
+    if (h != null) {
+      return h.first();
+    }
+    QueueNode first = order == QueueOrder.FIFO ? end.after : end.before;
+    return first == end ? null : (QueueJob) first;
+  }
+
+  /** See {@link QueueValue#forEach}. */
+  void forEach(JobState state, long start, long count, Consumer<QueueJob> visitor) {
+    JobPager page = new JobPager(state, start, count, visitor);
+    TimerWheel w = wheel;
+    if (state == JobState.READY) {
+      int max = (int) Math.min(count(state), start + count);
+      forEachReady(ready, heap, max, page);
+      if (suspects != null) {
+        forEachReady(suspects.ready, suspects.heap, max, page);
+      }
+      waitInGroups(page);
+    } else if (state == JobState.DEAD) {
+      page.walk(dead, true);
+    } else if (w != null) {
+      w.forEach(
+          node -> {
+            if (node instanceof QueueJob job) {
+              page.accept(job);
+            }
+          });
+    }
+  }
+
+  private void forEachReady(QueueNode end, @Nullable QueueHeap h, int max, JobPager page) {
+    if (h == null) {
+      page.walk(end, order == QueueOrder.FIFO);
+    } else {
+      h.forEach(max, page);
+    }
+  }
+
+  /** Visits all jobs, in no order. */
+  void forEach(Consumer<QueueJob> visitor) {
+    byId.forEach(visitor);
+  }
+
+  /** See {@link JobIndex#scan}. */
+  long scan(long cursor, Consumer<QueueJob> visitor) {
+    return byId.scan(cursor, visitor);
+  }
+
+  /** The counts of the dead letters; null if there are none. */
+  @Nullable LetterCounts letters() {
+    return letters;
+  }
+
+  private void countLetter(QueueJob job, int change) {
+    JobOrigin origin = job.origin();
+    if (origin != null) {
+      LetterCounts counted = letters == null ? new LetterCounts() : letters;
+      counted.count(origin, change);
+      letters = counted.total() == 0 ? null : counted;
+    }
+  }
+
+  /** Starts to visit all jobs in steps, in no order. */
+  List<TableSnapshotIterator> walk(QueueVisitor image) {
+    List<TableSnapshotIterator> tables = new ArrayList<>(byId.walk(job -> show(job, image)));
+    if (groups != null) {
+      tables.add(groups.walk(image));
+    }
+    return tables;
+  }
+
+  void moved() {
+    byId.moved();
+    if (groups != null) {
+      groups.moved();
+    }
+  }
+
+  private static void show(QueueJob job, QueueVisitor image) {
+    image.job(job);
+    QueueConsumer consumer = job.consumer;
+    if (consumer != null && job.isHeld()) {
+      image.attribute(JobAttribute.CONSUMER, consumer.name());
+    }
+    if (job.throttled) {
+      image.attribute(JobAttribute.THROTTLED, new Slice());
+    }
+    if (job.resets) {
+      image.attribute(JobAttribute.RESET, new Slice());
+    }
+    JobDetails details = job.details;
+    if (details != null) {
+      details.show(job, image);
+      QueueJob next = details.successor;
+      if (next != null) {
+        show(next, image);
+      }
+    }
+  }
+
+  /** Visits the ready jobs that wait for another one of their group. */
+  private void waitInGroups(JobPager page) {
+    JobGroups g = groups;
+    if (g != null) {
+      g.forEachInLine(page);
+    }
+  }
+
+  /** Visits all jobs, those of a state in the order of their arrival there. */
+  void show(QueueVisitor image) {
+    Consumer<QueueJob> visitor = job -> show(job, image);
+    new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(ready, true);
+    if (suspects != null) {
+      new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(suspects.ready, true);
+    }
+    forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
+    forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
+    forEach(JobState.SUSPENDED, 0, Long.MAX_VALUE, visitor);
+    waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
+    forEach(JobState.DEAD, 0, Long.MAX_VALUE, visitor);
+    if (groups != null) {
+      groups.show(image);
+    }
+  }
+
+  // ---- adding and removing jobs
+
+  /** Reserves capacity for jobs with a given id. There must be none yet. */
+  void reserve(int expected) {
+    byId.reserve(expected);
+  }
+
+  /** Creates a job, which is not in a list yet, from its {@linkplain QueueJob#record record}. */
+  QueueJob add(byte[] record, long priority) {
+    QueueJob job = create(record, priority);
+    insert(job);
+    return job;
+  }
+
+  private QueueJob create(byte[] record, long priority) {
+    return heap == null ? new QueueJob(record) : new QueueJob.Prioritized(record, priority);
+  }
+
+  private void insert(QueueJob job) {
+    byId.insert(job);
+    bytes += job.bytes();
+    counts[job.state.ordinal()]++;
+  }
+
+  /** Adds a job to the ready ones, or to the delayed ones if {@code due} is not 0. */
+  void place(QueueJob job, long due, long now) {
+    if (due == 0) {
+      ready(job, now);
+    } else {
+      timed(job, JobState.DELAYED, due, now);
+    }
+  }
+
+  /** Removes a job from its list and from the table. Its successor takes its place. */
+  void remove(QueueJob job, JobOutcome outcome) {
+    unlink(job);
+    byId.remove(job);
+    ended(job, outcome);
+    addSuccessor(job);
+  }
+
+  /** Every job that leaves the queue passes through here. */
+  private void ended(QueueJob job, JobOutcome outcome) {
+    countLease(job, false);
+    if (job.isSuspect()) {
+      suspects().count(-1);
+    }
+    counts[job.state.ordinal()]--;
+    scheduled(job, false);
+    bytes -= job.bytes();
+    job.ended = true;
+    countLetter(job, -1);
+    stopExpiry(job);
+    leaveGroup(job);
+    if (job.hasFlow()) {
+      flows().ended(job, outcome);
+    }
+  }
+
+  /**
+   * Lets a job that has no place yet follow one that would hold its group: it gets that group,
+   * unless it has another, and the turn.
+   */
+  void inheritTurn(QueueJob job, Slice group) {
+    if (job.member() == null) {
+      changeGroup(job, group);
+    }
+    JobMembership member = job.member();
+    if (member != null && isInGroup(job, group)) {
+      groups().move(member, JobMembership.Place.HEIR);
+    }
+  }
+
+  private void addSuccessor(QueueJob job) {
+    QueueJob next = job.successor();
+    if (next != null) {
+      next.resets = false;
+      insert(next);
+      placeInTurn(next, next.due, 0);
+    }
+  }
+
+  /**
+   * Creates the job that takes the place of a leased one when its delivery ends, instead of the one
+   * that was to do so.
+   */
+  QueueJob succeed(QueueJob job, byte[] record, long priority, long due) {
+    QueueJob former = job.successor();
+    dropSuccessor(job);
+    QueueJob next = create(record, priority);
+    next.resets = former != null && former.resets;
+    next.state = due == 0 ? JobState.READY : JobState.DELAYED;
+    next.due = due;
+    details(job, details -> details.successor = next);
+    return next;
+  }
+
+  /**
+   * Gives a leased job, whose delivery has not succeeded, the contents of its successor. It keeps
+   * its deliveries, its errors and its turn in its group.
+   *
+   * @return the tick for which the successor was put; 0 if it has no delay, or there is none
+   */
+  long absorbSuccessor(QueueJob job) {
+    QueueJob next = job.successor();
+    if (next == null) {
+      return 0;
+    }
+    dropSuccessor(job);
+    long later = next.putAt() - job.putAt();
+    attempts(job, job.attempts().stream().map(attempt -> attempt.ifPutLater(later)).toList());
+    bytes -= job.bytes();
+    job.record = next.record;
+    bytes += job.bytes();
+    job.delivery = 0;
+    if (job instanceof QueueJob.Prioritized p) {
+      p.priority = next.priority();
+    }
+    clearPutOptions(job);
+    JobDetails put = next.details;
+    if (put != null) {
+      put.showPutOptions((attribute, value) -> attribute(job, attribute, value));
+    }
+    Slice group = next.group(new Slice());
+    if (group != null && !isInGroup(job, group)) {
+      changeGroup(job, group);
+    }
+    return next.due;
+  }
+
+  /**
+   * Removes the attributes that {@link JobDetails#showPutOptions} shows, and the steps, which were
+   * for the former payload.
+   */
+  void clearPutOptions(QueueJob job) {
+    clearSteps(job);
+    clearExpiry(job);
+    headers(job, null);
+    if (!job.limits().isEmpty()) {
+      details(job, details -> details.limits = JobLimits.NONE);
+    }
+  }
+
+  private void clearSteps(QueueJob job) {
+    if (job.hasFlow()) {
+      flows().clearSteps(job);
+    }
+  }
+
+  /** Drops the successor of a job, if it has one. */
+  void dropSuccessor(QueueJob job) {
+    QueueJob next = job.successor();
+    if (next != null) {
+      next.ended = true;
+      countLetter(next, -1);
+      stopExpiry(next);
+      leaveGroup(next);
+      details(job, details -> details.successor = null);
+    }
+  }
+
+  /** See {@link QueueValue#replace}. */
+  void replace(QueueJob job, Slice payload, long priority, long due, long now) {
+    payload(job, payload);
+    JobMembership member = job.member();
+    if (member != null && job.waitsForGroup() && due == 0) {
+      if (job instanceof QueueJob.Prioritized p && priority != p.priority) {
+        groups().prioritize(member, p, priority);
+      }
+    } else if (due != 0 || job.state != JobState.READY || priority != job.priority()) {
+      unlink(job);
+      if (job instanceof QueueJob.Prioritized p) {
+        p.priority = priority;
+      }
+      placeInTurn(job, due, now);
+    }
+  }
+
+  /** As {@link #place}; a job that has the turn in an ordered group keeps it during its delay. */
+  void placeInTurn(QueueJob job, long due, long now) {
+    JobMembership member = job.member();
+    job.throttled |=
+        due != 0
+            && job.deliveries == 0
+            && member != null
+            && options.ordersGroups()
+            && groups().hasTurn(member);
+    place(job, due, now);
+  }
+
+  /** See {@link JobAttribute#RESET}. */
+  private void reset(QueueJob job) {
+    if (!job.isWaiting()) {
+      throw new IllegalArgumentException("a job that is neither ready nor delayed is reset");
+    }
+    beforeChange(job);
+    if (find(job.id(text)) != job) {
+      job.resets = true;
+      return;
+    }
+    if (restoring) {
+      throw new IllegalArgumentException("a job that is no successor is reset");
+    }
+    clearSteps(job);
+    error(job, null);
+    attempts(job, List.of());
+    if (job.progress().reports() > 0) {
+      progress(job, job.progress().next(0, ""));
+    }
+    job.deliveries = 0;
+    job.delivery = 0;
+    job.throttled = false;
+    boolean isDelayed = job.state == JobState.DELAYED;
+    boolean moves = isDelayed || job.isSuspect();
+    if (moves) {
+      unlink(job);
+    }
+    isolate(job, JobIsolation.NONE);
+    if (moves) {
+      place(job, isDelayed ? job.due : 0, 0);
+    }
+  }
+
+  /** See {@link QueueValue#payload}. */
+  void payload(QueueJob job, Slice payload) {
+    beforeChange(job);
+    bytes -= job.bytes();
+    job.payload(payload, text);
+    job.delivery = 0;
+    bytes += job.bytes();
+  }
+
+  /**
+   * Removes all jobs in a state, and passes them to {@code visitor}. Returns their number.
+   * Successors take their places.
+   */
+  int purge(JobState state, Consumer<QueueJob> visitor) {
+    int n = count(state);
+    if (n > 0 && n < Arrays.stream(counts).sum() / REBUILT_SHARE) {
+      List<QueueJob> few = new ArrayList<>(n);
+      forEach(state, 0, n, few::add);
+      removeAll(few, visitor);
+    } else if (n > 0) {
+      JobIndex rest = new JobIndex();
+      List<QueueJob> succeeded = new ArrayList<>();
+      byId.forEach(
+          job -> {
+            byId.beforeChange(job); // an iteration stays in this index
+            if (job.state == state) {
+              unlink(job);
+              ended(job, JobOutcome.CANCELLED);
+              if (job.successor() != null) {
+                succeeded.add(job);
+              }
+              visitor.accept(job);
+            } else {
+              rest.insert(job);
+            }
+          });
+      byId.abandon();
+      byId = rest;
+      addSuccessors(succeeded);
+    }
+    return n;
+  }
+
+  /** As {@link #purge(JobState, Consumer)}, for the jobs of a group. */
+  int purge(JobState state, JobGroup group, Consumer<QueueJob> visitor) {
+    List<QueueJob> found = new ArrayList<>(group.count(state));
+    if (group.count(state) > 0) {
+      group.forEach(new JobPager(state, 0, Long.MAX_VALUE, found::add));
+    }
+    removeAll(found, visitor);
+    return found.size();
+  }
+
+  /** Drops the successors in a state, of one group unless that is null. Returns their number. */
+  int purgeSuccessors(JobState state, @Nullable Slice group) {
+    List<QueueJob> succeeded = new ArrayList<>();
+    forEach(
+        JobState.LEASED,
+        0,
+        Long.MAX_VALUE,
+        job -> {
+          QueueJob next = job.successor();
+          if (next != null && next.state == state && (group == null || isInGroup(next, group))) {
+            succeeded.add(job);
+          }
+        });
+    succeeded.forEach(this::dropSuccessor);
+    return succeeded.size();
+  }
+
+  private void removeAll(List<QueueJob> purged, Consumer<QueueJob> visitor) {
+    List<QueueJob> succeeded = new ArrayList<>();
+    for (QueueJob job : purged) {
+      unlink(job);
+      byId.remove(job);
+      ended(job, JobOutcome.CANCELLED);
+      if (job.successor() != null) {
+        succeeded.add(job);
+      }
+      visitor.accept(job);
+    }
+    addSuccessors(succeeded);
+  }
+
+  /** Adds successors in an order that does not depend on how a replica finds their jobs. */
+  private void addSuccessors(List<QueueJob> succeeded) {
+    succeeded.sort(Comparator.comparingLong(job -> job.delivery));
+    succeeded.forEach(this::addSuccessor);
+  }
+
+  /** Must be called before a field of a job changes. Leaving a list includes it. */
+  void beforeChange(QueueJob job) {
+    byId.beforeChange(job);
+  }
+
+  /** Sets the message of the last failure. */
+  void error(QueueJob job, byte @Nullable [] error) {
+    if (error != null || job.details != null) {
+      details(job, details -> details.error = error);
+    }
+  }
+
+  /**
+   * Sets an optional attribute of a job.
+   *
+   * @throws IllegalArgumentException if the value is invalid
+   */
+  void attribute(QueueJob job, JobAttribute attribute, Slice value) {
+    switch (attribute) {
+      case EXPIRY -> {
+        if (!value.isLong()) {
+          throw new IllegalArgumentException("a job has the expiry " + value);
+        }
+        details(job, details -> details.expiry = new JobExpiry(job, value.asLong()));
+        updateExpiry(job);
+      }
+      case GROUP, WAITING_GROUP -> joinGroup(job, value, attribute == JobAttribute.WAITING_GROUP);
+      case CONSUMER -> {
+        beforeChange(job);
+        countLease(job, false);
+        job.consumer = consumers().named(name(value), job.deliveredAt());
+        countLease(job, true);
+      }
+      case PROGRESS -> progress(job, JobProgress.parse(value));
+      case ATTEMPTS -> attempts(job, JobAttempt.unpack(value.toBytes()));
+      case HEADERS -> {
+        byte[] packed = value.toBytes();
+        headers(job, JobHeaders.unpack(packed).isEmpty() ? null : packed);
+      }
+      case THROTTLED -> {
+        if (job.state != JobState.DELAYED || find(job.id(text)) != job) {
+          throw new IllegalArgumentException("a job that is not delayed is throttled");
+        }
+        beforeChange(job);
+        job.throttled = true;
+        scheduled(job, false);
+      }
+      case ISOLATION -> restoreIsolation(job, value);
+      case LIMITS -> {
+        JobLimits limits = JobLimits.parse(value);
+        details(job, details -> details.limits = limits);
+      }
+      case RESET -> reset(job);
+      case PARENT -> flows().restoreParent(inQueue(job), value);
+      case STEP -> flows().restoreStep(inQueue(job), value);
+      case ORIGIN -> {
+        JobOrigin origin = JobOrigin.parse(value);
+        countLetter(job, -1);
+        details(job, details -> details.origin = origin);
+        countLetter(job, 1);
+      }
+    }
+  }
+
+  private QueueJob inQueue(QueueJob job) {
+    if (find(job.id(text)) != job) {
+      throw new IllegalArgumentException("a successor has a step or a parent");
+    }
+    return job;
+  }
+
+  QueueFlows flows() {
+    if (flows == null) {
+      flows = new QueueFlows(this);
+    }
+    return flows;
+  }
+
+  private void restoreIsolation(QueueJob job, Slice name) {
+    JobIsolation isolation = name.oneOf(JobIsolation.values());
+    if (isolation == null
+        || find(job.id(text)) != job
+        || (job.state == JobState.READY && job.member() != null)) {
+      throw new IllegalArgumentException("a job has the isolation " + name);
+    }
+    if (job.state == JobState.READY) {
+      unlink(job);
+      isolate(job, isolation);
+      readyList(job).precededBy(job);
+      addToHeap(job);
+    } else {
+      isolate(job, isolation);
+    }
+  }
+
+  /** Changes the isolation of a job that is in no list of ready jobs. */
+  void isolate(QueueJob job, JobIsolation isolation) {
+    if (isolation != job.isolation()) {
+      countSuspectLease(job, -1);
+      suspects().count((isolation == JobIsolation.NONE ? 0 : 1) - (job.isSuspect() ? 1 : 0));
+      details(job, details -> details.isolation = isolation);
+      countSuspectLease(job, 1);
+    }
+  }
+
+  private void countSuspectLease(QueueJob job, int change) {
+    if (job.state == JobState.LEASED && job.isSuspect()) {
+      suspects().countLease(job, change);
+    }
+  }
+
+  private SuspectJobs suspects() {
+    if (suspects == null) {
+      suspects = new SuspectJobs(order);
+    }
+    return suspects;
+  }
+
+  private static Slice name(Slice consumer) {
+    if (consumer.length() > Short.MAX_VALUE) {
+      throw new IllegalArgumentException("the name of a consumer is too long");
+    }
+    return consumer;
+  }
+
+  private void headers(QueueJob job, byte @Nullable [] packed) {
+    if (packed != null || job.details != null) {
+      details(job, details -> details.headers = packed);
+    }
+  }
+
+  void progress(QueueJob job, JobProgress progress) {
+    details(job, details -> details.progress = progress);
+  }
+
+  void attempts(QueueJob job, List<JobAttempt> attempts) {
+    if (!attempts.isEmpty() || job.details != null) {
+      details(job, details -> details.attempts = JobAttempt.pack(attempts));
+    }
+  }
+
+  QueueConsumers consumers() {
+    if (consumers == null) {
+      consumers = new QueueConsumers();
+    }
+    return consumers;
+  }
+
+  void forEachConsumer(Consumer<QueueConsumer> visitor) {
+    if (consumers != null) {
+      consumers.forEach(visitor);
+    }
+  }
+
+  /** Counts the start or the end of a lease for the job's consumer, if the job is leased. */
+  private void countLease(QueueJob job, boolean begins) {
+    countSuspectLease(job, begins ? 1 : -1);
+    QueueConsumer consumer = job.consumer();
+    if (consumer != null && begins) {
+      job.consumer = consumers().leaseBegins(consumer);
+    } else if (consumer != null) {
+      consumers().leaseEnds(consumer);
+    }
+  }
+
+  private void joinGroup(QueueJob job, Slice name, boolean waits) {
+    if (waits && !job.isWaiting()) {
+      throw new IllegalArgumentException("a leased or dead job waits for its group " + name);
+    }
+    if (job.member() != null && restoring) {
+      throw new IllegalArgumentException("a job has a second group " + name);
+    }
+    if (isInGroup(job, name)) {
+      return; // keeps its place
+    }
+    boolean hasPlace = find(job.id(text)) == job; // unlike a successor
+    boolean moves = hasPlace && job.state == JobState.READY && job.member() != null;
+    if (moves) {
+      unlink(job);
+    }
+    JobMembership member = changeGroup(job, name);
+    if (moves) {
+      groups().ready(member, false);
+    } else if (hasPlace && restoring) {
+      groups().restore(member, !waits);
+    } else if (hasPlace && job.state == JobState.READY) {
+      groups().adopt(member);
+    } else if (hasPlace) {
+      groups().placed(member);
+    }
+  }
+
+  private boolean isInGroup(QueueJob job, Slice name) {
+    Slice group = job.group(text);
+    return group != null && group.contentEquals(name);
+  }
+
+  /** Makes a job a member of a group, in which it has no place yet. */
+  private JobMembership changeGroup(QueueJob job, Slice name) {
+    beforeChange(job);
+    leaveGroup(job);
+    JobMembership member = new JobMembership(groups().named(name), job);
+    member.group.add(member);
+    details(job, details -> details.member = member);
+    return member;
+  }
+
+  private void leaveGroup(QueueJob job) {
+    JobMembership member = job.member();
+    if (member != null) {
+      groups().leave(member);
+    }
+  }
+
+  private void placedInGroup(QueueJob job) {
+    JobMembership member = job.member();
+    if (member != null) {
+      groups().placed(member);
+    }
+  }
+
+  private void details(QueueJob job, Consumer<JobDetails> change) {
+    change.accept(beginChange(job));
+    endChange(job);
+  }
+
+  /** Returns the details of a job, which the caller may change until {@link #endChange}. */
+  JobDetails beginChange(QueueJob job) {
+    beforeChange(job);
+    bytes -= job.bytes();
+    JobDetails details = job.details;
+    if (details == null) {
+      details = new JobDetails();
+      job.details = details;
+    }
+    return details;
+  }
+
+  void endChange(QueueJob job) {
+    bytes += job.bytes();
+  }
+
+  /** Stops the timer of a job's expiry. */
+  private static void stopExpiry(QueueJob job) {
+    JobDetails details = job.details;
+    if (details != null && details.expiry != null) {
+      details.expiry.leave();
+    }
+  }
+
+  /** Removes the expiry of a job. */
+  void clearExpiry(QueueJob job) {
+    if (job.details != null) {
+      stopExpiry(job);
+      details(job, details -> details.expiry = null);
+    }
+  }
+
+  /** Runs the timer of a job's expiry until its next delivery, and again if that is undone. */
+  private void updateExpiry(QueueJob job) {
+    JobDetails details = job.details;
+    JobExpiry expiry = details == null ? null : details.expiry;
+    if (expiry == null) {
+      return;
+    }
+    if (job.isWaiting()) {
+      if (expiry.isAlone()) {
+        timed(expiry, expiry.due, 0);
+      }
+      return;
+    }
+    if (job.state == JobState.LEASED) {
+      expiry.leave();
+    } else {
+      clearExpiry(job);
+    }
+  }
+
+  // ---- lists
+
+  /** Removes a job from its list. */
+  void unlink(QueueJob job) {
+    beforeChange(job);
+    JobMembership member = job.member();
+    if (member != null) {
+      groups().unlink(member);
+    }
+    leaveList(job);
+  }
+
+  private void leaveList(QueueJob job) {
+    QueueHeap h = heapFor(job);
+    if (h != null && job.state == JobState.READY && !((QueueJob.Prioritized) job).isOut()) {
+      h.remove((QueueJob.Prioritized) job);
+    }
+    job.leave();
+  }
+
+  /**
+   * Adds a job to the ready ones. Its {@code due} orders them, and contains the time; 0: its put.
+   */
+  void ready(QueueJob job, long now) {
+    state(job, JobState.READY);
+    lastReady = now > 0 ? now : lastReady;
+    job.due = (now > 0 ? now : Math.min(job.putAt(), lastReady)) * NUMBERS_PER_MILLI;
+    JobMembership member = job.member();
+    if (member == null) {
+      append(job);
+    } else {
+      groups().ready(member, false);
+    }
+  }
+
+  private void append(QueueJob job) {
+    long last =
+        suspects == null ? ready.before.due : Math.max(ready.before.due, suspects.ready.before.due);
+    job.due = Math.max(last + 1, job.due);
+    readyList(job).precededBy(job);
+    addToHeap(job);
+  }
+
+  private void prepend(QueueJob job) {
+    QueueJob oldest = oldestReady();
+    job.due = oldest == null ? job.due : oldest.due - 1;
+    readyList(job).after.precededBy(job);
+    addToHeap(job);
+  }
+
+  /**
+   * Adds the offer of a group to the ready jobs, behind those of other groups.
+   *
+   * @param isNew whether the job has just become ready, which puts it on top of a LIFO queue
+   */
+  void offer(QueueJob job, boolean isNew) {
+    if (order == QueueOrder.LIFO && !isNew) {
+      prepend(job);
+    } else {
+      append(job);
+    }
+  }
+
+  private QueueNode readyList(QueueJob job) {
+    return job.isSuspect() ? suspects().ready : ready;
+  }
+
+  private @Nullable QueueHeap heapFor(QueueJob job) {
+    return job.isSuspect() ? suspects().heap : heap;
+  }
+
+  /** The ready job that has waited longest, except in groups; null if there is none. */
+  @Nullable QueueJob oldestReady() {
+    QueueJob first = ready.after instanceof QueueJob job ? job : null;
+    return suspects != null
+            && suspects.ready.after instanceof QueueJob suspect
+            && (first == null || suspect.due < first.due)
+        ? suspect
+        : first;
+  }
+
+  /** Adds a job to the ready ones as the next to be taken, among those of its priority. */
+  void readyFirst(QueueJob job) {
+    state(job, JobState.READY);
+    job.due = Math.min(job.putAt(), lastReady) * NUMBERS_PER_MILLI;
+    JobMembership member = job.member();
+    if (member != null) {
+      groups().ready(member, groups().hasTurn(member));
+      if (job.waitsForGroup()) {
+        return;
+      }
+      leaveList(job);
+    }
+    if (order == QueueOrder.LIFO) {
+      append(job);
+    } else {
+      prepend(job);
+    }
+  }
+
+  private void addToHeap(QueueJob job) {
+    QueueHeap h = heapFor(job);
+    if (h != null) {
+      h.add((QueueJob.Prioritized) job);
+    }
+  }
+
+  /** The tick since which a job has been ready, the longest of all; Long.MAX_VALUE if none is. */
+  long readySince() {
+    QueueJob inLine = groups == null ? null : groups.oldestInLine();
+    long first = inLine == null ? Long.MAX_VALUE : inLine.due;
+    QueueJob oldest = oldestReady();
+    first = oldest == null ? first : Math.min(first, oldest.due);
+    return first == Long.MAX_VALUE ? first : first / NUMBERS_PER_MILLI;
+  }
+
+  /** Delays or leases a job until a time. */
+  void timed(QueueJob job, JobState state, long due, long now) {
+    state(job, state);
+    timed(job, due, now);
+    placedInGroup(job);
+  }
+
+  /**
+   * Ends the delivery of a leased job, which has not failed: its attempts begin anew, and its TTL
+   * ends. It keeps its turn in its group.
+   */
+  void suspend(QueueJob job, long due, long now) {
+    unlink(job);
+    isolate(job, JobIsolation.NONE);
+    timed(job, JobState.SUSPENDED, due, now);
+    job.delivery = 0;
+    job.deliveries = 0;
+  }
+
+  /** Adds a job to the dead ones. Its {@code due} orders them, and contains the time. */
+  void dead(QueueJob job, long now) {
+    state(job, JobState.DEAD);
+    isolate(job, JobIsolation.NONE);
+    job.due = Math.max(dead.before.due + 1, now * NUMBERS_PER_MILLI);
+    dead.precededBy(job);
+    placedInGroup(job);
+  }
+
+  /** The job that died first; null if there is none. */
+  @Nullable QueueJob firstDead() {
+    return dead.isAlone() ? null : (QueueJob) dead.after;
+  }
+
+  /** Begins to restore jobs: until {@link #endRestore}, groups neither make nor withdraw offers. */
+  void beginRestore() {
+    restoring = true;
+  }
+
+  boolean isRestoring() {
+    return restoring;
+  }
+
+  /** Ends the restore, and mends offers that the options do not allow. */
+  void endRestore() {
+    restoring = false;
+    if (groups != null) {
+      groups.settleAll();
+    }
+  }
+
+  /**
+   * Adds a job as {@link #show} or {@link #walk} have shown it, unless it is delayed or leased. The
+   * jobs must be {@linkplain #sort sorted} afterwards.
+   */
+  void restore(QueueJob job, JobState state, long due) {
+    state(job, state);
+    job.due = due;
+    if (job.isTimed()) {
+      return;
+    }
+    (state == JobState.READY ? ready : dead).precededBy(job);
+    if (state == JobState.READY) {
+      addToHeap(job);
+    }
+  }
+
+  /** The tick at which a dead job died. */
+  static long diedAt(QueueJob job) {
+    return job.due / NUMBERS_PER_MILLI;
+  }
+
+  /** Puts ready and dead jobs into the order of their numbers. */
+  void sort() {
+    ready.sort();
+    dead.sort();
+    if (suspects != null) {
+      suspects.ready.sort();
+    }
+    JobGroups g = groups;
+    if (g != null) {
+      g.sort();
+    }
+  }
+
+  private void state(QueueJob job, JobState state) {
+    if ((state == JobState.DEAD) != (job.state == JobState.DEAD) && job.hasFlow()) {
+      flows().report(job);
+    }
+    counts[job.state.ordinal()]--;
+    countLease(job, false);
+    job.state = state;
+    countLease(job, true);
+    job.throttled &= state == JobState.DELAYED;
+    counts[state.ordinal()]++;
+    scheduled(job, state == JobState.DELAYED && job.deliveries == 0 && !job.throttled);
+    updateExpiry(job);
+  }
+
+  private void scheduled(QueueJob job, boolean on) {
+    scheduled += (on ? 1 : 0) - (job.scheduled ? 1 : 0);
+    job.scheduled = on;
+  }
+
+  // ---- time
+
+  /** Adds a node to the timer wheel. */
+  void timed(QueueNode node, long due, long now) {
+    node.due = due;
+    TimerWheel w = wheel;
+    if (w == null) {
+      w = new TimerWheel(now);
+      wheel = w;
+    }
+    w.add(node, now);
+  }
+
+  /** Adds a node to the timer wheel, unless it is in a list already. */
+  void reschedule(QueueNode node, long due, long now) {
+    if (!node.isAlone()) {
+      return;
+    }
+    if (!(node instanceof QueueJob job)) {
+      timed(node, due, now);
+    } else if (!job.ended && !(job instanceof QueueJob.Prioritized p && !p.isOut())) {
+      beforeChange(job);
+      timed(job, job.isTimed() ? job.state : JobState.DELAYED, due, now);
+    }
+  }
+
+  /**
+   * The time of the next call of {@link #turn}, or an earlier one; Long.MAX_VALUE if there is none.
+   */
+  long nextDue() {
+    TimerWheel w = wheel;
+    return Math.min(w == null ? Long.MAX_VALUE : w.next(), endOfSpacing());
+  }
+
+  private long endOfSpacing() {
+    SuspectJobs s = suspects;
+    QueueJob suspect = s == null ? null : first(s.ready, s.heap);
+    return s == null || suspect == null ? Long.MAX_VALUE : s.nextDue(suspect, spread());
+  }
+
+  /** Lets the next suspect be delivered if it has waited for this tick. Returns whether it has. */
+  boolean endSpacing(long now) {
+    boolean ends = endOfSpacing() <= now;
+    if (ends) {
+      suspects().endSpacing();
+    }
+    return ends;
+  }
+
+  /** Collects due nodes, with a limited amount of work. Returns the work done. */
+  int turn(long now, int max) {
+    TimerWheel w = wheel;
+    return w == null ? 0 : w.turn(now, max);
+  }
+
+  /** Removes and returns the next due node, or null. */
+  @Nullable QueueNode pollDue() {
+    TimerWheel w = wheel;
+    return w == null ? null : w.poll();
+  }
+}

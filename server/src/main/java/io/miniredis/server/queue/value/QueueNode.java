@@ -1,0 +1,100 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.table.RecordTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * A job of a queue, or another timed object. It can be in one circular doubly linked list, from
+ * which it is removed in constant time without knowing the list.
+ */
+public abstract class QueueNode extends RecordTable.Holder {
+  static final byte[] NO_RECORD = {};
+
+  /** The head of a list. */
+  private static final class End extends QueueNode {
+    private End() {
+      super(NO_RECORD);
+    }
+  }
+
+  static final int END_BYTES = 32;
+
+  QueueNode before = this;
+  QueueNode after = this;
+
+  /** The due time in ticks, in timed lists; in lists of jobs a number that orders them. */
+  long due;
+
+  QueueNode(byte[] record) {
+    super(record);
+  }
+
+  /** Creates an empty list. */
+  static QueueNode end() {
+    return new End();
+  }
+
+  /** Whether the node is in no list; for a list's head, whether the list is empty. */
+  final boolean isAlone() {
+    return after == this;
+  }
+
+  final void leave() {
+    before.after = after;
+    after.before = before;
+    before = this;
+    after = this;
+  }
+
+  /** Inserts a node, which must be in no list, before this one. For a list's head: appends it. */
+  final void precededBy(QueueNode node) {
+    node.before = before;
+    node.after = this;
+    before.after = node;
+    before = node;
+  }
+
+  /** Sorts the list of this head by {@link #due}; nodes of equal numbers stay in order. */
+  final void sort() {
+    sort(node -> node.due);
+  }
+
+  /** As {@link #sort()}, by another number. */
+  final void sort(ToLongFunction<QueueNode> number) {
+    if (isSorted(number)) {
+      return;
+    }
+    List<QueueNode> nodes = new ArrayList<>();
+    for (QueueNode node = after; node != this; node = node.after) {
+      nodes.add(node);
+    }
+    nodes.sort(Comparator.comparingLong(number));
+    before = this;
+    after = this;
+    nodes.forEach(this::precededBy);
+  }
+
+  private boolean isSorted(ToLongFunction<QueueNode> number) {
+    QueueNode node = after;
+    while (node != this
+        && (node.after == this || number.applyAsLong(node) <= number.applyAsLong(node.after))) {
+      node = node.after;
+    }
+    return node == this;
+  }
+
+  /** Moves all nodes of another list to the end of this one. Both nodes are heads. */
+  final void append(QueueNode other) {
+    if (!other.isAlone()) {
+      before.after = other.after;
+      other.after.before = before;
+      other.before.after = this;
+      before = other.before;
+      other.before = other;
+      other.after = other;
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.table.CopyOnWriteMark;
+import io.miniredis.server.value.table.SnapshotIterator;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Shows the jobs, ids, results and repeating jobs of a queue, one table after the other. */
+record QueueSnapshotIterator(List<TableSnapshotIterator> tables, QueueVisitor image)
+    implements SnapshotIterator {
+  static QueueSnapshotIterator of(
+      QueueJobs jobs,
+      JobHistory history,
+      RepeatingJobRegistry repeats,
+      @Nullable RateLimits rates,
+      QueueVisitor image) {
+    List<TableSnapshotIterator> tables = new ArrayList<>(jobs.walk(image));
+    tables.addAll(history.walk(image));
+    TableSnapshotIterator repeating = repeats.walk(image);
+    if (repeating != null) {
+      tables.add(repeating);
+    }
+    if (rates != null) {
+      tables.add(rates.walk(image));
+    }
+    return new QueueSnapshotIterator(tables, image);
+  }
+
+  @Override
+  public boolean advance(int groups) {
+    for (TableSnapshotIterator table : tables) {
+      if (!table.isComplete()) {
+        table.advance(groups);
+        return false;
+      }
+    }
+    image.end();
+    return true;
+  }
+
+  @Override
+  public boolean hasMoved() {
+    return tables.stream().anyMatch(TableSnapshotIterator::hasMoved);
+  }
+
+  @Override
+  public boolean ownsElements() {
+    return tables.stream().anyMatch(TableSnapshotIterator::ownsElements);
+  }
+
+  @Override
+  public void countCopies(CopyOnWriteMark mark) {
+    tables.forEach(table -> table.countCopies(mark));
+  }
+
+  @Override
+  public void end() {
+    tables.forEach(TableSnapshotIterator::end);
+  }
+}

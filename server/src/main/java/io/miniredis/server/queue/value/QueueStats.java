@@ -1,0 +1,91 @@
+package io.miniredis.server.queue.value;
+
+/** Counters of a queue since its creation. */
+public final class QueueStats {
+  /** The number of counters. */
+  public static final int SIZE = 9;
+
+  long put;
+  long delivered;
+  long done;
+  long failed;
+  long expired;
+  long dead;
+  long stale;
+  long discarded;
+  long skipped;
+
+  /** Jobs put; requeued ones are not counted again. */
+  public long put() {
+    return put;
+  }
+
+  /** Deliveries. */
+  public long delivered() {
+    return delivered;
+  }
+
+  /** Completed jobs. */
+  public long done() {
+    return done;
+  }
+
+  /** Deliveries that failed explicitly. */
+  public long failed() {
+    return failed;
+  }
+
+  /** Deliveries whose lease ended. */
+  public long expired() {
+    return expired;
+  }
+
+  /** Jobs that became dead. */
+  public long dead() {
+    return dead;
+  }
+
+  /** Jobs that were dropped, since they were not delivered within their TTL. */
+  public long stale() {
+    return stale;
+  }
+
+  /** Dead jobs that were deleted for their age or number. */
+  public long discarded() {
+    return discarded;
+  }
+
+  /** Times of repeating jobs at which no job was run. */
+  public long skipped() {
+    return skipped;
+  }
+
+  void countFailure(boolean leaseEnded) {
+    failed += leaseEnded ? 0 : 1;
+    expired += leaseEnded ? 1 : 0;
+  }
+
+  /** A number that differs after each put and delivery and each end of a job. */
+  long activity() {
+    return put + delivered + done + failed + expired + dead + stale + discarded;
+  }
+
+  /** All counters, in the order of this class. */
+  long[] all() {
+    return new long[] {put, delivered, done, failed, expired, dead, stale, discarded, skipped};
+  }
+
+  static QueueStats of(long[] all) {
+    QueueStats totals = new QueueStats();
+    totals.put = all[0];
+    totals.delivered = all[1];
+    totals.done = all[2];
+    totals.failed = all[3];
+    totals.expired = all[4];
+    totals.dead = all[5];
+    totals.stale = all[6];
+    totals.discarded = all[7];
+    totals.skipped = all[8];
+    return totals;
+  }
+}

@@ -1,0 +1,1180 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.TimeShift;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.ValueType;
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.SnapshotIterator;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job queue with the operations of asyncio.Queue, and leases and retries besides.
+ *
+ * <p>A job is ready, delayed, leased, suspended or dead; it is <i>unfinished</i> unless it is dead.
+ * Putting, taking and ending a job take constant time, or O(log n) in priority queues.
+ *
+ * <p>Times are in ticks: milliseconds since the epoch of a monotonic clock.
+ */
+public final class QueueValue extends Value {
+  /** The kinds of blocked clients, for {@link Value#serves}. */
+  public static final int GET = 0;
+
+  public static final int PUT = 1;
+  public static final int JOIN = 2;
+  public static final int RESULT = 3;
+
+  public static final ValueType<QueueValue> TYPE =
+      new ValueType<>(
+          "queue",
+          QueueValue.class,
+          limits -> new QueueValue(QueueOptions.DEFAULT, new QueueStats(), true));
+
+  private static final int OBJECT_BYTES = 488; // including options and counters
+
+  private QueueOptions options;
+  private byte[] deadLetterKey;
+  private long linkedHash;
+  QueueJobs jobs;
+  final QueueStats totals;
+  JobHistory history = new JobHistory();
+  RepeatingJobRegistry repeats;
+  private @Nullable RateLimits rates; // created with the first counted delivery
+  private long lastId;
+  private long lastDelivery;
+  private boolean implicit; // created by a put, not by Q.CREATE
+  private boolean paused;
+  private long pauseEnd; // a tick; 0 unless the queue is paused until then
+  private boolean shutDown;
+  private long idleCheck; // the tick of the next one
+  private long activity; // at the last one
+  private boolean emptied; // shut down immediately: returning jobs are dropped
+  private final Slice text = new Slice();
+
+  /** Creates a queue that exists even while it is empty. */
+  public QueueValue(QueueOptions options) {
+    this(options, new QueueStats(), false);
+  }
+
+  QueueValue(QueueOptions options, QueueStats totals, boolean implicit) {
+    this.options = options;
+    this.implicit = implicit;
+    this.totals = totals;
+    this.jobs = new QueueJobs(options);
+    this.repeats = new RepeatingJobRegistry(jobs);
+    this.deadLetterKey = options.deadLetterKey();
+    this.linkedHash = hash(deadLetterKey);
+  }
+
+  private static long hash(byte[] key) {
+    return key.length == 0 ? 0 : Hashing.hash(key, 0, key.length);
+  }
+
+  @Override
+  public ValueType<QueueValue> type() {
+    return TYPE;
+  }
+
+  @Override
+  public boolean serves(int kind) {
+    return switch (kind) {
+      case GET -> canGet() || isDrained();
+      case PUT -> shutDown || fits(1);
+      case JOIN -> unfinished() == 0;
+      default -> true;
+    };
+  }
+
+  // ---- state
+
+  public QueueOptions options() {
+    return options;
+  }
+
+  /**
+   * Changes the options. Another order takes time in proportion to the number of jobs, and other
+   * rules for groups to the number of groups.
+   */
+  public void options(QueueOptions changed) {
+    boolean reorders = changed.order() != options.order();
+    options = changed;
+    deadLetterKey = changed.deadLetterKey();
+    linkedHash = hash(deadLetterKey);
+    history.limit(changed);
+    jobs.options(changed);
+    if (reorders) {
+      QueueValue reordered = copy();
+      jobs = reordered.jobs;
+      history = reordered.history;
+      repeats = reordered.repeats;
+      jobs.sort();
+    }
+  }
+
+  /** Whether a put has created the queue, and Q.CREATE has not set its options since. */
+  public boolean isImplicit() {
+    return implicit;
+  }
+
+  /** Notes that Q.CREATE has set the options: the queue exists until it is deleted. */
+  public void create() {
+    implicit = false;
+  }
+
+  public QueueStats totals() {
+    return totals;
+  }
+
+  public int count(JobState state) {
+    return jobs.count(state);
+  }
+
+  /**
+   * The tick since which a job has waited for a worker, the longest of all. Long.MAX_VALUE if none
+   * is ready, or if that job is a dead letter, which waits for a person.
+   */
+  public long readySince() {
+    QueueJob oldest = jobs.oldestReady();
+    return oldest != null && oldest.origin() != null ? Long.MAX_VALUE : jobs.readySince();
+  }
+
+  /** The number of ready and delayed jobs. */
+  public int waiting() {
+    return count(JobState.READY) + count(JobState.DELAYED);
+  }
+
+  /** The number of jobs that are neither done nor dead. */
+  public int unfinished() {
+    return waiting() + count(JobState.LEASED) + count(JobState.SUSPENDED);
+  }
+
+  /**
+   * Whether {@code more} jobs fit into {@code maxSize}. Jobs that were put with a delay count once
+   * it is over: those of next month must not refuse today's.
+   */
+  public boolean fits(long more) {
+    return options.maxSize() == 0 || waiting() - jobs.scheduled() + more <= options.maxSize();
+  }
+
+  public boolean isPaused() {
+    return paused;
+  }
+
+  public boolean isShutDown() {
+    return shutDown;
+  }
+
+  /** Whether the queue was shut down immediately: returning jobs are dropped. */
+  public boolean isEmptied() {
+    return emptied;
+  }
+
+  /** Whether the queue is shut down, and has no jobs left to take. */
+  public boolean isDrained() {
+    return shutDown && waiting() + count(JobState.SUSPENDED) == 0;
+  }
+
+  /** Whether the queue is shut down, and no job is left that it could ever deliver. */
+  public boolean isClosed() {
+    return emptied || (shutDown && unfinished() + count(JobState.DEAD) == 0);
+  }
+
+  /** Whether a job can be taken. */
+  public boolean canGet() {
+    return !paused && first() != null && !isThrottled() && !isFull();
+  }
+
+  private boolean isFull() {
+    long max = options.value(QueueOption.MAXLEASED);
+    return max > 0 && count(JobState.LEASED) >= max;
+  }
+
+  /** Why no ready job can be taken; null if one can, or there is none. */
+  public @Nullable WaitReason waitsFor() {
+    if (count(JobState.READY) == 0 || canGet()) {
+      return null;
+    } else if (paused) {
+      return WaitReason.PAUSE;
+    } else if (isThrottled()) {
+      return WaitReason.RATE;
+    } else if (isFull()) {
+      return WaitReason.LEASE;
+    }
+    return jobs.oldestReady() == null ? WaitReason.GROUP : WaitReason.ISOLATION;
+  }
+
+  /** The next job to take, or else the oldest that is held back; null if no job is ready. */
+  public @Nullable QueueJob firstReady() {
+    QueueJob first = first() == null ? jobs.oldestReady() : first();
+    JobGroups groups = jobs.groupsIfAny();
+    return first != null || groups == null ? first : groups.oldestInLine();
+  }
+
+  /** Whether MAXLEASED and GROUPLEASED allow that a late consumer keeps a job leased. */
+  public boolean hasRoomToLease(QueueJob job) {
+    JobGroup group = job.group();
+    return job.state == JobState.LEASED || !(isFull() || (group != null && group.isFull(options)));
+  }
+
+  /** Whether RATE allows no delivery, as of the last {@link #slideRate}. */
+  public boolean isThrottled() {
+    return rates != null && rates.isFull(options);
+  }
+
+  /** Moves the window of RATE to a tick. */
+  public void slideRate(long now) {
+    if (rates != null) {
+      rates.slide(options, now);
+    }
+  }
+
+  /** The tick from which GROUPRATE allows the delivery of a job; 0 if it does now. */
+  public long groupFreeAt(QueueJob job, long now) {
+    Slice group = rates == null ? null : job.group(text);
+    return group == null ? 0 : rates().groupFreeAt(options, group, now);
+  }
+
+  /** Delays a job at the wish of its last consumer. It keeps its turn in its group. */
+  public void postpone(QueueJob job, long until, long now) {
+    jobs.unlink(job);
+    job.throttled = true;
+    jobs.timed(job, JobState.DELAYED, until, now);
+  }
+
+  RateLimits rates() {
+    if (rates == null) {
+      rates = new RateLimits();
+    }
+    return rates;
+  }
+
+  /** Returns the consumer of a name, which gets a job at a tick. */
+  public QueueConsumer consumer(Slice name, long now) {
+    return jobs.consumers().named(name, now);
+  }
+
+  /** Visits the consumers that hold a lease, and the last ones that have held one. */
+  public void forEachConsumer(Consumer<QueueConsumer> visitor) {
+    jobs.forEachConsumer(visitor);
+  }
+
+  /** The tick of the last delivery to a worker that renews its leases and holds some; else 0. */
+  public long lastDeliveryToBusyWorker() {
+    long[] last = {0};
+    jobs.forEachConsumer(
+        each -> last[0] = each.renews && each.leased > 0 ? Math.max(last[0], each.due) : last[0]);
+    return last[0];
+  }
+
+  /** Pauses the queue indefinitely, or resumes it. */
+  public void pause(boolean on) {
+    paused = on;
+    pauseEnd = 0;
+  }
+
+  /** Pauses the queue until a tick, unless it is paused for longer already. */
+  public void pauseUntil(long end) {
+    if (!paused || pauseEnd != 0) {
+      pauseEnd = Math.max(pauseEnd, end);
+    }
+    paused = true;
+  }
+
+  /** The tick at which the pause ends; 0 if it has no end, or the queue is not paused. */
+  public long pauseEnd() {
+    return pauseEnd;
+  }
+
+  void restorePauseEnd(long end) {
+    pauseEnd = paused ? end : 0;
+  }
+
+  // ---- groups
+
+  /** Returns the group of a name; null if it has no jobs, and is neither paused nor throttled. */
+  public @Nullable JobGroup group(Slice name) {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? null : groups.find(name);
+  }
+
+  public int countGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.size();
+  }
+
+  public int countPausedGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.paused();
+  }
+
+  /** The number of groups that a dead job holds. */
+  public int countHeldGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null || !options.holdsGroups() ? 0 : groups.withDead();
+  }
+
+  /** As {@link #scan}, for the groups. */
+  public long scanGroups(long cursor, Consumer<JobGroup> visitor) {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.scan(cursor, visitor);
+  }
+
+  /** Whether a job holds up its group while it is dead. It then stays in this queue. */
+  public boolean holdsGroupIfDead(QueueJob job) {
+    return options.holdsGroups() && job.member() != null;
+  }
+
+  /**
+   * Pauses a group, also one without jobs, unless it is paused for longer already.
+   *
+   * @param end a tick; 0 for no end
+   */
+  public void pauseGroup(Slice name, long end) {
+    JobGroup group = jobs.groups().named(name);
+    long former = group.hold == null ? 0 : group.hold.pauseEnd;
+    jobs.groups().pause(group, end == 0 ? GroupHold.NO_END : Math.max(former, end));
+  }
+
+  public void resumeGroup(Slice name) {
+    JobGroup group = group(name);
+    if (group != null) {
+      jobs.groups().pause(group, 0);
+    }
+  }
+
+  /** Lets a group wait for its rate limit until a tick; 0 ends the wait. */
+  public void throttleGroup(Slice name, long end) {
+    jobs.groups().throttle(jobs.groups().named(name), end);
+  }
+
+  // ---- jobs
+
+  /** Returns the job with this id, or null. */
+  public @Nullable QueueJob find(Slice id) {
+    return jobs.find(id);
+  }
+
+  /**
+   * Visits the jobs in a state: ready ones in the order of taking, but those that have lost a lease
+   * or wait for their group after the others; delayed and leased ones by time, dead ones by time of
+   * death. The time is proportional to {@code start} and {@code count}; for delayed and leased
+   * jobs, to the total number of both.
+   *
+   * @param start the number of jobs to skip
+   */
+  public void forEach(JobState state, long start, long count, Consumer<QueueJob> visitor) {
+    jobs.forEach(state, start, count, visitor);
+  }
+
+  /**
+   * Whether a job with this id is ready, delayed or leased, or was put so recently that it counts
+   * as a duplicate. The id of a dead job is free.
+   */
+  public boolean isTaken(Slice id, long now) {
+    return isUnfinished(id) || (jobs.find(id) == null && history.knows(id, now));
+  }
+
+  /** Whether a job with this id is ready, delayed or leased. */
+  public boolean isUnfinished(Slice id) {
+    QueueJob job = jobs.find(id);
+    return job != null && job.state != JobState.DEAD;
+  }
+
+  /** The next job to take, or null; also while the queue is paused. */
+  public @Nullable QueueJob first() {
+    return jobs.first();
+  }
+
+  /**
+   * Sets or clears a temporary mark. Returns false if it was set already. The caller must clear its
+   * marks.
+   */
+  public boolean mark(QueueJob job, boolean on) {
+    boolean changes = job.marked != on;
+    job.marked = on;
+    return changes;
+  }
+
+  /** The next job to take, which must exist. */
+  public QueueJob next() {
+    QueueJob job = first();
+    if (job == null) {
+      throw new IllegalStateException("there is no ready job");
+    }
+    return job;
+  }
+
+  /** The repeating jobs. */
+  public RepeatingJobRegistry repeats() {
+    return repeats;
+  }
+
+  /** Counts times of a repeating job at which no job was run. */
+  public void skip(RepeatingJob repeat, long times) {
+    repeats.countSkipped(repeat, times);
+    totals.skipped += times;
+  }
+
+  /** The finished jobs, results and tokens. */
+  public JobHistory history() {
+    return history;
+  }
+
+  /** The steps, parents and children of the jobs. */
+  public QueueFlows flows() {
+    return jobs.flows();
+  }
+
+  /** Whether other queues have yet to learn of the end of a parent or a child. */
+  public boolean hasFlowWork() {
+    return jobs.flows != null && jobs.flows.hasWork();
+  }
+
+  QueueJobs jobs() {
+    return jobs;
+  }
+
+  // ---- dead jobs
+
+  /** The key of the queue for dead jobs; empty if they stay. Must not be changed. */
+  public byte[] deadLetterKey() {
+    return deadLetterKey;
+  }
+
+  @Override
+  public long linkedHash() {
+    return jobs.flows == null ? linkedHash : QueueFlows.merge(linkedHash, jobs.flows.linkedHash());
+  }
+
+  @Override
+  public void forEachLink(LinkVisitor visitor) {
+    if (deadLetterKey.length > 0) {
+      visitor.link(Slice.of(deadLetterKey), false);
+    }
+    if (jobs.flows != null) {
+      jobs.flows.forEachLink(visitor);
+    }
+    LetterCounts letters = jobs.letters();
+    if (letters != null) {
+      for (String key : letters.origins()) {
+        visitor.link(Slice.of(key.getBytes(StandardCharsets.ISO_8859_1)), false);
+      }
+    }
+  }
+
+  /** The number of jobs, in any state, that are dead letters of other queues. */
+  public int letters() {
+    LetterCounts letters = jobs.letters();
+    return letters == null ? 0 : letters.total();
+  }
+
+  /** The number of the {@link #letters} that come from a key. */
+  public int lettersFrom(Slice origin) {
+    LetterCounts letters = jobs.letters();
+    return letters == null ? 0 : letters.from(origin.toString());
+  }
+
+  /**
+   * The dead job that is to be deleted next, since there are too many, or it has been dead for too
+   * long; null if there is none.
+   */
+  public @Nullable QueueJob surplus(long now) {
+    return nextDeadDue() <= now ? jobs.firstDead() : null;
+  }
+
+  private long nextDeadDue() {
+    long max = options.value(QueueOption.MAXDEAD);
+    if (max > 0 && count(JobState.DEAD) > max) {
+      return 0;
+    }
+    long age = options.value(QueueOption.DEADAGE);
+    QueueJob first = age == 0 ? null : jobs.firstDead();
+    return first == null ? Long.MAX_VALUE : QueueJobs.diedAt(first) + age;
+  }
+
+  // ---- time
+
+  /**
+   * The time of the next timed action in ticks, or an earlier one; Long.MAX_VALUE if there is none.
+   */
+  @Override
+  public long nextDue() {
+    if (hasFlowWork()) {
+      return 0;
+    }
+    long next =
+        Math.min(
+            Math.min(jobs.nextDue(), history.nextDue()), Math.min(nextDeadDue(), nextIdleCheck()));
+    next = pauseEnd == 0 ? next : Math.min(next, pauseEnd);
+    return rates == null ? next : Math.min(next, rates.nextDue(options));
+  }
+
+  @Override
+  public long lastTick() {
+    return Math.max(
+        lastDelivery / QueueJob.DELIVERIES_PER_MILLI, rates == null ? 0 : rates.lastTick());
+  }
+
+  /**
+   * Collects the due jobs for {@link #pollDue}.
+   *
+   * @param max the maximum amount of work
+   * @return the work done; if it is less than {@code max}, all due jobs are collected
+   */
+  public int turn(long now, int max) {
+    int n = history.expire(now, max);
+    n += rates == null ? 0 : rates.expire(now, max - n);
+    return n + jobs.turn(now, max - n);
+  }
+
+  /**
+   * Removes and returns the next job whose delay or lease has ended, or the next other timer that
+   * is due.
+   */
+  public @Nullable QueueNode pollDue() {
+    return jobs.pollDue();
+  }
+
+  /**
+   * Lets the next job that has lost a lease be delivered, if it has waited for this tick. Returns
+   * whether it has.
+   */
+  public boolean endSpacing(long now) {
+    return jobs.endSpacing(now);
+  }
+
+  /** Schedules a node of {@link #pollDue} again, unless it is in a list already. */
+  public void reschedule(QueueNode node, long due, long now) {
+    jobs.reschedule(node, due, now);
+  }
+
+  private long nextIdleCheck() {
+    return options.value(QueueOption.IDLE) == 0 ? Long.MAX_VALUE : idleCheck;
+  }
+
+  /**
+   * Whether the queue is empty, without results, pauses and repeating jobs, and has not been used
+   * for as long as IDLE says. To be called at {@link #nextDue}: it compares the use since the last
+   * check.
+   */
+  public boolean isIdle(long now) {
+    if (nextIdleCheck() > now) {
+      return false;
+    }
+    boolean unused = idleCheck > 0 && activity == totals.activity();
+    activity = totals.activity();
+    idleCheck = now + options.value(QueueOption.IDLE);
+    return unused
+        && !paused
+        && countPausedGroups() == 0
+        && unfinished() == 0
+        && count(JobState.DEAD) == 0
+        && !history.isNeeded()
+        && (rates == null || rates.isEmpty())
+        && repeats.isEmpty()
+        && !hasFlowWork();
+  }
+
+  // ---- putting jobs
+
+  /**
+   * Puts a job. A dead one with its id is dropped, and passes on its turn if it holds its group. A
+   * ready, delayed or suspended one is {@linkplain #replace changed} into this job, and a leased
+   * one gets it as its successor.
+   *
+   * @param id null for the next free number
+   * @param priority ignored unless this is a priority queue
+   * @param due the time in ticks at which the job becomes ready; 0: at once
+   * @param millis the wall-clock time
+   */
+  public QueueJob put(
+      @Nullable Slice id, Slice payload, long priority, long due, long now, long millis) {
+    if (id != null && options().dedup() > 0) {
+      remember(id, now + options().dedup());
+    }
+    QueueJob old = id == null ? null : jobs.find(id);
+    if (old != null && old.state == JobState.LEASED) {
+      QueueJob former = old.successor();
+      totals.put += former == null ? 1 : 0;
+      long putAt = former == null ? millis : former.putAt();
+      return jobs.succeed(old, QueueJob.record(old.id(text), payload, putAt), priority, due);
+    }
+    if (old != null && old.state != JobState.DEAD) {
+      jobs.clearPutOptions(old);
+      replace(old, payload, priority, due, now);
+      return old;
+    }
+    Slice heldGroup = old != null && holdsGroupIfDead(old) ? old.group(new Slice()) : null;
+    if (old != null) {
+      jobs.remove(old, JobOutcome.DISCARDED);
+    }
+    Slice free = id == null ? nextId() : id;
+    history.forget(free); // of an earlier job
+    totals.put++;
+    QueueJob job = jobs.add(QueueJob.record(free, payload, millis), priority);
+    if (heldGroup != null) {
+      jobs.inheritTurn(job, heldGroup);
+    }
+    jobs.placeInTurn(job, due, now);
+    return job;
+  }
+
+  /**
+   * Changes a ready or delayed job. It keeps its deliveries, errors and isolation, and the turn in
+   * its group if it has it. A ready one keeps its place, unless its priority is new or it is
+   * delayed.
+   *
+   * @param due the time in ticks at which the job becomes ready; 0: at once
+   */
+  public void replace(QueueJob job, Slice payload, long priority, long due, long now) {
+    jobs.replace(job, payload, priority, due, now);
+  }
+
+  /** Changes the payload of a job that is not leased. A late consumer can no longer end it. */
+  public void payload(QueueJob job, Slice payload) {
+    jobs.payload(job, payload);
+  }
+
+  /** The last number used as an id. */
+  public long lastId() {
+    return lastId;
+  }
+
+  /** Sets the last number used as an id. */
+  public void lastId(long id) {
+    lastId = id;
+  }
+
+  void remember(Slice id, long until) {
+    history.remember(id, until);
+  }
+
+  private Slice nextId() {
+    lastId = jobs.nextFreeId(lastId);
+    return text.number(lastId);
+  }
+
+  // ---- changing the state of jobs
+
+  /**
+   * The number for the next lease, unique within the queue. It contains the time, and so grows also
+   * from one queue of a key to the next.
+   */
+  public long nextDelivery(long now) {
+    long next = lastDelivery < QueueJob.MAX_DELIVERY ? lastDelivery + 1 : 1;
+    return Math.max(next, now * QueueJob.DELIVERIES_PER_MILLI);
+  }
+
+  /**
+   * Notes the consumer of a ready job that is about to be leased or taken, and counts the delivery
+   * for the rate limits.
+   *
+   * @param tick the first one that begins after the delivery, or with it
+   */
+  public void deliver(QueueJob job, QueueConsumer consumer, long tick) {
+    jobs.beforeChange(job);
+    job.consumer = consumer;
+    if (job.progress().reports() > 0) {
+      jobs.progress(job, job.progress().next(0, ""));
+    }
+    if (options.value(QueueOption.RATE) > 0 || options.value(QueueOption.GROUPRATE) > 0) {
+      rates().count(options, job, tick);
+    }
+  }
+
+  /** Leases a ready job until a time. */
+  public void lease(QueueJob job, long until, long now) {
+    lease(job, nextDelivery(now), until, now);
+  }
+
+  /** Leases a ready job again while replaying the effects of {@link #lease}. */
+  public void lease(QueueJob job, long delivery, long until, long now) {
+    jobs.unlink(job);
+    lastDelivery = delivery;
+    job.delivery = delivery;
+    job.countDeliveries(1);
+    totals.delivered++;
+    jobs.timed(job, JobState.LEASED, until, now);
+  }
+
+  /**
+   * Leases a job again to the consumer of its last delivery, whose lease had ended. That counts as
+   * a failure no longer.
+   */
+  public void resume(QueueJob job, long now) {
+    if (job.state != JobState.LEASED) {
+      totals.expired--;
+      List<JobAttempt> attempts = job.attempts();
+      jobs.attempts(job, attempts.subList(0, Math.max(0, attempts.size() - 1)));
+      totals.dead -= job.state == JobState.DEAD ? 1 : 0;
+      extend(job, now, now);
+      jobs.isolate(job, JobIsolation.NONE); // its consumer lives
+      job.deliveries = Math.max(1, job.deliveries); // Q.RETRY may have reset them
+    }
+  }
+
+  /** Takes a ready job and completes it. */
+  public void take(QueueJob job) {
+    jobs.beforeChange(job);
+    job.delivery = 0;
+    job.countDeliveries(1);
+    totals.delivered++;
+    totals.done++;
+    jobs.remove(job, JobOutcome.DONE);
+  }
+
+  /**
+   * The time at which a lease must end that is extended: TIMELIMIT after the delivery, or at the
+   * end of the lease that the job has already.
+   *
+   * @param begin the tick from which the delivery counts
+   */
+  public long latestEnd(QueueJob job, long begin) {
+    long limit = timeLimit(job);
+    long end = limit == 0 ? Long.MAX_VALUE : begin + limit;
+    return job.state == JobState.LEASED ? Math.max(end, job.due) : end;
+  }
+
+  /** The maximum duration of a delivery of a job, in milliseconds; 0 for no limit. */
+  public long timeLimit(QueueJob job) {
+    long own = ownLimits(job).timeLimit();
+    return own > 0 ? own : options.value(QueueOption.TIMELIMIT);
+  }
+
+  private long maxDeliveries(QueueJob job) {
+    long own = ownLimits(job).maxDeliveries();
+    return own > 0 ? own : options.maxDeliveries();
+  }
+
+  /** A dead letter keeps its limits only for its return to the queue that it comes from. */
+  private static JobLimits ownLimits(QueueJob job) {
+    return job.origin() == null ? job.limits() : JobLimits.NONE;
+  }
+
+  /** Changes the end of a job's lease. */
+  public void extend(QueueJob job, long until, long now) {
+    jobs.unlink(job);
+    jobs.timed(job, JobState.LEASED, until, now);
+  }
+
+  /** Completes a leased job. */
+  public void done(QueueJob job) {
+    totals.done++;
+    jobs.remove(job, JobOutcome.DONE);
+  }
+
+  /** Keeps the result of a job that is done until a time, unless a successor has its id now. */
+  public void result(Slice id, Slice result, long until) {
+    if (jobs.flows != null) {
+      jobs.flows.result(id, result);
+    }
+    if (options().results() > 0 && jobs.find(id) == null) {
+      history.result(id, result, until);
+      history.limit(options);
+    }
+  }
+
+  /** Points {@code into} at a job's result; null if there is none. */
+  public @Nullable Slice result(Slice id, long now, Slice into) {
+    return history.result(id, now, into);
+  }
+
+  /** Keeps the facts of a job that is about to leave the queue, as long as RESULTS says. */
+  public void finish(QueueJob job, JobOutcome outcome, long now) {
+    history.finish(job, outcome, now, now + options.results());
+    history.limit(options);
+  }
+
+  /** Returns a finished job, or null. A job of the queue may have its id by now. */
+  public @Nullable FinishedJob finished(Slice id, long now) {
+    return history.finished(id, now);
+  }
+
+  /** The numbers of finished jobs, by the ordinal of their {@link JobOutcome}. */
+  public int[] countOutcomes(long now) {
+    return history.countOutcomes(now);
+  }
+
+  /** Visits finished jobs, the newest first, after skipping {@code start} of them. */
+  public void forEachFinished(long start, long count, long now, Consumer<FinishedJob> visitor) {
+    history.forEachFinished(start, count, now, visitor);
+  }
+
+  /**
+   * Visits the jobs of one step of a scan, in no order.
+   *
+   * @param cursor 0 to begin, then the result of the last call
+   * @return the next cursor; 0 when the scan is complete
+   */
+  public long scan(long cursor, Consumer<QueueJob> visitor) {
+    return jobs.scan(cursor, visitor);
+  }
+
+  /** As {@link #scan}, for the finished jobs. */
+  public long scanFinished(long cursor, long now, Consumer<FinishedJob> visitor) {
+    return history.scanFinished(cursor, now, visitor);
+  }
+
+  /** The id of the oldest finished job, or null. */
+  public @Nullable Slice oldestFinished() {
+    return history.oldestFinished();
+  }
+
+  /** Forgets a finished job, but not its result. */
+  public void forgetFinished(Slice id) {
+    history.forgetFinished(id);
+  }
+
+  /** Adds the current delivery of a job, which fails at a tick, to its attempts. */
+  public void failedAttempt(QueueJob job, long now, Slice error) {
+    List<JobAttempt> attempts = job.attempts();
+    attempts.add(JobAttempt.failed(job, now, error));
+    jobs.attempts(job, attempts);
+  }
+
+  /** Sets the progress of a job. */
+  public void progress(QueueJob job, int percent, Slice message) {
+    jobs.progress(job, job.progress().next(percent, message.toString()));
+  }
+
+  /** Counts a delivery that has failed, or whose lease has ended, which isolates the job. */
+  public void fail(QueueJob job, boolean leaseEnded) {
+    totals.countFailure(leaseEnded);
+    jobs.clearExpiry(job);
+    jobs.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
+    if (!leaseEnded) {
+      jobs.beforeChange(job);
+      job.delivery = 0;
+    }
+  }
+
+  private JobIsolation isolationAfterLoss(QueueJob job) {
+    if (options.value(QueueOption.ISOLATE) == 0) {
+      return JobIsolation.NONE;
+    }
+    boolean hasOneLeft = job.deliveries + 1L == maxDeliveries(job);
+    return job.isSuspect() || hasOneLeft ? JobIsolation.ALONE : JobIsolation.SPACED;
+  }
+
+  /** Sets the message of a job's last failure; null if there is none. */
+  public void error(QueueJob job, byte @Nullable [] error) {
+    jobs.error(job, error);
+  }
+
+  /**
+   * Sets an optional attribute of a job.
+   *
+   * @throws IllegalArgumentException if the value is invalid
+   */
+  public void attribute(QueueJob job, JobAttribute attribute, Slice value) {
+    jobs.attribute(job, attribute, value);
+  }
+
+  /** Whether a job has reached the maximum number of deliveries. */
+  public boolean isSpent(QueueJob job) {
+    return maxDeliveries(job) > 0 && job.deliveries >= maxDeliveries(job);
+  }
+
+  /** As {@link #isSpent} after {@link #resume}, which counts at least one delivery. */
+  public boolean isSpentIfHeld(QueueJob job) {
+    return isSpent(job) || maxDeliveries(job) == 1;
+  }
+
+  /** Returns a job to the end of the queue, now or at a later time. See {@link #drops}. */
+  public void requeue(QueueJob job, long readyAt, long now) {
+    delay(job, readyAt > now ? readyAt : 0, now);
+  }
+
+  /**
+   * Delays a job until a time, or until that of its successor if that is later. If the time has
+   * passed, the job soon becomes ready. See {@link #drops}.
+   *
+   * @param readyAt 0 for no delay
+   */
+  public void delay(QueueJob job, long readyAt, long now) {
+    if (!drops(job)) {
+      long due = Math.max(readyAt, jobs.absorbSuccessor(job));
+      jobs.unlink(job);
+      jobs.place(job, due, now);
+    }
+  }
+
+  /**
+   * Drops a job that returns from a consumer, if the queue was shut down immediately, or if its
+   * successor starts afresh. Any other successor is merged into the job.
+   */
+  private boolean drops(QueueJob job) {
+    QueueJob successor = job.successor();
+    if (emptied) {
+      totals.done++;
+      jobs.remove(job, JobOutcome.CANCELLED);
+    } else if (successor != null && successor.resets) {
+      jobs.remove(job, JobOutcome.CANCELLED);
+    }
+    return job.ended;
+  }
+
+  /**
+   * Returns a leased job to the head of the queue without counting the delivery. See {@link
+   * #drops}.
+   */
+  public void release(QueueJob job) {
+    jobs.beforeChange(job);
+    job.delivery = 0;
+    job.countDeliveries(-1);
+    totals.delivered--;
+    if (drops(job)) {
+      return;
+    }
+    long due = jobs.absorbSuccessor(job);
+    if (due == 0) {
+      jobs.unlink(job);
+      jobs.readyFirst(job);
+    } else {
+      postpone(job, due, 0);
+    }
+  }
+
+  /**
+   * Restores a job that {@link #take} has removed. Returns null if it has no place any more.
+   *
+   * @param group empty for none
+   */
+  public @Nullable QueueJob restoreTaken(
+      Slice id, Slice payload, int deliveries, long priority, long millis, Slice group) {
+    totals.delivered--;
+    totals.done--;
+    if (jobs.find(id) != null || emptied) {
+      return null; // a new job with this id was put meanwhile
+    }
+    history.forgetFinished(id);
+    QueueJob job = jobs.add(QueueJob.record(id, payload, millis), priority);
+    job.deliveries = deliveries;
+    if (!group.isEmpty()) {
+      jobs.inheritTurn(job, group);
+    }
+    jobs.readyFirst(job);
+    return job;
+  }
+
+  /** Makes a job dead and keeps it; or drops it if it has a successor, which needs the id. */
+  public void bury(QueueJob job, long now) {
+    totals.dead++;
+    QueueJob successor = job.successor();
+    if (successor == null) {
+      jobs.unlink(job);
+      jobs.dead(job, now);
+      return;
+    }
+    Slice heldGroup = holdsGroupIfDead(job) ? job.group(new Slice()) : null;
+    if (heldGroup != null) {
+      jobs.beforeChange(job);
+      jobs.inheritTurn(successor, heldGroup);
+    }
+    jobs.remove(job, JobOutcome.DISCARDED);
+  }
+
+  /** Removes a dead letter that goes back to the queue that it comes from. */
+  public void sendBack(QueueJob letter) {
+    forgetId(letter);
+    jobs.remove(letter, JobOutcome.MOVED);
+  }
+
+  /** Removes a dead job that moves to the dead-letter queue. */
+  public void removeDead(QueueJob job) {
+    totals.dead++;
+    forgetId(job);
+    jobs.remove(job, JobOutcome.MOVED);
+  }
+
+  /** Removes a job in any state with its successor, and frees the id. */
+  public void cancel(QueueJob job) {
+    jobs.dropSuccessor(job);
+    forgetId(job);
+    jobs.remove(job, JobOutcome.CANCELLED);
+  }
+
+  /** Frees the id of a job that was not done; but its successor keeps it. */
+  private void forgetId(QueueJob job) {
+    if (job.successor() == null) {
+      history.forgetId(job.id(text));
+    }
+  }
+
+  /** Removes a job, or the successor of one, whose TTL has expired. */
+  public void dropStale(QueueJob job) {
+    totals.stale++;
+    QueueJob leased = jobs.find(job.id(text));
+    if (leased == null || leased == job) {
+      cancel(job);
+    } else {
+      jobs.dropSuccessor(leased);
+    }
+  }
+
+  /** Deletes a dead job for its age, or since there are too many. */
+  public void discard(QueueJob job) {
+    totals.discarded++;
+    cancel(job);
+  }
+
+  /** Makes a dead, delayed or sleeping job ready. The deliveries of a dead one are reset. */
+  public void retry(QueueJob job, long now) {
+    jobs.unlink(job);
+    if (job.state == JobState.DEAD) {
+      job.deliveries = 0;
+      if (job.hasFlow()) {
+        flows().retry(job);
+      }
+    }
+    jobs.ready(job, now);
+  }
+
+  /**
+   * Shuts the queue down: no more jobs can be put.
+   *
+   * @param immediately whether to drop the ready, delayed and suspended jobs, and count them as
+   *     done
+   * @param visitor receives the dropped jobs
+   */
+  public void shutDown(boolean immediately, Consumer<QueueJob> visitor) {
+    shutDown = true;
+    repeats.clear();
+    if (immediately) {
+      emptied = true;
+      jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, jobs::dropSuccessor);
+      totals.done += purge(JobState.READY, null, visitor) + purge(JobState.DELAYED, null, visitor);
+      totals.done += purge(JobState.SUSPENDED, null, visitor);
+    }
+  }
+
+  /**
+   * Removes all jobs in a state, frees their ids, and passes them to {@code visitor}. Returns their
+   * number, including the successors in that state, whose ids stay with their leased jobs.
+   *
+   * @param group the name of the group whose jobs are removed; null for all jobs
+   */
+  public int purge(JobState state, @Nullable Slice group, Consumer<QueueJob> visitor) {
+    Consumer<QueueJob> removed =
+        job -> {
+          forgetId(job);
+          visitor.accept(job);
+        };
+    int successors = jobs.purgeSuccessors(state, group);
+    if (group == null) {
+      return successors + jobs.purge(state, removed);
+    }
+    JobGroup found = group(group);
+    return successors + (found == null ? 0 : jobs.purge(state, found, removed));
+  }
+
+  // ---- the whole queue
+
+  /** The order. */
+  @Override
+  public String encoding() {
+    return options.order().name().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public long bytes() {
+    return OBJECT_BYTES
+        + options().deadLetterBytes()
+        + jobs.bytes()
+        + repeats.bytes()
+        + (rates == null ? 0 : rates.bytes())
+        + history.bytes();
+  }
+
+  /**
+   * Whether the queue was created implicitly and never used. Other queues exist until they are
+   * deleted.
+   */
+  @Override
+  public boolean isEmpty() {
+    return implicit && totals.put == 0 && repeats.isEmpty();
+  }
+
+  private int flags() {
+    return (paused ? QueueVisitor.PAUSED : 0)
+        | (shutDown ? QueueVisitor.SHUT_DOWN : 0)
+        | (emptied ? QueueVisitor.EMPTIED : 0)
+        | (implicit ? QueueVisitor.IMPLICIT : 0);
+  }
+
+  /**
+   * Begins to pass the whole contents to a visitor in steps. Options and counters come at once, the
+   * rest in no order.
+   */
+  public SnapshotIterator walk(QueueVisitor image) {
+    showHead(image, flags() | QueueVisitor.UNORDERED);
+    return QueueSnapshotIterator.of(jobs, history, repeats, rates, image);
+  }
+
+  @Override
+  public void moved() {
+    jobs.moved();
+    history.moved();
+    repeats.moved();
+    if (rates != null) {
+      rates.moved();
+    }
+  }
+
+  /** Passes the whole contents to a visitor. */
+  public void show(QueueVisitor image) {
+    showHead(image, flags());
+    jobs.show(image);
+    history.show(image);
+    repeats.show(image);
+    if (rates != null) {
+      rates.show(image);
+    }
+    image.end();
+  }
+
+  private void showHead(QueueVisitor image, int flags) {
+    image.queue(options, lastId, lastDelivery, flags, totals.all());
+    if (pauseEnd != 0) {
+      image.entry(QueueEntry.PAUSE_END, new Slice(), new Slice(), pauseEnd);
+    }
+    if (jobs.flows != null) {
+      jobs.flows.show(image);
+    }
+  }
+
+  void restore(long lastId, long lastDelivery, int flags) {
+    this.lastId = lastId;
+    this.lastDelivery = lastDelivery;
+    paused = (flags & QueueVisitor.PAUSED) != 0;
+    shutDown = (flags & QueueVisitor.SHUT_DOWN) != 0;
+    emptied = (flags & QueueVisitor.EMPTIED) != 0;
+    implicit = (flags & QueueVisitor.IMPLICIT) != 0;
+  }
+
+  /** Orders the contents that came in no order. */
+  void sort() {
+    jobs.sort();
+    history.sort();
+    if (rates != null) {
+      rates.sort();
+    }
+  }
+
+  /** Returns an independent copy, including leases. */
+  @Override
+  public QueueValue copy() {
+    return QueueBuilder.copy(this);
+  }
+
+  @Override
+  public Value shifted(TimeShift shift) {
+    ShiftedQueueBuilder builder = new ShiftedQueueBuilder(shift);
+    show(builder);
+    return builder.build();
+  }
+}

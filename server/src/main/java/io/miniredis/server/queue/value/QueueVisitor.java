@@ -1,0 +1,55 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Receives the whole contents of a queue: first the options; then jobs, recent ids, results and
+ * repeating jobs. Times are in ticks. Slices are valid during the call only.
+ */
+public interface QueueVisitor {
+  /** Bits of {@code flags}. */
+  int PAUSED = 1;
+
+  int SHUT_DOWN = 2;
+  int EMPTIED = 4;
+  int IMPLICIT = 8;
+
+  /** Everything after the options comes in no order. */
+  int UNORDERED = 16;
+
+  /**
+   * @param lastId the last number used as an id
+   * @param lastDelivery the number of the last lease
+   * @param totals the counters of {@link QueueStats}
+   */
+  void queue(QueueOptions options, long lastId, long lastDelivery, int flags, long[] totals);
+
+  /**
+   * A job, valid during the call. One with the id of a leased job is its successor, and comes after
+   * it.
+   */
+  void job(QueueJob job);
+
+  /** An optional attribute of the job that came last; its error, if any, came with it. */
+  void attribute(JobAttribute attribute, Slice value);
+
+  /** An id that counts as a duplicate until a time. */
+  void remembered(Slice id, long until);
+
+  /** A result that is kept until a time. */
+  void result(Slice id, Slice result, long until);
+
+  /** An entry that is kept for a time. */
+  void entry(QueueEntry kind, Slice key, Slice value, long time);
+
+  /**
+   * A repeating job.
+   *
+   * @param at the next time, in milliseconds since the epoch
+   * @param pending the id of its current job, or empty
+   */
+  void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending);
+
+  /** The end of the contents. */
+  default void end() {}
+}

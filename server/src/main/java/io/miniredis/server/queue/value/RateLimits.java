@@ -1,0 +1,176 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.ByteArrayViews;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+
+/**
+ * The recent deliveries of a queue and of its groups, for RATE and GROUPRATE. Each limit is a
+ * sliding log, so no window of its length has more deliveries than it allows.
+ *
+ * <p>A delivery counts from the next full tick on, since its own has partly passed. The queue's
+ * window moves only in {@link #slide}: whether a job can be taken then depends on no clock.
+ */
+final class RateLimits {
+  /** The deliveries of one tick. */
+  private static final class Burst {
+    static final int BYTES = 24 + 8; // with its share of the array
+
+    final long tick;
+    long count;
+
+    Burst(long tick) {
+      this.tick = tick;
+    }
+  }
+
+  private final ArrayDeque<Burst> bursts = new ArrayDeque<>(0);
+  private long total;
+
+  /** By name: the ages of the group's deliveries at the entry's expiry, the oldest first. */
+  private final RecentIds groups = new RecentIds();
+
+  long bytes() {
+    return 80 + (long) Burst.BYTES * bursts.size() + groups.bytes();
+  }
+
+  boolean isEmpty() {
+    return bursts.isEmpty() && groups.isEmpty();
+  }
+
+  /** Whether the queue's window was full at the last {@link #slide}. */
+  boolean isFull(QueueOptions options) {
+    long limit = options.value(QueueOption.RATE);
+    return limit > 0 && total >= limit;
+  }
+
+  /** Forgets the deliveries of the queue that have left its window. */
+  void slide(QueueOptions options, long now) {
+    while (nextSlide(options) <= now) {
+      total -= bursts.remove().count;
+    }
+  }
+
+  private long nextSlide(QueueOptions options) {
+    Burst first = bursts.peek();
+    return first == null ? Long.MAX_VALUE : first.tick + options.value(QueueOption.RATEWINDOW);
+  }
+
+  /** The tick from which a group may have a delivery; 0 if it may now. */
+  long groupFreeAt(QueueOptions options, Slice group, long now) {
+    long limit = options.value(QueueOption.GROUPRATE);
+    QueueNode entry = limit == 0 ? null : groups.entry(group, now);
+    if (entry == null || PackedRecord.valueLength(entry.record) < limit * Long.BYTES) {
+      return 0;
+    }
+    long age =
+        (long)
+            ByteArrayViews.LONG_LE.get(
+                entry.record, entry.record.length - (int) limit * Long.BYTES);
+    long free = Math.min(entry.due, entry.due - age + options.value(QueueOption.GROUPWINDOW));
+    return free > now ? free : 0;
+  }
+
+  /** Counts the delivery of a job. */
+  void count(QueueOptions options, QueueJob job, long tick) {
+    if (options.value(QueueOption.RATE) > 0) {
+      slide(options, tick - 1); // no timer does it in a replay
+      add(tick, 1);
+    }
+    JobGroup group = job.group();
+    if (group != null && options.value(QueueOption.GROUPRATE) > 0) {
+      groups.expire(tick - 1, 2);
+      count(options, group.name(new Slice()), tick);
+    }
+  }
+
+  private void add(long tick, long count) {
+    Burst last = bursts.peekLast();
+    if (last == null || last.tick < tick) {
+      last = new Burst(tick);
+      bursts.add(last);
+    }
+    last.count += count;
+    total += count;
+  }
+
+  private void count(QueueOptions options, Slice group, long tick) {
+    long window = options.value(QueueOption.GROUPWINDOW);
+    QueueNode old = groups.entry(group, tick - 1);
+    int oldLength = old == null ? 0 : PackedRecord.valueLength(old.record);
+    long until = Math.max(tick + window, old == null ? 0 : old.due);
+    ByteBuffer ages = ByteBuffer.allocate(oldLength + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    long kept = Math.min(oldLength, (options.value(QueueOption.GROUPRATE) - 1) * Long.BYTES);
+    for (int left = (int) kept; old != null && left > 0; left -= Long.BYTES) {
+      long at = old.due - (long) ByteArrayViews.LONG_LE.get(old.record, old.record.length - left);
+      if (at + window >= tick) {
+        ages.putLong(until - at);
+      }
+    }
+    ages.putLong(until - tick);
+    groups.remember(group, new Slice().wrap(ages.array(), 0, ages.position()), until);
+  }
+
+  /** The tick of the queue's last counted delivery, or 0. */
+  long lastTick() {
+    Burst last = bursts.peekLast();
+    return last == null ? 0 : last.tick - 1;
+  }
+
+  long nextDue(QueueOptions options) {
+    return Math.min(nextSlide(options), groups.next());
+  }
+
+  /**
+   * Removes the windows of groups that have ended, with a limited amount of work. Returns the work
+   * done.
+   */
+  int expire(long now, int max) {
+    return groups.expire(now, max);
+  }
+
+  /**
+   * Adds an entry of a file.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
+  void restore(QueueEntry kind, Slice key, Slice value, long time) {
+    if (kind == QueueEntry.GROUP_RATE && value.length() % Long.BYTES == 0) {
+      groups.remember(key, value, time);
+    } else if (kind == QueueEntry.RATE && value.isLong() && value.asLong() > 0) {
+      add(time, Math.min(value.asLong(), Integer.MAX_VALUE));
+    } else {
+      throw new IllegalArgumentException("a rate limit is invalid");
+    }
+  }
+
+  void show(QueueVisitor image) {
+    showBursts(image);
+    groups.forEach((name, ages, until) -> image.entry(QueueEntry.GROUP_RATE, name, ages, until));
+  }
+
+  /** Shows the queue's window at once, and begins to visit those of the groups in steps. */
+  TableSnapshotIterator walk(QueueVisitor image) {
+    showBursts(image);
+    return groups.walk(
+        (name, ages, until) -> image.entry(QueueEntry.GROUP_RATE, name, ages, until));
+  }
+
+  private void showBursts(QueueVisitor image) {
+    for (Burst burst : bursts) {
+      image.entry(QueueEntry.RATE, new Slice(), new Slice().number(burst.count), burst.tick);
+    }
+  }
+
+  void moved() {
+    groups.moved();
+  }
+
+  void sort() {
+    groups.sort();
+  }
+}

@@ -1,0 +1,174 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Recent ids of a queue with an optional value, in order of expiry. */
+final class RecentIds {
+  private static final class Remembered extends QueueNode {
+    private static final int OBJECT_BYTES = 32;
+
+    private Remembered(byte[] record, long until) {
+      super(record);
+      due = until;
+    }
+
+    private long bytes() {
+      return OBJECT_BYTES + PackedRecord.heapBytes(record);
+    }
+  }
+
+  private static final long BYTES = 128 + QueueNode.END_BYTES;
+  private static final long COARSE = 1024; // expiry may be a second late
+
+  private final RecordTable byId = new RecordTable();
+  private final QueueNode inOrder = QueueNode.end();
+  private final Slice text = new Slice();
+  private final ToIntFunction<byte[]> kindOf;
+  private final int[] byKind;
+  private long bytes = BYTES;
+
+  RecentIds() {
+    this(1, record -> 0);
+  }
+
+  /** Creates a table that counts its entries by a number below {@code kinds} in their records. */
+  RecentIds(int kinds, ToIntFunction<byte[]> kindOf) {
+    this.kindOf = kindOf;
+    this.byKind = new int[kinds];
+  }
+
+  /** Returns a copy of the counts. */
+  int[] countsByKind() {
+    return byKind.clone();
+  }
+
+  long bytes() {
+    return bytes + byId.heapBytes();
+  }
+
+  boolean isEmpty() {
+    return inOrder.isAlone();
+  }
+
+  /** Adds an id until a time, which must not be before those of the others. */
+  void remember(Slice id, Slice value, long until) {
+    remember(PackedRecord.of(id, value), until);
+  }
+
+  /** As {@link #remember(Slice, Slice, long)}, for a record of both. */
+  void remember(byte[] record, long until) {
+    long hash = Hashing.hash(PackedRecord.key(record, text));
+    forget(text, hash);
+    Remembered entry = new Remembered(record, until);
+    byId.insert(entry, hash);
+    inOrder.precededBy(entry);
+    bytes += entry.bytes();
+    byKind[kindOf.applyAsInt(record)]++;
+  }
+
+  int size() {
+    return byId.size();
+  }
+
+  /** The heap size of the entries, which does not depend on the table's past. */
+  long entryBytes() {
+    return bytes - BYTES;
+  }
+
+  /** The head of the list of entries, which are in order of expiry. */
+  QueueNode inOrder() {
+    return inOrder;
+  }
+
+  /** The entry of an id, unless it has expired. */
+  @Nullable QueueNode entry(Slice id, long now) {
+    return byId.find(id) instanceof Remembered r && r.due > now ? r : null;
+  }
+
+  void forget(Slice id) {
+    if (!isEmpty()) {
+      forget(id, Hashing.hash(id));
+    }
+  }
+
+  private void forget(Slice id, long hash) {
+    long token = byId.locate(id.array(), id.offset(), id.length(), hash);
+    if (token != RecordTable.ABSENT) {
+      Remembered gone = (Remembered) byId.removeAt(token);
+      gone.leave();
+      bytes -= gone.bytes();
+      byKind[kindOf.applyAsInt(gone.record)]--;
+    }
+  }
+
+  boolean knows(Slice id, long now) {
+    return byId.find(id) instanceof Remembered r && r.due > now;
+  }
+
+  /** Points {@code into} at an id's value; null if the id is unknown. */
+  @Nullable Slice find(Slice id, long now, Slice into) {
+    return byId.find(id) instanceof Remembered r && r.due > now
+        ? PackedRecord.value(r.record, into)
+        : null;
+  }
+
+  /** The time of the next expiry. */
+  long next() {
+    return inOrder.isAlone() ? Long.MAX_VALUE : (inOrder.after.due | (COARSE - 1)) + 1;
+  }
+
+  /** Removes expired ids, with a limited amount of work. Returns their number. */
+  int expire(long now, int max) {
+    int n = 0;
+    for (; n < max && !inOrder.isAlone() && inOrder.after.due <= now; n++) {
+      forgetFirst();
+    }
+    return n;
+  }
+
+  void forgetFirst() {
+    forget(PackedRecord.key(inOrder.after.record, text));
+  }
+
+  interface Visitor {
+    void remembered(Slice id, Slice value, long until);
+  }
+
+  /** Visits the entries of one step of a scan, and returns the next cursor; 0 at the end. */
+  long scan(long cursor, Consumer<QueueNode> visitor) {
+    return isEmpty() ? 0 : byId.scan(cursor, entry -> visitor.accept((QueueNode) entry));
+  }
+
+  /** Starts to visit all ids in steps, in no order. */
+  TableSnapshotIterator walk(Visitor visitor) {
+    return byId.walk(remembered -> show((QueueNode) remembered, visitor));
+  }
+
+  void moved() {
+    byId.moved();
+  }
+
+  /** Puts ids that came in no order into the order of expiry. */
+  void sort() {
+    inOrder.sort();
+  }
+
+  private static void show(QueueNode n, Visitor visitor) {
+    visitor.remembered(
+        PackedRecord.key(n.record, new Slice()), PackedRecord.value(n.record, new Slice()), n.due);
+  }
+
+  /** Visits all ids, the earliest expiry first. */
+  void forEach(Visitor visitor) {
+    for (QueueNode n = inOrder.after; n != inOrder; n = n.after) {
+      show(n, visitor);
+    }
+  }
+}

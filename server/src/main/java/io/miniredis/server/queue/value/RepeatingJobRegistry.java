@@ -1,0 +1,205 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The repeating jobs of a queue, by name. */
+public final class RepeatingJobRegistry {
+  private static final int OBJECT_BYTES = 32;
+  private static final int MAX_REMOVED = 1000;
+  private static final int REMOVED_BYTES = 96; // around the name
+
+  private final QueueJobs jobs;
+  private @Nullable RecordTable byName; // created with the first
+  private @Nullable Set<String> removed; // names, the oldest first; created with the first
+  private long bytes = OBJECT_BYTES;
+
+  RepeatingJobRegistry(QueueJobs jobs) {
+    this.jobs = jobs;
+  }
+
+  boolean isEmpty() {
+    RecordTable table = byName;
+    return table == null || table.size() == 0;
+  }
+
+  long bytes() {
+    RecordTable table = byName;
+    return bytes + (table == null ? 0 : table.heapBytes());
+  }
+
+  /** Returns a repeating job, or null. */
+  public @Nullable RepeatingJob find(Slice name) {
+    RecordTable table = byName;
+    return table == null ? null : (RepeatingJob) table.find(name);
+  }
+
+  /** Visits all repeating jobs, unordered. */
+  public void forEach(Consumer<RepeatingJob> visitor) {
+    RecordTable table = byName;
+    if (table != null) {
+      table.forEach(o -> visitor.accept((RepeatingJob) o));
+    }
+  }
+
+  /**
+   * Adds a repeating job, replacing one of the same name, whose current job stays. Must be followed
+   * by {@link #next}.
+   */
+  public RepeatingJob put(Slice name, Slice payload, RepeatSchedule schedule) {
+    RecordTable table = byName;
+    if (table == null) {
+      table = new RecordTable();
+      byName = table;
+    }
+    RepeatingJob repeat = new RepeatingJob(jobs, name, payload, schedule);
+    RepeatingJob old = find(name);
+    if (old != null) {
+      repeat.last(old.pending());
+      repeat.skipped = old.skipped;
+      remove(old);
+    }
+    forgetRemoved(name.toString());
+    table.insert(repeat, Hashing.hash(name));
+    bytes += repeat.bytes();
+    return repeat;
+  }
+
+  /** Removes a repeating job, and remembers that it is not wanted. */
+  public void end(RepeatingJob repeat) {
+    remove(repeat);
+    rememberRemoved(repeat.name(new Slice()));
+  }
+
+  /** Whether a name is among the last ones that {@link #end} has removed, and was not put again. */
+  public boolean wasRemoved(Slice name) {
+    return removed != null && removed.contains(name.toString());
+  }
+
+  void rememberRemoved(Slice name) {
+    if (removed == null) {
+      removed = new LinkedHashSet<>();
+    }
+    bytes += removed.add(name.toString()) ? REMOVED_BYTES + name.length() : 0;
+    if (removed.size() > MAX_REMOVED) {
+      forgetRemoved(removed.iterator().next());
+    }
+  }
+
+  private void forgetRemoved(String name) {
+    if (removed != null && removed.remove(name)) {
+      bytes -= REMOVED_BYTES + name.length();
+    }
+  }
+
+  void countSkipped(RepeatingJob repeat, long times) {
+    beforeChange(repeat);
+    repeat.skipped += times;
+  }
+
+  /**
+   * Sets the skipped times of a repeating job of a file.
+   *
+   * @throws IllegalArgumentException if there is no such job, or the number is invalid
+   */
+  void restoreSkipped(Slice name, Slice times) {
+    RepeatingJob repeat = find(name);
+    if (repeat == null || !times.isLong()) {
+      throw new IllegalArgumentException("the skipped times of " + name + " are invalid");
+    }
+    repeat.skipped = times.asLong();
+  }
+
+  private void remove(RepeatingJob repeat) {
+    RecordTable table = byName;
+    if (table != null) {
+      Slice name = repeat.name(new Slice());
+      table.removeAt(table.locate(name.array(), name.offset(), name.length(), Hashing.hash(name)));
+      repeat.leave();
+      bytes -= repeat.bytes();
+    }
+  }
+
+  void clear() {
+    List<RepeatingJob> all = new ArrayList<>();
+    forEach(all::add);
+    all.forEach(this::remove);
+  }
+
+  /** Sets the current job; null if there is none. */
+  public void pending(RepeatingJob repeat, @Nullable QueueJob job) {
+    beforeChange(repeat);
+    repeat.last(job);
+  }
+
+  /**
+   * Sets the next time.
+   *
+   * @param at in milliseconds since the epoch
+   * @param due the same time in ticks
+   */
+  public void next(RepeatingJob repeat, long at, long due, long now) {
+    beforeChange(repeat);
+    repeat.leave();
+    repeat.at(at);
+    jobs.timed(repeat, due, now);
+  }
+
+  private void beforeChange(RepeatingJob repeat) {
+    if (byName != null) {
+      byName.beforeChange(repeat);
+    }
+  }
+
+  /** Starts to visit all repeating jobs in steps; null if there are none. */
+  @Nullable TableSnapshotIterator walk(QueueVisitor image) {
+    showRemoved(image);
+    return byName == null
+        ? null
+        : byName.walk(o -> show((RepeatingJob) o, ((RepeatingJob) o).lastId(), image));
+  }
+
+  void moved() {
+    if (byName != null) {
+      byName.moved();
+    }
+  }
+
+  private void showRemoved(QueueVisitor image) {
+    for (String name : removed == null ? Set.<String>of() : removed) {
+      Slice key = Slice.of(name.getBytes(StandardCharsets.ISO_8859_1));
+      image.entry(QueueEntry.UNREPEATED, key, new Slice(), 0);
+    }
+  }
+
+  void show(QueueVisitor image) {
+    showRemoved(image);
+    forEach(
+        repeat -> {
+          QueueJob job = repeat.pending();
+          show(repeat, job == null ? new Slice() : job.id(new Slice()), image);
+        });
+  }
+
+  private static void show(RepeatingJob repeat, Slice pending, QueueVisitor image) {
+    image.repeat(
+        repeat.name(new Slice()),
+        repeat.payload(new Slice()),
+        repeat.schedule(),
+        repeat.at(),
+        pending);
+    if (repeat.skipped != 0) {
+      image.entry(
+          QueueEntry.SKIPPED, repeat.name(new Slice()), new Slice().number(repeat.skipped), 0);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.TimeShift;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * Builds a copy of a queue whose times are shifted. The numbers of deliveries contain their times,
+ * so the consumer of a leased job cannot acknowledge the copy.
+ */
+final class ShiftedQueueBuilder implements QueueVisitor {
+  private final QueueBuilder builder = new QueueBuilder();
+  private final TimeShift shift;
+
+  ShiftedQueueBuilder(TimeShift shift) {
+    this.shift = shift;
+  }
+
+  QueueValue build() {
+    return builder.build();
+  }
+
+  @Override
+  public void queue(
+      QueueOptions options, long lastId, long lastDelivery, int flags, long[] totals) {
+    builder.queue(options, lastId, delivery(lastDelivery), flags, totals);
+  }
+
+  @Override
+  public void job(QueueJob job) {
+    builder.job(
+        job.id(new Slice()),
+        job.payload(new Slice()),
+        job.state(),
+        job.deliveries(),
+        delivery(job.delivery()),
+        job.priority(),
+        job.isTimed() ? tick(job.due()) : number(job.due(), QueueJobs.NUMBERS_PER_MILLI),
+        shift.apply(job.putAt()),
+        job.error());
+  }
+
+  @Override
+  public void attribute(JobAttribute attribute, Slice value) {
+    builder.attribute(
+        attribute,
+        attribute == JobAttribute.EXPIRY ? new Slice().number(tick(value.asLong())) : value);
+  }
+
+  @Override
+  public void remembered(Slice id, long until) {
+    builder.remembered(id, tick(until));
+  }
+
+  @Override
+  public void result(Slice id, Slice result, long until) {
+    builder.result(id, result, tick(until));
+  }
+
+  @Override
+  public void entry(QueueEntry kind, Slice key, Slice value, long time) {
+    builder.entry(kind, key, value, tick(time));
+  }
+
+  /** An interval keeps its remaining time; a cron expression follows the calendar. */
+  @Override
+  public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
+    CronExpression cron = schedule.every() == 0 ? CronExpression.parse(schedule.cron()) : null;
+    builder.repeat(
+        name, payload, schedule, cron == null ? tick(at) : cron.next(shift.now()), pending);
+  }
+
+  private long tick(long tick) {
+    return number(tick, 1);
+  }
+
+  private long delivery(long number) {
+    return Math.min(number(number, QueueJob.DELIVERIES_PER_MILLI), QueueJob.MAX_DELIVERY);
+  }
+
+  /** Shifts a number that grows by {@code perTick} in each tick; 0 stands for none. */
+  private long number(long number, long perTick) {
+    long by = shift.ticks() * perTick;
+    return number <= 0 || by > Long.MAX_VALUE - number ? number : Math.max(1, number + by);
+  }
+}

@@ -1,0 +1,301 @@
+package io.miniredis.server.queue.value;
+
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAdjuster;
+import java.time.temporal.TemporalAdjusters;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The six fields of Spring's {@code CronExpression}: second, minute, hour, day of the month, month
+ * and day of the week. A day must match both of its fields; {@code ?} stands for any day.
+ *
+ * <p>A day of the month may be {@code L} (the last), {@code L-3}, {@code 15W} (the nearest weekday)
+ * or {@code LW}. A day of the week may be {@code FRIL} (the last of the month) or {@code FRI#2}.
+ *
+ * <p>Each field in turn moves a time to its next allowed value, until no field moves it any more.
+ * That gives Spring's times also where clocks change, and where they depend on the start of the
+ * search. The one difference: Spring may find a time in the past, or none in a night with a change,
+ * so that its task spins or ends. The search then begins again a little later.
+ */
+final class SpringCronFields implements CronFields {
+  static final int COUNT = 6;
+
+  private static final List<String> MONTHS =
+      List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
+  private static final List<String> DAYS = List.of("MON", "TUE", "WED", "THU", "FRI", "SAT", "SUN");
+  private static final int SUNDAY = 7;
+  private static final int MAX_WEEKS_PER_MONTH = 5;
+  private static final long EVERY_HOUR = (1 << 24) - 1;
+  private static final int MAX_ROUNDS = 366;
+  private static final int MAX_SEARCHED_DAYS = 5; // by which a search may begin later
+
+  /** A field, or a part of a list of days. */
+  private interface Field {
+    /** Returns the time itself if it is allowed, else a candidate; null if there is none. */
+    @Nullable ZonedDateTime from(ZonedDateTime time);
+  }
+
+  /** The numbers of a field; {@code *} begins at {@code first}. */
+  private record Range(int min, int first, int last) {
+    static final Range SIXTY = new Range(0, 0, 59);
+    static final Range HOURS = new Range(0, 0, 23);
+    static final Range MONTH = new Range(1, 1, 31);
+    static final Range YEAR = new Range(1, 1, 12);
+    static final Range WEEK = new Range(0, 1, SUNDAY);
+
+    int number(String text) {
+      int n = Integer.parseInt(text);
+      require(n >= min && n <= last);
+      return n;
+    }
+  }
+
+  private final ZoneId zone;
+  private final long hours;
+  private final List<Field> fields;
+
+  private SpringCronFields(ZoneId zone, String[] words) {
+    this.zone = zone;
+    hours = bits(words[2], Range.HOURS);
+    fields =
+        List.of(
+            days(withNumbers(words[5], DAYS), SpringCronFields::dayOfWeek),
+            values(CronUnit.MONTH, bits(withNumbers(words[4], MONTHS), Range.YEAR)),
+            days(words[3], SpringCronFields::dayOfMonth),
+            values(CronUnit.HOUR, hours),
+            values(CronUnit.MINUTE, bits(words[1], Range.SIXTY)),
+            values(CronUnit.SECOND, bits(words[0], Range.SIXTY)),
+            values(CronUnit.NANO, 1));
+  }
+
+  /** Parses the fields; null if one is invalid. */
+  static @Nullable SpringCronFields parse(ZoneId zone, String[] fields) {
+    try {
+      return new SpringCronFields(zone, fields);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  @Override
+  public boolean matchesEveryHour() {
+    return hours == EVERY_HOUR;
+  }
+
+  @Override
+  public long next(long after) {
+    Instant start = Instant.ofEpochMilli(after);
+    Instant end = start.plus(MAX_SEARCHED_DAYS, ChronoUnit.DAYS);
+    for (Instant from = start.plusNanos(1); from.isBefore(end); ) {
+      ZonedDateTime found = search(from.atZone(zone));
+      if (found != null && found.toInstant().isAfter(start)) {
+        return found.toInstant().toEpochMilli();
+      }
+      from = from.plus(1, found == null ? ChronoUnit.DAYS : ChronoUnit.MINUTES);
+    }
+    return NEVER;
+  }
+
+  private @Nullable ZonedDateTime search(ZonedDateTime start) {
+    ZonedDateTime time = start;
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      ZonedDateTime before = time;
+      for (Field field : fields) {
+        time = field.from(time);
+        if (time == null) {
+          return null;
+        }
+      }
+      if (time.equals(before)) {
+        return time;
+      }
+    }
+    return null;
+  }
+
+  /** The field that allows the values whose bits are set. */
+  private static Field values(CronUnit unit, long bits) {
+    return start -> {
+      ZonedDateTime time = start;
+      for (int round = 0; round < MAX_ROUNDS; round++) {
+        int value = unit.of(time);
+        long ahead = value < Long.SIZE ? bits >>> value : 0;
+        if ((ahead & 1) != 0) {
+          return value == unit.of(start) ? time : unit.start(time);
+        }
+        time =
+            ahead == 0
+                ? unit.nextCycle(time)
+                : unit.towards(time, value + Long.numberOfTrailingZeros(ahead));
+      }
+      return null;
+    };
+  }
+
+  // ---- days
+
+  /** A list with L, W or # is searched part by part, and the earliest candidate wins. */
+  private static Field days(String text, Function<String, Field> parser) {
+    if (!text.matches(".*[LW#].*")) {
+      return parser.apply(text);
+    }
+    List<Field> parts = Stream.of(text.split(",", -1)).map(parser).toList();
+    return time ->
+        parts.stream()
+            .map(part -> part.from(time))
+            .filter(Objects::nonNull)
+            .min(Comparator.naturalOrder())
+            .orElse(null);
+  }
+
+  private static Field dayOfMonth(String part) {
+    if (part.equals("LW")) {
+      return monthly(time -> onDay(time, lastWeekday(time)));
+    }
+    if (part.startsWith("L")) {
+      int offset = part.length() == 1 ? 0 : Integer.parseInt(part.substring(1));
+      require(offset < 0 || part.length() == 1);
+      return offset <= -Range.MONTH.last
+          ? time -> null
+          : monthly(
+              time -> onDay(time, time.with(TemporalAdjusters.lastDayOfMonth()).plusDays(offset)));
+    }
+    if (part.endsWith("W")) {
+      int wanted = Range.MONTH.number(part.substring(0, part.length() - 1));
+      return monthly(
+          time -> isWeekdayNearest(wanted, time) ? time : nextWeekdayNearest(wanted, time));
+    }
+    return values(CronUnit.DAY, bits(part.equals("?") ? "*" : part, Range.MONTH));
+  }
+
+  private static Field dayOfWeek(String part) {
+    if (part.endsWith("L")) {
+      DayOfWeek day = weekday(part.substring(0, part.length() - 1));
+      return monthly(time -> onDay(time, time.with(TemporalAdjusters.lastInMonth(day))));
+    }
+    int hash = part.indexOf('#');
+    if (hash >= 0) {
+      int ordinal = Integer.parseInt(part.substring(hash + 1));
+      require(ordinal > 0);
+      TemporalAdjuster nth =
+          TemporalAdjusters.dayOfWeekInMonth(ordinal, weekday(part.substring(0, hash)));
+      return ordinal > MAX_WEEKS_PER_MONTH
+          ? time -> null
+          : monthly(time -> inFirstMonthWith(nth, time));
+    }
+    long bits = bits(part.equals("?") ? "*" : part, Range.WEEK);
+    return values(CronUnit.WEEKDAY, bits | (bits & 1) << SUNDAY);
+  }
+
+  private static DayOfWeek weekday(String number) {
+    return DayOfWeek.SUNDAY.plus(Range.WEEK.number(number));
+  }
+
+  /** The field of a day in each month: that of the next month if this month's is over. */
+  private static Field monthly(UnaryOperator<ZonedDateTime> inMonth) {
+    return time -> {
+      ZonedDateTime day = inMonth.apply(time);
+      return day.isBefore(time)
+          ? CronUnit.DAY.start(inMonth.apply(CronUnit.DAY.nextCycle(time)))
+          : day;
+    };
+  }
+
+  /** Returns the time if it is on that day, else the midnight of the day. */
+  private static ZonedDateTime onDay(ZonedDateTime time, ZonedDateTime day) {
+    return day.getDayOfMonth() == time.getDayOfMonth() ? time : day.with(LocalTime.MIDNIGHT);
+  }
+
+  /** A month without a fifth Friday leads into the next month. */
+  private static ZonedDateTime inFirstMonthWith(TemporalAdjuster nth, ZonedDateTime start) {
+    ZonedDateTime time = start;
+    while (time.with(nth).getMonth() != time.getMonth()) {
+      time = time.with(nth);
+    }
+    return onDay(time, time.with(nth));
+  }
+
+  private static ZonedDateTime lastWeekday(ZonedDateTime inMonth) {
+    ZonedDateTime last = inMonth.with(TemporalAdjusters.lastDayOfMonth());
+    return last.minusDays(
+        Math.max(0, last.getDayOfWeek().getValue() - DayOfWeek.FRIDAY.getValue()));
+  }
+
+  private static boolean isWeekdayNearest(int wanted, ZonedDateTime day) {
+    int distance = day.getDayOfMonth() - wanted;
+    return switch (day.getDayOfWeek()) {
+      case SATURDAY, SUNDAY -> false;
+      case FRIDAY -> distance == 0 || distance == -1;
+      case MONDAY -> distance == 0 || distance == 1 || (wanted == 1 && distance == 2);
+      default -> distance == 0;
+    };
+  }
+
+  private static ZonedDateTime nextWeekdayNearest(int wanted, ZonedDateTime start) {
+    ZonedDateTime day = start;
+    while (day.getDayOfMonth() != wanted) {
+      day = CronUnit.DAY.towards(day, wanted);
+    }
+    int shift =
+        switch (day.getDayOfWeek()) {
+          case SATURDAY -> wanted == 1 ? 2 : -1;
+          case SUNDAY -> 1;
+          default -> 0;
+        };
+    return day.plusDays(shift).with(LocalTime.MIDNIGHT);
+  }
+
+  // ---- lists of numbers
+
+  private static String withNumbers(String field, List<String> names) {
+    String text = field.toUpperCase(Locale.ROOT);
+    for (int i = 0; i < names.size(); i++) {
+      text = text.replace(names.get(i), Integer.toString(i + 1));
+    }
+    return text;
+  }
+
+  private static long bits(String field, Range range) {
+    long bits = 0;
+    for (String part : field.split(",", -1)) {
+      String[] spanAndStep = part.split("/", 2);
+      bits |= span(spanAndStep[0], spanAndStep.length == 1 ? null : spanAndStep[1], range);
+    }
+    return bits;
+  }
+
+  private static long span(String span, @Nullable String stepText, Range range) {
+    int step = stepText == null ? 1 : Integer.parseInt(stepText);
+    String[] ends = span.split("-", 2);
+    int from = span.equals("*") ? range.first : range.number(ends[0]);
+    int to = span.equals("*") || stepText != null ? range.last : from;
+    if (ends.length == 2) {
+      to = range.number(ends[1]);
+      from = range.equals(Range.WEEK) ? from % SUNDAY : from;
+    }
+    require(step > 0 && from <= to);
+    long bits = 0;
+    for (long n = from; n <= to; n += step) {
+      bits |= 1L << n;
+    }
+    return bits;
+  }
+
+  private static void require(boolean valid) {
+    if (!valid) {
+      throw new IllegalArgumentException("a field is out of range");
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.miniredis.server.queue.value;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hierarchical timing wheel (Varghese and Lauck, 1987): adding and removing a timer takes
+ * constant time, and a waiting one costs nothing until it is due.
+ *
+ * <p>Level 0 has a slot for each of the next 64 ticks, level 1 one for each 64 ticks, and so on. A
+ * node is at the level of the highest digit (of six bits) in which its time differs from the
+ * wheel's. When the wheel's time reaches a slot of a higher level, its nodes move down, so each
+ * node moves only a few times. Times are signed ticks with any origin.
+ */
+final class TimerWheel {
+  private static final int BITS = 6;
+  private static final int SLOTS = 1 << BITS;
+  private static final int LEVELS = 11;
+  private static final long BYTES = 16 + 48 + 2L * (16 + 8 * LEVELS) + QueueNode.END_BYTES;
+  private static final long LEVEL_BYTES = 16 + 4L * SLOTS;
+  private static final int NONE = -1;
+
+  private final @Nullable QueueNode[] @Nullable [] slots = new QueueNode[LEVELS][];
+  private final long[] filled = new long[LEVELS]; // a bit may stay set after its slot was emptied
+  private int levels; // a bit for each level that may have filled slots
+  private final QueueNode due = QueueNode.end();
+  private long time;
+  private int moving = NONE; // the level whose current slot is being moved down
+  private long bytes = BYTES;
+
+  TimerWheel(long now) {
+    time = now;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Adds a node by its due time. */
+  void add(QueueNode node, long now) {
+    if (now > time && next() > now) {
+      time = now;
+    }
+    schedule(node);
+  }
+
+  /**
+   * The time of the next action, which is not after the first due time; Long.MAX_VALUE if the wheel
+   * is empty.
+   */
+  long next() {
+    if (moving != NONE || !due.isAlone()) {
+      return time;
+    }
+    int level = lowest();
+    return level == NONE ? Long.MAX_VALUE : start(level);
+  }
+
+  /**
+   * Advances the wheel.
+   *
+   * @param max the maximum number of nodes to move between levels
+   * @return the number moved; if it is less than {@code max}, the wheel has reached {@code now}
+   */
+  int turn(long now, int max) {
+    int n = 0;
+    while (true) {
+      while (moving != NONE) {
+        QueueNode end = slot(moving, digit(time, moving));
+        if (end.isAlone()) {
+          moving = NONE;
+        } else if (n == max) {
+          return n;
+        } else {
+          n++;
+          QueueNode node = end.after;
+          node.leave();
+          schedule(node);
+        }
+      }
+      int level = lowest();
+      long start = level == NONE ? Long.MAX_VALUE : start(level);
+      if (start > now) {
+        time = Math.max(time, now);
+        return n;
+      }
+      time = start;
+      int slot = digit(start, level);
+      filled[level] &= ~(1L << slot);
+      if (level == 0) {
+        due.append(slot(0, slot));
+      } else {
+        moving = level;
+      }
+    }
+  }
+
+  /** Removes and returns the next node that was due at the last turn; null if there is none. */
+  @Nullable QueueNode poll() {
+    QueueNode first = due.after;
+    if (first == due) {
+      return null;
+    }
+    first.leave();
+    return first;
+  }
+
+  /** Visits all nodes, the earliest first. */
+  void forEach(Consumer<QueueNode> visitor) {
+    show(due, visitor);
+    if (moving != NONE) {
+      show(slot(moving, digit(time, moving)), visitor);
+    }
+    for (int level = 0; level < LEVELS; level++) {
+      for (long rest = filled[level]; rest != 0; rest &= rest - 1) {
+        show(slot(level, Long.numberOfTrailingZeros(rest)), visitor);
+      }
+    }
+  }
+
+  private static void show(QueueNode end, Consumer<QueueNode> visitor) {
+    List<QueueNode> nodes = new ArrayList<>();
+    for (QueueNode node = end.after; node != end; node = node.after) {
+      nodes.add(node);
+    }
+    // stable: keeps the order of equal times
+    nodes.sort(Comparator.comparingLong(node -> node.due));
+    nodes.forEach(visitor);
+  }
+
+  private void schedule(QueueNode node) {
+    if (node.due <= time) {
+      due.precededBy(node);
+      return;
+    }
+    int level = (Long.SIZE - 1 - Long.numberOfLeadingZeros(node.due ^ time)) / BITS;
+    int slot = digit(node.due, level);
+    filled[level] |= 1L << slot;
+    levels |= 1 << level;
+    slot(level, slot).precededBy(node);
+  }
+
+  private QueueNode slot(int level, int slot) {
+    @Nullable QueueNode @Nullable [] ring = slots[level];
+    if (ring == null) {
+      ring = new QueueNode[SLOTS];
+      slots[level] = ring;
+      bytes += LEVEL_BYTES;
+    }
+    QueueNode end = ring[slot];
+    if (end == null) {
+      end = QueueNode.end();
+      ring[slot] = end;
+      bytes += QueueNode.END_BYTES;
+    }
+    return end;
+  }
+
+  /** The lowest level that is not empty. */
+  private int lowest() {
+    for (; levels != 0; levels &= levels - 1) {
+      int level = Integer.numberOfTrailingZeros(levels);
+      while (filled[level] != 0) {
+        int slot = Long.numberOfTrailingZeros(filled[level]);
+        if (!slot(level, slot).isAlone()) {
+          return level;
+        }
+        filled[level] &= filled[level] - 1;
+      }
+    }
+    return NONE;
+  }
+
+  /** The start time of the first full slot of a level, which must not be empty. */
+  private long start(int level) {
+    int slot = Long.numberOfTrailingZeros(filled[level]);
+    int above = (level + 1) * BITS;
+    long high = above >= Long.SIZE ? 0 : unsigned(time) >>> above << above;
+    return unsigned(high | (long) slot << level * BITS);
+  }
+
+  private static int digit(long time, int level) {
+    return (int) (unsigned(time) >>> level * BITS) & (SLOTS - 1);
+  }
+
+  /** Maps signed numbers to unsigned ones in the same order, and back. */
+  private static long unsigned(long time) {
+    return time ^ Long.MIN_VALUE;
+  }
+}

@@ -1,0 +1,114 @@
+package io.miniredis.server.testserver.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.TestControls;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.OptionReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The subcommands of TEST.JOURNAL. Each checks {@code enable-test-commands} first. */
+final class TestJournal {
+  private final TestAccess access;
+
+  TestJournal(TestAccess access) {
+    this.access = access;
+  }
+
+  static final CommandSpec TEST_JOURNAL_LIST =
+      TestAccess.spec("TEST.JOURNAL LIST", -2, "[MATCH pattern] [CLIENT name-pattern]")
+          .docs("0.1.0", "O(N) for N entries", "Lists the commands that clients have sent.");
+
+  /** Replies with a map for each command, the oldest first. */
+  void list(Call call) {
+    access.require(call);
+    OptionReader options = call.options(2);
+    String clientFirst = option(options, "CLIENT");
+    String pattern = option(options, "MATCH");
+    String client = clientFirst == null ? option(options, "CLIENT") : clientFirst;
+    options.requireEnd();
+    List<TestControls.Entry> entries =
+        access.offload(call, controls -> controls.journal(client, pattern));
+    call.reply().array(entries.size());
+    for (TestControls.Entry entry : entries) {
+      ReplyMap map = new ReplyMap(call.reply());
+      map.put("command", utf8(entry.command()));
+      map.key("arguments").array(entry.arguments().size());
+      entry.arguments().forEach(argument -> call.reply().bulk(utf8(argument)));
+      String reply = entry.reply();
+      map.put("reply", reply == null ? null : utf8(reply));
+      map.put("client-id", entry.clientId());
+      map.put("client-name", entry.clientName());
+      map.put("db", entry.database());
+      map.put("origin", entry.origin());
+      map.end();
+    }
+  }
+
+  static final CommandSpec TEST_JOURNAL_ASSERTCOUNT =
+      TestAccess.spec("TEST.JOURNAL ASSERTCOUNT", -4, "count pattern [CLIENT name-pattern]")
+          .docs("0.1.0", "O(N) for N entries", "Asserts how many commands match a pattern.");
+
+  void assertCount(Call call) {
+    access.require(call);
+    OptionReader options = call.options(2);
+    int count = (int) options.integer("count", 0, Integer.MAX_VALUE);
+    String pattern = new String(options.nextBytes(), UTF_8);
+    String client = option(options, "CLIENT");
+    options.requireEnd();
+    access.run(call, controls -> controls.assertCount(client, count, pattern));
+  }
+
+  static final CommandSpec TEST_JOURNAL_ASSERTORDER =
+      TestAccess.spec(
+              "TEST.JOURNAL ASSERTORDER",
+              -4,
+              "numpatterns pattern [pattern ...] [CLIENT name-pattern]")
+          .docs("0.1.0", "O(N) for N entries", "Asserts that commands were sent in an order.");
+
+  void assertOrder(Call call) {
+    access.require(call);
+    OptionReader options = call.options(2);
+    List<String> patterns = new ArrayList<>();
+    for (long left = options.integer("numpatterns", 1, call.argc() - 3); left > 0; left--) {
+      patterns.add(new String(options.nextBytes(), UTF_8));
+    }
+    String client = option(options, "CLIENT");
+    options.requireEnd();
+    access.run(call, controls -> controls.assertOrder(client, patterns));
+  }
+
+  static final CommandSpec TEST_JOURNAL_DROPPED =
+      TestAccess.spec("TEST.JOURNAL DROPPED", 2, "")
+          .docs(
+              "0.1.0",
+              "O(N) for N entries",
+              "Returns the number of commands that did not fit the journal.");
+
+  void dropped(Call call) {
+    access.require(call);
+    long dropped = access.offload(call, TestControls::droppedFromJournal);
+    call.reply().integer(dropped);
+  }
+
+  static final CommandSpec TEST_JOURNAL_CLEAR =
+      TestAccess.spec("TEST.JOURNAL CLEAR", 2, "")
+          .docs("0.1.0", "O(N) for N entries", "Empties the journal.");
+
+  void clear(Call call) {
+    access.require(call);
+    access.run(call, TestControls::clearJournal);
+  }
+
+  private static @Nullable String option(OptionReader options, String name) {
+    return options.accept(name) ? new String(options.bytes(name), UTF_8) : null;
+  }
+
+  static byte[] utf8(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

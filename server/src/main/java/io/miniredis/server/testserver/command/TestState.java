@@ -1,0 +1,134 @@
+package io.miniredis.server.testserver.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.TestControls;
+import io.miniredis.server.engine.TestControls.Connections;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.OptionReader;
+
+/**
+ * TEST.RESET, TEST.REPORT and the subcommands of TEST.SNAPSHOT and TEST.OUTAGE. Each checks {@code
+ * enable-test-commands} first, then its arguments, then whether this server can do it.
+ */
+final class TestState {
+  private static final long MAX_OUTAGE_MILLIS = 86_400_000;
+
+  private final TestAccess access;
+
+  TestState(TestAccess access) {
+    this.access = access;
+  }
+
+  static final CommandSpec TEST_RESET =
+      TestAccess.spec("TEST.RESET", -1, "[KEEP | RESET | CLOSE]")
+          .flags(CommandFlag.ALLOW_BUSY)
+          .docs(
+              "0.1.0",
+              "O(N) for N keys",
+              "Returns the server to its baseline, with real time and without faults.");
+
+  /** The option is the fate of the other connections; the caller's own stays as it is. */
+  void reset(Call call) {
+    access.require(call);
+    OptionReader options = call.options(1);
+    Connections given = options.accept(Connections.values());
+    options.requireEnd();
+    access.run(call, controls -> controls.reset(given == null ? Connections.KEEP : given));
+  }
+
+  static final CommandSpec TEST_REPORT =
+      TestAccess.spec("TEST.REPORT", 1, "")
+          .docs("0.1.0", "O(N) for N keys", "Describes the keys and the last commands.");
+
+  void report(Call call) {
+    access.require(call);
+    String report = access.offload(call, TestControls::report);
+    call.reply().bulk(TestJournal.utf8(report));
+  }
+
+  static final CommandSpec TEST_SNAPSHOT_SAVE =
+      TestAccess.spec("TEST.SNAPSHOT SAVE", 3, "name")
+          .docs("0.1.0", "O(N) for N keys", "Captures the server's state in memory.");
+
+  void save(Call call) {
+    String name = name(call);
+    access.run(call, controls -> controls.saveSnapshot(name));
+  }
+
+  static final CommandSpec TEST_SNAPSHOT_RESTORE =
+      TestAccess.spec("TEST.SNAPSHOT RESTORE", 3, "name")
+          .flags(CommandFlag.ALLOW_BUSY)
+          .docs("0.1.0", "O(N) for N keys", "Returns the server to the state of a snapshot.");
+
+  void restore(Call call) {
+    String name = name(call);
+    access.run(call, controls -> controls.restoreSnapshot(name));
+  }
+
+  static final CommandSpec TEST_SNAPSHOT_BASELINE =
+      TestAccess.spec("TEST.SNAPSHOT BASELINE", 3, "name")
+          .docs("0.1.0", "O(1)", "Makes a snapshot the state that TEST.RESET returns to.");
+
+  void baseline(Call call) {
+    String name = name(call);
+    access.run(call, controls -> controls.setBaseline(name));
+  }
+
+  static final CommandSpec TEST_SNAPSHOT_DEL =
+      TestAccess.spec("TEST.SNAPSHOT DEL", 3, "name").docs("0.1.0", "O(1)", "Deletes a snapshot.");
+
+  /** Replies with 1, or with 0 if there is no such snapshot. The baseline stays. */
+  void delete(Call call) {
+    String name = name(call);
+    boolean found = access.offload(call, controls -> controls.deleteSnapshot(name));
+    call.reply().integer(found ? 1 : 0);
+  }
+
+  private String name(Call call) {
+    access.require(call);
+    return call.options(2).next();
+  }
+
+  static final CommandSpec TEST_OUTAGE_START =
+      TestAccess.spec("TEST.OUTAGE START", -3, "milliseconds [DISCARD] [SKIPME]")
+          .flags(CommandFlag.ALLOW_BUSY)
+          .docs(
+              "0.1.0",
+              "O(N) for N clients",
+              "Closes the server's ports and connections for a real time.");
+
+  /** Replies when the ports are closed, and then closes its own connection too, unless SKIPME. */
+  void startOutage(Call call) {
+    access.require(call);
+    OptionReader options = call.options(2);
+    long millis = options.integer("milliseconds", 1, MAX_OUTAGE_MILLIS);
+    boolean discard = false;
+    boolean skipMe = false;
+    while (options.hasNext()) {
+      if (options.accept("DISCARD")) {
+        discard = true;
+      } else if (options.accept("SKIPME")) {
+        skipMe = true;
+      } else {
+        throw CommandError.SYNTAX;
+      }
+    }
+    boolean losesData = discard;
+    access.run(call, controls -> controls.startOutage(millis, losesData));
+    if (!skipMe) {
+      call.session().closeAfterReply();
+    }
+  }
+
+  static final CommandSpec TEST_OUTAGE_STOP =
+      TestAccess.spec("TEST.OUTAGE STOP", 2, "").docs("0.1.0", "O(1)", "Ends an outage early.");
+
+  /** Replies with 1 when the ports are open again, or with 0 if there is no outage. */
+  void stopOutage(Call call) {
+    access.require(call);
+    boolean wasDown = access.offload(call, TestControls::stopOutage);
+    call.reply().integer(wasDown ? 1 : 0);
+  }
+}

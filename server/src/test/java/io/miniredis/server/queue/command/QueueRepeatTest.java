@@ -1,0 +1,224 @@
+package io.miniredis.server.queue.command;
+
+import static io.miniredis.testkit.ReplyText.jobs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.testkit.TestClient;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Q.REPEAT, Q.REPEATS and Q.UNREPEAT. The clock begins at 2023-11-14T22:13:20Z. */
+class QueueRepeatTest extends QueueTestBase {
+  @Test
+  void aJobComesEverySoOften() {
+    assertThat(send("Q.REPEAT q tick EVERY 1000 work")).isEqualTo("+OK");
+    TestClient waiter = waiter("Q.GET q");
+    pass(999);
+    assertThat(waiter.hasInput()).isFalse();
+    pass(1);
+    assertThat(jobs(waiter.read())).isEqualTo("[[q 1 work :1]]");
+    send("Q.DONE q 1");
+    pass(1000);
+    assertThat(jobs(send("Q.GET q NOWAIT"))).isEqualTo("[[q 2 work :1]]");
+  }
+
+  @Test
+  void aTriggeredRunKeepsTheScheduleAndNeverOverlapsAnother() {
+    send("Q.REPEAT q tick EVERY 60000 work");
+    TestClient waiter = waiter("Q.GET q");
+
+    assertThat(send("Q.TRIGGER q tick")).isEqualTo("1");
+    assertThat(jobs(waiter.read())).isEqualTo("[[q 1 work :1]]");
+    assertThat(send("Q.TRIGGER q tick")).as("while it runs").isEqualTo(":0");
+    send("Q.FAIL q 1 DELAY 50000");
+    assertThat(send("Q.TRIGGER q tick")).as("its retry runs instead").isEqualTo("1");
+    assertThat(jobs(send("Q.GET q NOWAIT"))).isEqualTo("[[q 1 work :2]]");
+    assertThat(send("Q.REPEATS q")).contains("next :1700000060000 pending 1 skipped :0");
+    assertThat(send("Q.TRIGGER q other")).isEqualTo("-ERR no such repeating job");
+  }
+
+  @Test
+  void oneIsPendingAtATimeAndMissedTimesAreNotMadeUpFor() {
+    send("Q.REPEAT q tick EVERY 1000 work");
+    pass(1000);
+    pass(1000);
+    pass(500);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+    assertThat(send("Q.REPEATS q"))
+        .isEqualTo(
+            "[[name tick every :1000 cron nil zone nil missed skip payload work next :1700000003000 pending 1 skipped :1]]");
+    send("Q.GET q");
+    send("Q.DONE q 1");
+    pass(10_200);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+    assertThat(send("Q.REPEATS q")).contains("next :1700000013000 pending 2 skipped :10");
+    assertThat(send("Q.INFO q")).contains("total-skipped :10 ");
+  }
+
+  @Test
+  void aFailedRunIsRetriedAtTheNextTimeWhateverItsBackoff() {
+    send("Q.CREATE q BACKOFF 3600000");
+    client.send("Q.REPEAT", "q", "tick", "CRON", "* * * * * *", "work");
+    for (int run = 1; run <= 3; run++) {
+      pass(1000);
+      assertThat(jobs(send("Q.GET q COUNT 9 NOWAIT"))).isEqualTo("[[q 1 work :" + run + "]]");
+      send(run < 3 ? "Q.FAIL q 1" : "Q.DONE q 1");
+    }
+    pass(1000);
+    assertThat(send("Q.REPEATS q")).contains("pending 2 skipped :0");
+    pass(5000);
+    assertThat(send("Q.REPEATS q")).contains("pending 2 skipped :5");
+  }
+
+  @Test
+  void nxRestoresWhatIsLostButNeitherChangesNorRevivesASchedule() {
+    String old = "Q.REPEAT q tick EVERY 1000 MISSED RUN NX old";
+    assertThat(send(old)).isEqualTo("+OK");
+    send("Q.CREATE q");
+    send("Q.REPEAT q tick EVERY 2000 new");
+    assertThat(send(old)).isEqualTo("nil");
+    assertThat(send("Q.REPEATS q")).contains("payload new");
+    send("Q.UNREPEAT q tick");
+    assertThat(send(old)).isEqualTo("nil");
+    assertThat(send("Q.REPEATS q")).isEqualTo("[]");
+    send("FLUSHDB");
+    assertThat(send(old)).isEqualTo("+OK");
+    assertThat(send("Q.REPEAT q other EVERY 1000 NX")).as("a payload").isEqualTo("+OK");
+  }
+
+  @Test
+  void followsACrontabExpression() {
+    client.send("Q.REPEAT", "q", "quarter", "CRON", "*/15 * * * *", "p");
+    assertThat(send("Q.REPEATS q"))
+        .isEqualTo(
+            "[[name quarter every nil cron '*/15 * * * *' zone UTC missed skip payload p next"
+                + " :1700000100000 pending nil skipped :0]]");
+    pass(99_999);
+    assertThat(send("Q.LEN q")).isEqualTo(":0");
+    pass(1);
+    assertThat(jobs(send("Q.GET q NOWAIT"))).isEqualTo("[[q 1 p :1]]");
+    assertThat(send("Q.REPEATS q")).contains("next :1700001000000 pending 1");
+  }
+
+  @Test
+  void cronFollowsATimeZone() {
+    client.send("Q.REPEAT", "q", "n", "CRON", "0 4 * * *", "ZONE", "Asia/Tokyo", "p");
+    assertThat(send("Q.REPEATS q"))
+        .contains("cron '0 4 * * *' zone Asia/Tokyo missed skip")
+        .contains("next :1700074800000"); // 2023-11-15T19:00:00Z
+  }
+
+  /** From Sunday the 2nd Spring finds the next month, but from Monday the 3rd that day. */
+  @Test
+  void cronKeepsTheTimeThatItHasFoundWhileTheClockGoesForward() {
+    server
+        .clock()
+        .adjust(
+            Duration.ofMillis(
+                Instant.parse("2029-09-02T22:00:00Z").toEpochMilli() - 1_700_000_000_000L));
+    client.send("Q.REPEAT", "q", "n", "CRON", "0 0 9 1W * *", "p");
+    pass(60_000);
+    assertThat(send("Q.REPEATS q"))
+        .contains("next :" + Instant.parse("2029-10-01T09:00:00Z").toEpochMilli());
+  }
+
+  @Test
+  void cronGoesOnAfterTheClockWasSetBack() {
+    server.clock().adjust(Duration.ofHours(2));
+    client.send("Q.REPEAT", "q", "m", "CRON", "* * * * *", "x");
+    server.clock().adjust(Duration.ofHours(-2));
+    pass(60_000);
+    pass(60_000);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+  }
+
+  @Test
+  void cronRunsAtOnceAfterTheClockWasSetForward() {
+    client.send("Q.REPEAT", "q", "m", "CRON", "0 23 * * *", "x");
+    server.clock().adjust(Duration.ofMinutes(50));
+    pass(60_000);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+  }
+
+  @Test
+  void aDailyJobDoesNotComeTwiceAfterASmallCorrection() {
+    client.send("Q.REPEAT", "q", "m", "CRON", "14 22 * * *", "x");
+    pass(40_000);
+    send("Q.GET q LEASE 0");
+    server.clock().adjust(Duration.ofMinutes(-5));
+    for (int i = 0; i < 10; i++) {
+      pass(60_000);
+    }
+    assertThat(send("Q.LEN q")).isEqualTo(":0");
+  }
+
+  /** The effects that a restarted server replays. */
+  @Test
+  void anIntervalGoesOnIfTheClockWasSetBackWhileTheServerWasDown() {
+    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "1000", "", "0", "", "0", "1700007200000");
+    pass(1);
+    pass(1000);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1699999000000, :0",
+    "0, 1699999900000, :1",
+    "1, 1699999000000, :1",
+  })
+  void aTimeThatWasMissedLongAgoNeedsMissedRun(String runsMissed, String at, String length) {
+    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "0", "@daily", runsMissed, "", "0", at);
+    pass(1);
+    assertThat(send("Q.LEN q")).isEqualTo(length);
+    assertThat(send("Q.REPEATS q")).contains("next :1700006400000"); // midnight
+  }
+
+  @Test
+  void anIdenticalDefinitionKeepsItsTimeAndAChangedOneRestarts() {
+    send("Q.REPEAT q tick EVERY 1000 work");
+    pass(600);
+    send("Q.REPEAT q tick EVERY 1000 work");
+    assertThat(send("Q.REPEATS q")).contains("next :1700000001000");
+    send("Q.REPEAT q tick EVERY 1000 other");
+    assertThat(send("Q.REPEATS q")).contains("payload other next :1700000001600");
+    assertThat(send("Q.UNREPEAT q tick")).isEqualTo(":1");
+    assertThat(send("Q.UNREPEAT q tick")).isEqualTo(":0");
+    pass(5000);
+    assertThat(send("Q.LEN q")).isEqualTo(":0");
+  }
+
+  @Test
+  void aFullQueueGetsItsJobAndOneThatIsShutDownRepeatsNothing() {
+    send("Q.CREATE q MAXSIZE 1");
+    send("Q.PUT q x");
+    send("Q.REPEAT q tick EVERY 10 work");
+    pass(10);
+    assertThat(send("Q.LEN q")).isEqualTo(":2");
+    send("Q.SHUTDOWN q");
+    assertThat(send("Q.REPEATS q")).isEqualTo("[]");
+    assertThat(send("Q.REPEAT q tick EVERY 10 work")).startsWith("-QUEUESHUTDOWN");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Q.REPEAT q n EVERY 0 p, -ERR EVERY must be from 1 to 3155760000000 milliseconds",
+    "Q.REPEAT q n EVERY x p, -ERR EVERY must be from 1 to 3155760000000 milliseconds",
+    "Q.REPEAT q n OFTEN 5 p, -ERR syntax error at OFTEN",
+    "Q.REPEAT q n EVERY 5 ZONE UTC p, -ERR syntax error at ZONE",
+    "Q.REPEAT q n EVERY 5 MISSED p, -ERR syntax error at MISSED",
+    "Q.REPEAT q n EVERY 5 MISSED never p, -ERR MISSED must be SKIP or RUN",
+    "Q.REPEAT q n CRON @daily ZONE Mars p, '-ERR ZONE must be a time zone such as Europe/Berlin or"
+        + " +02:00'",
+    "Q.REPEAT q n CRON @never p, '-ERR CRON of n must be five fields of crontab(5), six fields of Spring"
+        + " or a macro such as @hourly, and match some date'",
+    "Q.UNREPEAT q n, :0",
+    "Q.REPEATS q, []",
+  })
+  void repliesWithErrors(String command, String reply) {
+    assertThat(send(command)).isEqualTo(reply);
+  }
+}
