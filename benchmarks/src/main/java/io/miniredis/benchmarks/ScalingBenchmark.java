@@ -1,7 +1,6 @@
 package io.miniredis.benchmarks;
 
 import io.miniredis.protocol.CommandDecoder;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
@@ -15,6 +14,7 @@ import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ public class ScalingBenchmark {
               HeapLimits.ofWholeHeap(),
               this);
       ServerParts parts = ServerParts.around(engine, Disk.real());
-      Commands.define(parts);
+      AllCommands.define(parts);
       persistence = parts.persistence();
       persistence.prepare();
       persistence.start();

@@ -1,8 +1,10 @@
 package io.miniredis.server;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.local.LocalNetwork;
+import io.miniredis.server.cluster.net.ReplicationGroupPorts;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.command.shared.ServerParts;
@@ -111,7 +113,8 @@ final class ClusterBootstrap {
   private static void listenForReplicationGroup(
       ServerParts server, NetworkServer network, boolean freePorts) throws IOException {
     if (!server.engine().config().isOn(Settings.CLUSTER_ENABLED)) {
-      network.listenForReplicationGroup(server.cluster()::node, freePorts);
+      new ReplicationGroupPorts(server.engine(), network, () -> MemberMode.node(server))
+          .open(freePorts);
     }
   }
 
@@ -149,7 +152,8 @@ final class ClusterBootstrap {
       throw new IOException(GroupBootstrap.withoutSlots(file));
     }
     ClusterProvider provider = provider(layout, keepsData);
-    server.join(
+    MemberMode.join(
+        server,
         layout,
         (settings, self, members) -> {
           ClusterProvider.Services services = provider.open(settings, self, members);

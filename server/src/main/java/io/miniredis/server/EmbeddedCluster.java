@@ -7,6 +7,7 @@ import io.miniredis.backport.Lists;
 import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.ServerSnapshot.Shard;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -157,7 +158,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   void join(ServerParts server, int port) {
     NodeAddress self = addresses.get(indexOf(port));
     try {
-      server.join(
+      MemberMode.join(
+          server,
           hasSlots
               ? ClusterLayout.amongShards(self, groups, null)
               : ClusterLayout.withoutSlots(self, groups.get(0), null),
@@ -710,7 +712,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private static ClusterNode clusterNode(MiniRedis node) {
-    return requireNonNull(EmbeddedServer.of(node).parts().cluster().node());
+    return requireNonNull(MemberMode.node(EmbeddedServer.of(node).parts()));
   }
 
   private static void await(

@@ -7,7 +7,7 @@ import io.miniredis.server.admin.ConsoleDeployment;
 import io.miniredis.server.admin.ConsoleEngine;
 import io.miniredis.server.admin.MonitoredEngine;
 import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.command.Commands;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.command.server.EmulatedVersion;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
@@ -32,6 +32,7 @@ import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.shutdown.ShutdownSequence;
 import io.miniredis.server.testserver.net.FaultTracker;
 import io.miniredis.server.tls.SelfSignedCertificate;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -114,7 +115,7 @@ final class EmbeddedServer implements MiniRedis {
         builder.master == null
             ? null
             : new ReplicationLag(parts.replication(), of(builder.master).parts.replication());
-    Commands.define(parts);
+    AllCommands.define(parts);
     if (builder.hasWholeConfig) {
       engine.commands().buildAll(); // a server for production lets no client wait for classes
     }
@@ -159,7 +160,7 @@ final class EmbeddedServer implements MiniRedis {
               parts.cluster(),
               parts.replication());
       parts.replication().start();
-      persistence.backupScheduler().start(parts.backupSource());
+      persistence.backupScheduler().start(parts.cluster().backupSource());
       if (lag != null) {
         lag.catchUp();
       }
@@ -189,8 +190,9 @@ final class EmbeddedServer implements MiniRedis {
     parts
         .cluster()
         .onJoin(
-            node -> {
-              ConsoleDeployment.answerOthers(node, parts, network);
+            () -> {
+              ConsoleDeployment.answerOthers(
+                  Objects.requireNonNull(MemberMode.node(parts)), parts, network);
               joined.countDown();
               if (loadsFirst) {
                 ClusterBootstrap.listenBeforeLoad(parts, network);
@@ -250,7 +252,7 @@ final class EmbeddedServer implements MiniRedis {
     if (network.isSuspended()) {
       return "stopped";
     }
-    ClusterNode node = parts.cluster().node();
+    ClusterNode node = MemberMode.node(parts);
     String alarm = node == null ? null : node.alarms().describe();
     if (alarm != null) {
       return alarm;

@@ -1,8 +1,7 @@
 package io.miniredis.server;
 
-import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.ClockAdvancer;
 import io.miniredis.server.engine.host.EngineReset;
@@ -96,7 +95,7 @@ final class ServerReset {
       MiniRedis.Connections connections, ServerState state, Runnable dataChange) {
     engineReset.check();
     interruptibly(() -> endClientWork(connections));
-    ConfigCommands group = cluster.configCommands();
+    ReplicatedConfig group = cluster.replicatedConfig();
     if (group != null) {
       group.replace(state.users(), state.settings());
     }
@@ -175,10 +174,9 @@ final class ServerReset {
 
   private void restoreData(DatasetImage data) {
     replaceData(() -> data.load(engine, scripting));
-    ClusterNode node = cluster.node();
-    if (node != null) { // a second image, since it has the shifted times
+    if (cluster.hasLog()) { // a second image, since it has the shifted times
       engine.changeLog().unit().clear(); // keys of the old data may have expired on the way
-      node.replicateDataset(new DatasetImage(engine, scripting).rdb());
+      cluster.replicateDataset(new DatasetImage(engine, scripting).rdb());
     }
   }
 

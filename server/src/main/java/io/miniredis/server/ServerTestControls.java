@@ -1,6 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.FaultCheck;
@@ -58,7 +59,7 @@ final class ServerTestControls implements TestControls {
   }
 
   private ServerClock clock() {
-    ClusterNode node = server.parts().cluster().node();
+    ClusterNode node = MemberMode.node(server.parts());
     if (hasOwnClock && node != null && node.topology().nodes().size() > 1) {
       throw new IllegalStateException(
           "nodes in separate processes have no test clock, since they must agree on the time: use"

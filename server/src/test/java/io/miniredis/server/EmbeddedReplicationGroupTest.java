@@ -3,6 +3,7 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.ReplicationGroupFixture;
 import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -193,16 +194,18 @@ class EmbeddedReplicationGroupTest {
         MiniRedis other = MiniRedis.builder().config("databases", databases).start()) {
       List<NodeAddress> members =
           List.of(new NodeAddress("a", first.port(), 0), new NodeAddress("b", other.port(), 0));
-      EngineAccess.parts(first)
-          .join(ClusterLayout.withoutSlots(members.get(0), members, null), network);
+      MemberMode.join(
+          EngineAccess.parts(first),
+          ClusterLayout.withoutSlots(members.get(0), members, null),
+          network);
       first.execute(9, "SET", "k", "v");
 
-      EngineAccess.parts(other)
-          .join(
-              hasSlots
-                  ? ClusterLayout.amongShards(members.get(1), List.of(members), null)
-                  : ClusterLayout.withoutSlots(members.get(1), members, null),
-              network);
+      MemberMode.join(
+          EngineAccess.parts(other),
+          hasSlots
+              ? ClusterLayout.amongShards(members.get(1), List.of(members), null)
+              : ClusterLayout.withoutSlots(members.get(1), members, null),
+          network);
 
       Await.until("the node has shut down", () -> !other.isRunning());
       assertThat(TestLogs.takeErrors())

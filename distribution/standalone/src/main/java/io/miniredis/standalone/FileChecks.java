@@ -1,9 +1,9 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.persistence.AofCheck;
 import io.miniredis.server.persistence.RdbCheck;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +60,7 @@ final class FileChecks {
       return false;
     }
     Path file = Path.of(args.get(args.size() - 1));
-    CommandTable commands = asRedis ? null : Commands.table();
+    CommandTable commands = asRedis ? null : AllCommands.table();
     return new AofCheck(task, commands, System.out::println, FileChecks::confirms).check(file);
   }
 

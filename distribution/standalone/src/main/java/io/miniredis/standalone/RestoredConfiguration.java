@@ -8,7 +8,6 @@ import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.acl.UsersOfFiles;
 import io.miniredis.server.cluster.spi.BusSecrets;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
@@ -20,6 +19,7 @@ import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.backup.StoredBackup;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,8 @@ final class RestoredConfiguration {
 
   RestoredConfiguration(StoredBackup backup, Config config) throws IOException {
     this.config = config;
-    Users configured = Commands.offline(config.copy(), HeapLimits.ofWholeHeap()).engine().users();
+    Users configured =
+        AllCommands.offline(config.copy(), HeapLimits.ofWholeHeap()).engine().users();
     if (aclFile() == null || Files.exists(aclFile())) {
       InitialUsers.load(config, configured);
     }

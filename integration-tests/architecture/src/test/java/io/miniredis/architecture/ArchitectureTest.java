@@ -267,6 +267,8 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(SERVER + ".cluster.*")
             .and()
+            .resideOutsideOfPackages("..command", "..net") // they connect it to the server
+            .and()
             .doNotHaveSimpleName("ReplicatedKeyspace") // loading and replay need the whole engine
             .should()
             .dependOnClassesThat(fullyQualifiedNames(SERVER + ".engine.Engine")));

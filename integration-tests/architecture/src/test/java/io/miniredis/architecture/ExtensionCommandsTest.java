@@ -3,18 +3,18 @@ package io.miniredis.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.acl.AbsentCommands;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.RedisModule;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.wiring.AllCommands;
 import org.junit.jupiter.api.Test;
 
 /** A server without an extension still knows the names of its commands. */
 class ExtensionCommandsTest {
   @Test
   void everyCommandOfAnExtensionIsListedWithItsArtifact() {
-    for (CommandTable.Row row : Commands.table().allRows()) {
+    for (CommandTable.Row row : AllCommands.table().allRows()) {
       CommandSpec spec = row.spec();
       RedisModule module = spec.group().module();
       String artifact =
@@ -34,9 +34,11 @@ class ExtensionCommandsTest {
 
   @Test
   void everyCommandOfAnExtensionIsFoundByItsPrefix() {
-    for (CommandTable.Row row : Commands.table().rows()) {
+    for (CommandTable.Row row : AllCommands.table().rows()) {
       if (row.spec().group().module() != null) {
-        assertThat(Commands.table().find(row.spec().fullName())).as(row.spec().name()).isNotNull();
+        assertThat(AllCommands.table().find(row.spec().fullName()))
+            .as(row.spec().name())
+            .isNotNull();
       }
     }
   }

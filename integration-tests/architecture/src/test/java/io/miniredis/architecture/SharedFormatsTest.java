@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ class SharedFormatsTest {
     Map<String, String> recorded = read();
     Map<String, String> present = new TreeMap<>();
     Map<String, Integer> versions = new TreeMap<>();
-    for (CommandTable.Row row : Commands.table().allRows()) {
+    for (CommandTable.Row row : AllCommands.table().allRows()) {
       CommandSpec spec = row.spec();
       if (spec.is(CommandFlag.WRITE) || spec.is(CommandFlag.MAY_REPLICATE)) {
         versions.put("command " + spec.fullName(), spec.featureVersion());

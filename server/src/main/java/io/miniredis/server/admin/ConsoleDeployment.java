@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.miniredis.backport.Timeouts;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.membership.MemberList;
 import io.miniredis.server.cluster.rpc.ClusterRpc.Request;
 import io.miniredis.server.cluster.rpc.WireReader;
@@ -70,7 +71,7 @@ public record ConsoleDeployment(
 
   @Override
   public String self() {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     if (node != null) {
       return node.self().endpoint();
     }
@@ -82,7 +83,7 @@ public record ConsoleDeployment(
 
   @Override
   public List<ShardRoute> shards() {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     if (node == null) {
       return List.of(new ShardRoute("", slot -> true, self(), true));
     }
@@ -118,7 +119,7 @@ public record ConsoleDeployment(
 
   @Override
   public @Nullable String nodeAt(String endpoint) {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     return node == null
         ? null
         : node.topology().nodes().stream()
@@ -133,7 +134,7 @@ public record ConsoleDeployment(
 
   @Override
   public ConsoleConnection connect(String name, InetSocketAddress browser) throws IOException {
-    boolean isLocal = server.cluster().node() == null || name.equals(self()); // joining renames it
+    boolean isLocal = MemberMode.node(server) == null || name.equals(self()); // joining renames it
     try {
       if (!takesClients.await(START_MILLIS, MILLISECONDS)) {
         throw new IOException("the node is starting");
@@ -142,7 +143,7 @@ public record ConsoleDeployment(
       Thread.currentThread().interrupt();
       throw new IOException("the node is shutting down", e);
     }
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     return node == null || isLocal
         ? network.connect(browser)
         : new ConsoleTunnel(node.rpc(), address(node, name), browser);
@@ -165,7 +166,7 @@ public record ConsoleDeployment(
 
   @Override
   public List<String> queues(String name, int database) throws IOException {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     requireUsers(node);
     if (node == null || name.equals(self())) {
       return ownQueues(server, database);
@@ -189,7 +190,7 @@ public record ConsoleDeployment(
   @Override
   public Survey survey() {
     List<NodeProblem> problems = new ArrayList<>(ConsoleDiagnosis.of(server, self()));
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     if (node == null) {
       return new Survey(List.of(), problems);
     }

@@ -1,6 +1,7 @@
 package io.miniredis.server.admin;
 
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
@@ -166,7 +167,7 @@ final class ConsoleDiagnosis {
           "Its data may be out of date. Check the master, the network and masterauth. If the master"
               + " is lost for good, promote a replica with REPLICAOF NO ONE.");
     }
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     if (node != null && node.hasSlots() && node.leads() && !node.topology().hasAllSlots()) {
       critical(
           "slots",
@@ -184,7 +185,7 @@ final class ConsoleDiagnosis {
   }
 
   private void checkAlarms() {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     if (node != null) {
       node.alarms()
           .active()
@@ -198,7 +199,7 @@ final class ConsoleDiagnosis {
   }
 
   private void checkDrift() {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     if (node != null && node.configDrift().count() > 0) {
       warning(
           "config",
@@ -225,7 +226,7 @@ final class ConsoleDiagnosis {
 
   /** The master of a replica keeps the jobs. */
   private void checkJobs() {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     boolean isSafe =
         node == null
             ? server.persistence().isAppending() || engine.writeRefusal().followsMaster()

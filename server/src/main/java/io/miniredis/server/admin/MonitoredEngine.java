@@ -1,6 +1,7 @@
 package io.miniredis.server.admin;
 
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.command.server.UnlockedInfo;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
@@ -69,7 +70,7 @@ public record MonitoredEngine(
 
   @Override
   public Map<String, String> alarms() {
-    ClusterNode node = server.cluster().node();
+    ClusterNode node = MemberMode.node(server);
     return node == null ? Map.of() : node.health().alarms();
   }
 

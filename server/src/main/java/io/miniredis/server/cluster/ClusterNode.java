@@ -732,14 +732,6 @@ public final class ClusterNode {
     return loop.await(() -> loop.when(migrations::areSettled, TRIM_MILLIS));
   }
 
-  /**
-   * Replaces the data of the replicas by an RDB file, which this master has loaded instead of its
-   * own data. The caller holds the locks of all shards.
-   */
-  public void replicateDataset(byte[] rdb) {
-    member.replicateDataset(rdb);
-  }
-
   // ---- events of the parts
 
   private final class GroupEvents implements GroupListener {

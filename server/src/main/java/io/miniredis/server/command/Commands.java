@@ -1,6 +1,5 @@
 package io.miniredis.server.command;
 
-import io.miniredis.server.cluster.command.ClusterCommands;
 import io.miniredis.server.command.acl.AclCommands;
 import io.miniredis.server.command.array.ArrayCommands;
 import io.miniredis.server.command.bitmap.BitmapCommands;
@@ -25,23 +24,13 @@ import io.miniredis.server.command.sortedset.SortedSetCommands;
 import io.miniredis.server.command.stream.StreamCommands;
 import io.miniredis.server.command.string.StringCommands;
 import io.miniredis.server.command.transaction.TransactionCommands;
-import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.CommandSource;
-import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.ServerControl;
-import io.miniredis.server.engine.clock.Environment;
-import io.miniredis.server.engine.memory.HeapLimits;
-import io.miniredis.server.persistence.disk.Disk;
-import io.miniredis.server.queue.command.QueueCommands;
-import io.miniredis.server.testserver.command.TestingCommands;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 
-/** The groups of all commands. The classes of a group are loaded at its first use. */
+/** The groups of the commands of the core. The classes of a group are loaded at its first use. */
 public final class Commands {
   /**
    * The groups of the core. Those without prefixes are built in this order until one has the name
@@ -62,9 +51,7 @@ public final class Commands {
     BITMAP("bit", "getbit", "setbit"),
     ADMIN,
     REPLICATION,
-    CLUSTER,
     STREAM("x"),
-    QUEUE("q."),
     GEO("geo"),
     HYPERLOGLOG("pf"),
     ARRAY("ar"),
@@ -72,7 +59,6 @@ public final class Commands {
     LATENCY("latency"),
     MEMORY("memory"),
     MODULE("module"),
-    TESTING("test."),
     SLOWLOG("slowlog", "commandlog");
 
     final List<String> prefixes;
@@ -106,9 +92,7 @@ public final class Commands {
         case BITMAP -> BitmapCommands.all();
         case ADMIN -> AdminCommands.all(server);
         case REPLICATION -> ReplicationCommands.all(server);
-        case CLUSTER -> ClusterCommands.all(server);
         case STREAM -> StreamCommands.all();
-        case QUEUE -> QueueCommands.all(server);
         case GEO -> GeoCommands.all();
         case HYPERLOGLOG -> HyperLogLogCommands.all(server);
         case ARRAY -> ArrayCommands.all();
@@ -116,7 +100,6 @@ public final class Commands {
         case LATENCY -> LatencyCommands.all(server);
         case MEMORY -> MemoryCommands.all(server);
         case MODULE -> ModuleCommands.all(server);
-        case TESTING -> TestingCommands.all(server);
         case SLOWLOG -> SlowLogCommands.all(server);
       };
     }
@@ -125,51 +108,18 @@ public final class Commands {
   private Commands() {}
 
   /**
-   * Gives a server the commands of the core and of all extensions.
+   * Gives a server the commands of the core, some further ones, and those of all extensions.
    *
    * @throws IllegalArgumentException if {@code rename-command} is invalid
    */
-  public static void define(ServerParts server) {
+  public static void define(ServerParts server, List<? extends CommandSource> further) {
     Engine engine = server.engine();
     List<CommandSource> sources = new ArrayList<>();
     for (Group group : Group.values()) {
       sources.add(new Source(group, server));
     }
+    sources.addAll(further);
     sources.addAll(engine.extensions().commands());
     engine.commands().define(sources, engine.config().renamedCommands());
-  }
-
-  /** The table of a server that never starts, for tools that need names and specifications. */
-  public static CommandTable table() {
-    return offline(new Config(), HeapLimits.ofHalfTheHeap()).engine().commands();
-  }
-
-  /** The parts of a server that has no network and loads no files, for programs that read these. */
-  public static ServerParts offline(Config config, HeapLimits heap) {
-    int databases = config.isOn(Settings.CLUSTER_ENABLED) ? 1 : config.integer(Settings.DATABASES);
-    Engine engine = new Engine(config, Environment.system(), 1, databases, heap, new NoServer());
-    ServerParts parts = ServerParts.around(engine, Disk.real());
-    define(parts);
-    return parts;
-  }
-
-  private static final class NoServer implements ServerControl {
-    @Override
-    public int port() {
-      return 0;
-    }
-
-    @Override
-    public String transport() {
-      return "none";
-    }
-
-    @Override
-    public boolean shutDown(Collection<String> options) {
-      return true;
-    }
-
-    @Override
-    public void fail() {}
   }
 }

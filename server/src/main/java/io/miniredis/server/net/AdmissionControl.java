@@ -14,8 +14,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether a peer may connect. */
-final class AdmissionControl {
-  static final String TOO_MANY = "-ERR max number of clients reached";
+public final class AdmissionControl {
+  public static final String TOO_MANY = "-ERR max number of clients reached";
 
   static final String PROTECTED =
       "-DENIED Redis is running in protected mode: no password is set, so"
@@ -29,13 +29,13 @@ final class AdmissionControl {
   private AdmissionControl() {}
 
   /** The error line for a rejected peer; null if it is accepted. */
-  static @Nullable String refusal(Config config, Users users, @Nullable SocketAddress peer) {
+  public static @Nullable String refusal(Config config, Users users, @Nullable SocketAddress peer) {
     boolean guarded = config.isOn(Settings.PROTECTED_MODE) && !users.needPassword();
     return guarded && !isThisMachine(peer) ? PROTECTED : null;
   }
 
   /** Takes one of the {@code maxclients} slots, or counts a rejection. */
-  static boolean acquireSlot(Engine engine) {
+  public static boolean acquireSlot(Engine engine) {
     return counted(engine, engine.sessionRegistry().admit(maxClients(engine)));
   }
 
@@ -45,7 +45,7 @@ final class AdmissionControl {
   }
 
   /** Whether a client that authenticates now gets a slot; if not, it counts a rejection. */
-  static boolean hasFreeSlot(Engine engine) {
+  public static boolean hasFreeSlot(Engine engine) {
     return counted(engine, engine.sessionRegistry().slots() < maxClients(engine));
   }
 
@@ -62,13 +62,13 @@ final class AdmissionControl {
     return admitted;
   }
 
-  static boolean isThisMachine(@Nullable SocketAddress peer) {
+  public static boolean isThisMachine(@Nullable SocketAddress peer) {
     return !(peer instanceof InetSocketAddress inet)
         || (inet.getAddress() != null && inet.getAddress().isLoopbackAddress());
   }
 
   /** Sends an error line to a rejected peer, and closes. */
-  static void refuse(Channel channel, String line) {
+  public static void refuse(Channel channel, String line) {
     byte[] bytes = (line + "\r\n").getBytes(StandardCharsets.US_ASCII);
     channel.writeAndFlush(Unpooled.wrappedBuffer(bytes)).addListener(ChannelFutureListener.CLOSE);
   }

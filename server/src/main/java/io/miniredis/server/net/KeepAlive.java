@@ -14,7 +14,7 @@ import io.netty.channel.uring.IoUringSocketChannel;
 import jdk.net.ExtendedSocketOptions;
 
 /** TCP keepalive: detects peers that have disappeared. */
-final class KeepAlive {
+public final class KeepAlive {
   private static final int PROBES = 3;
 
   /** Connections for a single request end before this, and save four system calls. */
@@ -23,7 +23,7 @@ final class KeepAlive {
   private KeepAlive() {}
 
   /** Sets the seconds of silence before the first probe, after a short delay; 0: no probes. */
-  static void set(Channel channel, int seconds, Scheduler scheduler) {
+  public static void set(Channel channel, int seconds, Scheduler scheduler) {
     if (seconds == 0 || !(channel instanceof SocketChannel)) {
       return;
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** A Netty event loop as a loop of the scheduler. It ends with the network server. */
-final class NettyLoop implements Scheduler.Loop {
+public final class NettyLoop implements Scheduler.Loop {
   private final EventExecutor loop;
 
   private NettyLoop(EventExecutor loop) {
@@ -15,7 +15,7 @@ final class NettyLoop implements Scheduler.Loop {
   }
 
   /** The event loop, with timers that follow the scheduler's ticker. */
-  static Scheduler.Loop of(Scheduler scheduler, EventExecutor loop) {
+  public static Scheduler.Loop of(Scheduler scheduler, EventExecutor loop) {
     return scheduler.adopt(new NettyLoop(loop));
   }
 

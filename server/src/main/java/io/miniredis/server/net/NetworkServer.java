@@ -1,6 +1,6 @@
 package io.miniredis.server.net;
 
-import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.Transport;
@@ -13,6 +13,7 @@ import io.miniredis.server.metrics.ProcessStats;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.miniredis.server.net.tls.CertificateCommonName;
 import io.miniredis.server.net.tls.TlsHandshakes;
+import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.testserver.net.FaultInjector;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsContextHolder;
@@ -44,7 +45,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ public final class NetworkServer implements AutoCloseable {
   private static final int STUCK_SECONDS = 2;
 
   private final Engine engine;
-  private final AtomicInteger encryptedRelays = new AtomicInteger();
+  private final AtomicInteger withoutSlot = new AtomicInteger();
   private final EventLoops loops;
   private final ReentrantEventLoop acceptor;
   private final NettyTransport transport;
@@ -89,8 +89,7 @@ public final class NetworkServer implements AutoCloseable {
         .preAuthBudget()
         .limitConnections(
             () ->
-                files.unauthenticatedBeside(
-                    engine.sessionRegistry().slots() + encryptedRelays.get()));
+                files.unauthenticatedBeside(engine.sessionRegistry().slots() + withoutSlot.get()));
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
     loops = new EventLoops(engine, transport);
@@ -167,7 +166,8 @@ public final class NetworkServer implements AutoCloseable {
     listener.pipeline().addLast(new AcceptBackpressure(batch));
   }
 
-  static void executeIfOpen(EventExecutor loop, Runnable task) {
+  /** Runs a task on a loop, unless that has ended. */
+  public static void executeIfOpen(EventExecutor loop, Runnable task) {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException e) {
@@ -219,6 +219,11 @@ public final class NetworkServer implements AutoCloseable {
     return pooled + UnpooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
   }
 
+  /** The direct memory that replies may hold while their clients do not read, in bytes. */
+  public static long maxUnread() {
+    return ConnectionOutput.MAX_UNREAD;
+  }
+
   /** The faults that tests inject. */
   public FaultInjector faults() {
     return faults;
@@ -240,7 +245,7 @@ public final class NetworkServer implements AutoCloseable {
    * @param freePort whether port 0 selects a free port; otherwise it disables the port
    * @param freeTlsPort the same for the TLS port
    * @throws IOException if a socket cannot be opened
-   * @throws io.miniredis.server.settings.ConfigException if the TLS settings are invalid
+   * @throws ConfigException if the TLS settings are invalid
    */
   public void listen(boolean freePort, boolean freeTlsPort) throws IOException {
     try {
@@ -252,30 +257,47 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /**
-   * Opens {@code sentinel-port} and {@code leader-port} of a replication group.
+   * Opens a further TCP port, which follows {@code bind}.
    *
-   * @param node null until the server has joined its group
-   * @param freePorts whether port 0 selects a free port; otherwise it disables the port
+   * @param setting its number; 0 selects a free port, which becomes the setting
    * @throws IOException if a socket cannot be opened
    */
-  public void listenForReplicationGroup(Supplier<@Nullable ClusterNode> node, boolean freePorts)
-      throws IOException {
+  public void listen(Setting<Integer> setting, ChannelHandler accepted) throws IOException {
+    Config config = engine.config();
     try {
-      new ReplicationGroupPorts(
-              engine,
-              node,
-              tls,
-              new Accepted(),
-              new AcceptedTls(),
-              handshakes,
-              rejectionLog,
-              encryptedRelays)
-          .open(
-              accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
-              freePorts);
+      var listener = new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE));
+      int port = listener.listen(config.get(Settings.BIND), config.integer(setting));
+      config.put(setting, port);
+      config.onChange(Settings.BIND, names -> bind(listener, names, port));
     } finally {
       NettyThreadLocals.remove();
     }
+  }
+
+  private static void bind(TcpListener listener, List<String> names, int port) {
+    try {
+      listener.listen(names, port);
+    } catch (IOException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Serves a connection of a further port as {@code port} does, or as {@code tls-port}. */
+  public ChannelHandler clientHandler(boolean secure) {
+    return secure ? new AcceptedTls() : new Accepted();
+  }
+
+  public TlsHandshakes handshakes() {
+    return handshakes;
+  }
+
+  public RejectionLog rejectionLog() {
+    return rejectionLog;
+  }
+
+  /** Counts the admitted connections that hold file descriptors, but no {@code maxclients} slot. */
+  public AtomicInteger connectionsWithoutSlot() {
+    return withoutSlot;
   }
 
   /**

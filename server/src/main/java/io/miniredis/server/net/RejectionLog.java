@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Logs rejected connections: ten a second, and then the number of the others, so that a flood of
  * connections does not flood the log. Thread-safe.
  */
-final class RejectionLog implements TlsHandshakes.Failures {
+public final class RejectionLog implements TlsHandshakes.Failures {
   private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_LINES = 10; // lines in a window

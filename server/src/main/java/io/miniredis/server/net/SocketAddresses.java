@@ -13,11 +13,11 @@ import java.net.UnixDomainSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Socket addresses as CLIENT LIST prints them. */
-final class SocketAddresses {
+public final class SocketAddresses {
   private SocketAddresses() {}
 
   /** The address of the peer; for a Unix socket that of the socket. */
-  static String peer(Channel channel) {
+  public static String peer(Channel channel) {
     return text(isUnix(channel) ? channel.localAddress() : channel.remoteAddress());
   }
 

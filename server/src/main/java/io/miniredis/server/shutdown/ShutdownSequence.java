@@ -1,6 +1,5 @@
 package io.miniredis.server.shutdown;
 
-import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
@@ -225,9 +224,8 @@ public final class ShutdownSequence {
         persistence.abandon(diskTimeoutMillis());
       }
       replicas.logLagging();
-      ClusterNode node = cluster.node();
-      if (node != null && quiet && !stuck) {
-        node.resign();
+      if (quiet && !stuck) {
+        cluster.resign();
       }
       shutdownDrain.commands(quiet && !stuck ? scriptTimeoutMillis() : 0);
       if (engine.busy().isRunning()) {

@@ -2,12 +2,12 @@ package io.miniredis.server.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.wiring.AllCommands;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,7 @@ class AclBypassTest {
 
   /** All commands and subcommands, except those for every user and those of transactions. */
   private static List<CommandTable.Row> rows() {
-    return Commands.table().allRows().stream()
+    return AllCommands.table().allRows().stream()
         .filter(row -> row.subcommands() == null)
         .filter(row -> !row.spec().is(CommandFlag.NO_AUTH))
         .filter(row -> !List.of("multi", "exec").contains(row.spec().fullName()))

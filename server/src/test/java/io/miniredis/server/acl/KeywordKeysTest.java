@@ -2,10 +2,10 @@ package io.miniredis.server.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.wiring.AllCommands;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * is repeated, or a key has the name of one. All short sequences of options are tried.
  */
 class KeywordKeysTest {
-  private static final CommandTable TABLE = Commands.table();
+  private static final CommandTable TABLE = AllCommands.table();
   private static final int MAX_SEQUENCES = 5000; // of one length
 
   /**

@@ -109,6 +109,6 @@ class AlarmsTest {
   }
 
   private static ClusterNode node(MiniRedis server) {
-    return requireNonNull(EngineAccess.parts(server).cluster().node());
+    return requireNonNull(MemberMode.node(EngineAccess.parts(server)));
   }
 }

@@ -69,7 +69,7 @@ public final class ClusterFixture implements AfterEachCallback {
   }
 
   ClusterNode node(int index) {
-    return requireNonNull(EngineAccess.parts(requireNonNull(cluster).node(index)).cluster().node());
+    return requireNonNull(MemberMode.node(EngineAccess.parts(requireNonNull(cluster).node(index))));
   }
 
   @Override

@@ -79,7 +79,7 @@ class ConsistencyCheckTest {
   @Test
   void aMemberThatAppliesNoEntriesSaysSoAtOnce() {
     EmbeddedReplicationGroup group = groups.start();
-    ClusterNode small = requireNonNull(EngineAccess.parts(group.node(2)).cluster().node());
+    ClusterNode small = requireNonNull(MemberMode.node(EngineAccess.parts(group.node(2))));
     small.alarms().raise(Alarm.INSUFFICIENT_MEMORY, "too small");
 
     assertThat(send(group.leader(), "CLUSTER VERIFY")).contains("incomplete", "see its alarms");
@@ -165,7 +165,7 @@ class ConsistencyCheckTest {
   }
 
   private static long field(MiniRedis node, String name) {
-    ClusterNode member = requireNonNull(EngineAccess.parts(node).cluster().node());
+    ClusterNode member = requireNonNull(MemberMode.node(EngineAccess.parts(node)));
     return requireNonNull(member.statistics().get("cluster_digest_" + name));
   }
 

@@ -24,7 +24,7 @@ class FormerLeaderTest {
       election.elect();
       TestClient client = server.client();
       assertThat(client.send("SET", "a", "1")).isEqualTo("+OK");
-      GroupMember member = requireNonNull(server.parts().cluster().node()).member;
+      GroupMember member = requireNonNull(MemberMode.node(server.parts())).member;
 
       assertThat(client.send("PING")).isEqualTo("+PONG"); // so the event loop is idle
 

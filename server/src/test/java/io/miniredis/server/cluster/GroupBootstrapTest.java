@@ -308,18 +308,17 @@ class GroupBootstrapTest {
 
   private void join(TestServer server, ClusterLayout layout) throws IOException {
     servers.add(server);
-    nodes.add(server.parts().join(layout, network));
+    nodes.add(MemberMode.join(server.parts(), layout, network));
   }
 
   private ClusterNode join(TestServer server, ClusterLayout layout, ManualLog log)
       throws IOException {
     servers.add(server);
-    return server
-        .parts()
-        .join(
-            layout,
-            (config, self, all) ->
-                new ClusterProvider.Services(log, network.open(config, self, all).bus()));
+    return MemberMode.join(
+        server.parts(),
+        layout,
+        (config, self, all) ->
+            new ClusterProvider.Services(log, network.open(config, self, all).bus()));
   }
 
   /** Restarts the last member. */

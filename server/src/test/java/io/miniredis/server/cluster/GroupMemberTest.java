@@ -64,9 +64,10 @@ class GroupMemberTest {
             new ClusterProvider.Services(
                 log, new LocalNetwork().open(config, address, members).bus());
     member =
-        server
-            .parts()
-            .join(ClusterLayout.amongShards(self, List.of(List.of(self)), null), provider)
+        MemberMode.join(
+                server.parts(),
+                ClusterLayout.amongShards(self, List.of(List.of(self)), null),
+                provider)
             .member;
     elect();
     assertThat(committed("SET", "k", "old")).isEqualTo("+OK");

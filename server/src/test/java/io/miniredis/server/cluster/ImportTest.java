@@ -94,13 +94,11 @@ class ImportTest {
   private ClusterNode join(TestServer server, ManualLog own) throws IOException {
     server.engine().config().put(Settings.DIR, directory);
     NodeAddress self = new NodeAddress("127.0.0.1", server.port(), 0);
-    return server
-        .parts()
-        .join(
-            ClusterLayout.amongShards(
-                self, List.of(List.of(self)), server.parts().persistence().initialData()),
-            (config, address, all) ->
-                new ClusterProvider.Services(
-                    own, new LocalNetwork().open(config, address, all).bus()));
+    return MemberMode.join(
+        server.parts(),
+        ClusterLayout.amongShards(
+            self, List.of(List.of(self)), server.parts().persistence().initialData()),
+        (config, address, all) ->
+            new ClusterProvider.Services(own, new LocalNetwork().open(config, address, all).bus()));
   }
 }

@@ -19,13 +19,12 @@ public final class ManualElection implements AutoCloseable {
   public ManualElection(TestServer server) throws IOException {
     NodeAddress self = new NodeAddress("127.0.0.1", server.port(), 0);
     node =
-        server
-            .parts()
-            .join(
-                ClusterLayout.withoutSlots(self, List.of(self), null),
-                (config, address, all) ->
-                    new ClusterProvider.Services(
-                        log, new LocalNetwork().open(config, address, all).bus()));
+        MemberMode.join(
+            server.parts(),
+            ClusterLayout.withoutSlots(self, List.of(self), null),
+            (config, address, all) ->
+                new ClusterProvider.Services(
+                    log, new LocalNetwork().open(config, address, all).bus()));
     commits =
         CompletableFuture.runAsync(
             () -> log.runUntil(node.member, () -> closed), Thread.ofPlatform().daemon()::start);

@@ -485,11 +485,11 @@ class ReadGateTest {
   }
 
   private ClusterNode join(MiniRedis node, ClusterLayout layout, ManualLog log) throws IOException {
-    return EngineAccess.parts(node)
-        .join(
-            layout,
-            (config, address, all) ->
-                new ClusterProvider.Services(log, network.open(config, address, all).bus()));
+    return MemberMode.join(
+        EngineAccess.parts(node),
+        layout,
+        (config, address, all) ->
+            new ClusterProvider.Services(log, network.open(config, address, all).bus()));
   }
 
   private void write(String line) {

@@ -59,7 +59,7 @@ class SlotRouterTest {
   void theLeaderPortOfANodeThatLoadsDoesNotBlameTheQuorum() throws IOException {
     try (TestServer server = new TestServer().start();
         ManualElection election = new ManualElection(server)) {
-      LeaderWatch watch = requireNonNull(server.parts().cluster().node()).leaderWatch();
+      LeaderWatch watch = requireNonNull(MemberMode.node(server.parts())).leaderWatch();
       server.engine().loading().begin(TestServer.START);
       assertThat(watch.refusal()).startsWith("LOADING");
       server.engine().loading().end();

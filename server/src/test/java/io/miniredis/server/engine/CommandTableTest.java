@@ -3,8 +3,8 @@ package io.miniredis.server.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.wiring.AllCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,8 +116,8 @@ class CommandTableTest {
 
   @Test
   void everyCommandIsFoundAsTheFirstOfItsServer() {
-    for (CommandTable.Row row : Commands.table().rows()) {
-      assertThat(find(Commands.table(), row.spec().name())).isEqualTo(row.spec().name());
+    for (CommandTable.Row row : AllCommands.table().rows()) {
+      assertThat(find(AllCommands.table(), row.spec().name())).isEqualTo(row.spec().name());
     }
   }
 

@@ -1,7 +1,6 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.protocol.CommandDecoder;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
@@ -17,6 +16,7 @@ import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.wiring.AllCommands;
 import io.miniredis.testkit.ReplyText;
 import io.miniredis.testkit.TestClient;
 import java.nio.ByteBuffer;
@@ -103,7 +103,7 @@ public final class LocalEngine {
       Function<Clock, Environment> environment, HeapLimits limits, String... settings) {
     engine = new Engine(config(settings), environment.apply(clock), 1, 16, limits, new Around());
     parts = ServerParts.around(engine, Disk.real());
-    Commands.define(parts);
+    AllCommands.define(parts);
     dispatcher = engine.dispatchers().getFirst();
   }
 
@@ -128,7 +128,7 @@ public final class LocalEngine {
       throw new IllegalStateException("commands have the persistence already");
     }
     parts = ServerParts.around(engine, disk);
-    Commands.define(parts);
+    AllCommands.define(parts);
     return parts.persistence();
   }
 

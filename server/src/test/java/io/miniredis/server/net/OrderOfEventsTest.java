@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
@@ -12,6 +11,7 @@ import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.wiring.AllCommands;
 import io.miniredis.testkit.TestClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -49,7 +49,7 @@ class OrderOfEventsTest {
   private final Loop second = new Loop(1);
 
   OrderOfEventsTest() {
-    Commands.define(ServerParts.around(engine, Disk.real()));
+    AllCommands.define(ServerParts.around(engine, Disk.real()));
   }
 
   private final class Loop {

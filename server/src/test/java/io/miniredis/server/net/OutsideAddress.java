@@ -10,13 +10,13 @@ import java.net.NetworkInterface;
 import java.util.List;
 
 /** Finds an address of this machine that a server takes for another machine's. */
-final class OutsideAddress {
+public final class OutsideAddress {
   private OutsideAddress() {}
 
   /**
    * Without one the test is skipped. With CI=true it fails instead, unless only IPv6 is missing.
    */
-  static InetAddress of(Class<?> kind) throws IOException {
+  public static InetAddress of(Class<?> kind) throws IOException {
     List<InetAddress> found =
         NetworkInterface.networkInterfaces()
             .flatMap(NetworkInterface::inetAddresses)

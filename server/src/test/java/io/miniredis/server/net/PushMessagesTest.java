@@ -2,7 +2,6 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
@@ -11,6 +10,7 @@ import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.wiring.AllCommands;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -42,7 +42,7 @@ class PushMessagesTest {
   private final List<Peer> peers = new ArrayList<>();
 
   PushMessagesTest() {
-    Commands.define(ServerParts.around(engine, Disk.real()));
+    AllCommands.define(ServerParts.around(engine, Disk.real()));
   }
 
   static final class NoLifecycle implements ServerControl {

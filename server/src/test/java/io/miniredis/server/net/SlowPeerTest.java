@@ -2,7 +2,6 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
@@ -12,6 +11,7 @@ import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.server.wiring.AllCommands;
 import io.miniredis.testkit.TestClient;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -64,7 +64,7 @@ class SlowPeerTest {
             16,
             HeapLimits.ofWholeHeap(),
             new NoLifecycle());
-    Commands.define(ServerParts.around(engine, Disk.real()));
+    AllCommands.define(ServerParts.around(engine, Disk.real()));
     engine.sessionRegistry().admit(2);
     loop = new EventLoopContext(engine.dispatchers().getFirst(), Runnable::run, () -> {});
     Connection.begin(channel, engine, loop);

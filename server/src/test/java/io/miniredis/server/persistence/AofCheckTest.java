@@ -3,8 +3,8 @@ package io.miniredis.server.persistence;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,10 +79,10 @@ class AofCheckTest {
   void withTheCommandsOfAServerItCountsThemAndRemovesAnUnknownOne() throws IOException {
     Path file = file("x.aof", "SSU");
 
-    assertThat(run("check", file, Commands.table())).isFalse();
+    assertThat(run("check", file, AllCommands.table())).isFalse();
     assertThat(lines).contains("  SET: 2").anyMatch(line -> line.contains("error at byte 54"));
 
-    assertThat(run("yes", file, Commands.table())).isTrue();
+    assertThat(run("yes", file, AllCommands.table())).isTrue();
     assertThat(file).hasSameBinaryContentAs(file("expected", "SS"));
     assertThat(directory.resolve("x.aof.tail.1")).hasSameBinaryContentAs(file("tail", "U"));
   }
@@ -91,7 +91,7 @@ class AofCheckTest {
   void onlyRedisCheckAofTruncatesIfTheTailCannotBeKept() throws IOException {
     Path file = file("x".repeat(255), "S*"); // no file system allows the longer name of the tail
 
-    assertThat(run("yes", file, Commands.table())).isFalse();
+    assertThat(run("yes", file, AllCommands.table())).isFalse();
     assertThat(lines).last().asString().contains("was not truncated");
     assertThat(file).hasSize(SET.length() + 1);
 

@@ -7,6 +7,7 @@ import io.miniredis.search.SearchTestBase;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.slots.SlotImporter;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
@@ -338,8 +339,7 @@ class SearchInClusterTest extends SearchTestBase {
     of.setAccessible(true);
     parts.setAccessible(true);
     rpc.setAccessible(true);
-    return (ClusterRpc)
-        rpc.get(((ServerParts) parts.invoke(of.invoke(null, node))).cluster().node());
+    return (ClusterRpc) rpc.get(MemberMode.node((ServerParts) parts.invoke(of.invoke(null, node))));
   }
 
   @Test

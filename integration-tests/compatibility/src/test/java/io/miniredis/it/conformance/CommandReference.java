@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.miniredis.it.conformance.CommandCatalogue.Row;
 import io.miniredis.it.docs.DocPage;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ final class CommandReference {
   private static final String UNDOCUMENTED_VERSION = "8.12.0";
 
   private final List<CommandSpec> specs =
-      Commands.table().allRows().stream()
+      AllCommands.table().allRows().stream()
           .map(CommandTable.Row::spec)
           .sorted(Comparator.comparing(CommandSpec::name))
           .toList();

@@ -8,7 +8,7 @@ import static io.miniredis.server.engine.spec.CommandFlag.STALE;
 import static io.miniredis.server.engine.spec.CommandGroup.CLUSTER;
 
 import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.command.shared.HelpCommand;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
@@ -39,101 +39,58 @@ public final class ClusterCommands {
             "CLUSTER",
             "3.0.0",
             "Commands about Redis Cluster.",
-            command(
-                ClusterChanges.CLUSTER_ADDSLOTS,
-                onNode(ClusterChanges::addSlots, server.cluster())),
+            command(ClusterChanges.CLUSTER_ADDSLOTS, onNode(ClusterChanges::addSlots, server)),
             command(
                 ClusterChanges.CLUSTER_ADDSLOTSRANGE,
-                onNode(ClusterChanges::addSlotsRange, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_BUMPEPOCH,
-                onNode(ClusterChanges::bumpEpoch, server.cluster())),
-            command(
-                ClusterConfig.CLUSTER_CONFIG_DIFF, onMember(ClusterConfig::diff, server.cluster())),
-            command(
-                ClusterConfig.CLUSTER_CONFIG_REVERT,
-                onMember(ClusterConfig::revert, server.cluster())),
+                onNode(ClusterChanges::addSlotsRange, server)),
+            command(ClusterChanges.CLUSTER_BUMPEPOCH, onNode(ClusterChanges::bumpEpoch, server)),
+            command(ClusterConfig.CLUSTER_CONFIG_DIFF, onMember(ClusterConfig::diff, server)),
+            command(ClusterConfig.CLUSTER_CONFIG_REVERT, onMember(ClusterConfig::revert, server)),
             command(
                 TopologyReplies.CLUSTER_COUNT_FAILURE_REPORTS,
-                onNode(TopologyReplies::failureReports, server.cluster())),
-            command(
-                SlotQueries.CLUSTER_COUNTKEYSINSLOT,
-                onNode(SlotQueries::countKeys, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_DELSLOTS,
-                onNode(ClusterChanges::delSlots, server.cluster())),
+                onNode(TopologyReplies::failureReports, server)),
+            command(SlotQueries.CLUSTER_COUNTKEYSINSLOT, onNode(SlotQueries::countKeys, server)),
+            command(ClusterChanges.CLUSTER_DELSLOTS, onNode(ClusterChanges::delSlots, server)),
             command(
                 ClusterChanges.CLUSTER_DELSLOTSRANGE,
-                onNode(ClusterChanges::delSlotsRange, server.cluster())),
+                onNode(ClusterChanges::delSlotsRange, server)),
+            command(ClusterChanges.CLUSTER_FAILOVER, onMember(ClusterChanges::failover, server)),
+            command(ClusterChanges.CLUSTER_FLUSHSLOTS, onNode(ClusterChanges::flushSlots, server)),
+            command(ClusterChanges.CLUSTER_FORGET, onMember(ClusterChanges::forget, server)),
+            command(SlotQueries.CLUSTER_GETKEYSINSLOT, onNode(SlotQueries::getKeys, server)),
+            command(CLUSTER_HELP, inCluster(ClusterCommands::help, server)),
+            command(TopologyReplies.CLUSTER_INFO, onNode(TopologyReplies::info, server)),
+            command(SlotQueries.CLUSTER_KEYSLOT, onNode(SlotQueries::keySlot, server)),
+            command(TopologyReplies.CLUSTER_LINKS, onNode(TopologyReplies::links, server)),
+            command(ClusterChanges.CLUSTER_MEET, onMember(ClusterChanges::meet, server)),
+            command(ClusterMembers.CLUSTER_MEMBERS, onMember(ClusterMembers::execute, server)),
+            command(ClusterMigration.CLUSTER_MIGRATION, onNode(ClusterMigration::execute, server)),
+            command(TopologyReplies.CLUSTER_MYID, onMember(TopologyReplies::myId, server)),
+            command(TopologyReplies.CLUSTER_MYSHARDID, onNode(TopologyReplies::myShardId, server)),
+            command(TopologyReplies.CLUSTER_NODES, onNode(TopologyReplies::nodes, server)),
+            command(TopologyReplies.CLUSTER_REPLICAS, onNode(TopologyReplies::replicas, server)),
             command(
-                ClusterChanges.CLUSTER_FAILOVER,
-                onMember(ClusterChanges::failover, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_FLUSHSLOTS,
-                onNode(ClusterChanges::flushSlots, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_FORGET, onMember(ClusterChanges::forget, server.cluster())),
-            command(
-                SlotQueries.CLUSTER_GETKEYSINSLOT, onNode(SlotQueries::getKeys, server.cluster())),
-            command(CLUSTER_HELP, inCluster(ClusterCommands::help, server.cluster())),
-            command(TopologyReplies.CLUSTER_INFO, onNode(TopologyReplies::info, server.cluster())),
-            command(SlotQueries.CLUSTER_KEYSLOT, onNode(SlotQueries::keySlot, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_LINKS, onNode(TopologyReplies::links, server.cluster())),
-            command(ClusterChanges.CLUSTER_MEET, onMember(ClusterChanges::meet, server.cluster())),
-            command(
-                ClusterMembers.CLUSTER_MEMBERS,
-                onMember(ClusterMembers::execute, server.cluster())),
-            command(
-                ClusterMigration.CLUSTER_MIGRATION,
-                onNode(ClusterMigration::execute, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_MYID, onMember(TopologyReplies::myId, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_MYSHARDID,
-                onNode(TopologyReplies::myShardId, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_NODES, onNode(TopologyReplies::nodes, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_REPLICAS,
-                onNode(TopologyReplies::replicas, server.cluster())),
-            command(
-                ClusterRefusals.CLUSTER_REPLICATE,
-                inCluster(ClusterRefusals::replicate, server.cluster())),
-            command(
-                ClusterRefusals.CLUSTER_RESET, inCluster(ClusterRefusals::reset, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_SAVECONFIG,
-                onNode(ClusterChanges::saveConfig, server.cluster())),
+                ClusterRefusals.CLUSTER_REPLICATE, inCluster(ClusterRefusals::replicate, server)),
+            command(ClusterRefusals.CLUSTER_RESET, inCluster(ClusterRefusals::reset, server)),
+            command(ClusterChanges.CLUSTER_SAVECONFIG, onNode(ClusterChanges::saveConfig, server)),
             command(
                 ClusterRefusals.CLUSTER_SET_CONFIG_EPOCH,
-                inCluster(ClusterRefusals::setConfigEpoch, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_SETSLOT, onNode(ClusterChanges::setSlot, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_SHARDS, onNode(TopologyReplies::shards, server.cluster())),
-            command(
-                TopologyReplies.CLUSTER_SLAVES,
-                onNode(TopologyReplies::replicas, server.cluster())),
+                inCluster(ClusterRefusals::setConfigEpoch, server)),
+            command(ClusterChanges.CLUSTER_SETSLOT, onNode(ClusterChanges::setSlot, server)),
+            command(TopologyReplies.CLUSTER_SHARDS, onNode(TopologyReplies::shards, server)),
+            command(TopologyReplies.CLUSTER_SLAVES, onNode(TopologyReplies::replicas, server)),
             command(
                 SlotQueries.CLUSTER_SLOT_STATS,
-                onNode(new SlotQueries(engine.config())::stats, server.cluster())),
+                onNode(new SlotQueries(engine.config())::stats, server)),
+            command(TopologyReplies.CLUSTER_SLOTS, onNode(TopologyReplies::slots, server)),
             command(
-                TopologyReplies.CLUSTER_SLOTS, onNode(TopologyReplies::slots, server.cluster())),
-            command(
-                ClusterRefusals.CLUSTER_SYNCSLOTS,
-                inCluster(ClusterRefusals::syncslots, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_REPAIR, onMember(ClusterChanges::repair, server.cluster())),
-            command(
-                ClusterChanges.CLUSTER_VERIFY, onMember(ClusterChanges::verify, server.cluster()))),
-        command(ClusterChanges.TRIMSLOTS, onNode(ClusterChanges::trimSlots, server.cluster())),
-        command(ClusterClientMode.ASKING, inCluster(ClusterClientMode::asking, server.cluster())),
-        command(
-            ClusterClientMode.READONLY, inCluster(ClusterClientMode::readonly, server.cluster())),
-        command(
-            ClusterClientMode.READWRITE,
-            inCluster(ClusterClientMode::readwrite, server.cluster())));
+                ClusterRefusals.CLUSTER_SYNCSLOTS, inCluster(ClusterRefusals::syncslots, server)),
+            command(ClusterChanges.CLUSTER_REPAIR, onMember(ClusterChanges::repair, server)),
+            command(ClusterChanges.CLUSTER_VERIFY, onMember(ClusterChanges::verify, server))),
+        command(ClusterChanges.TRIMSLOTS, onNode(ClusterChanges::trimSlots, server)),
+        command(ClusterClientMode.ASKING, inCluster(ClusterClientMode::asking, server)),
+        command(ClusterClientMode.READONLY, inCluster(ClusterClientMode::readonly, server)),
+        command(ClusterClientMode.READWRITE, inCluster(ClusterClientMode::readwrite, server)));
   }
 
   /** A subcommand that changes the cluster. */
@@ -158,14 +115,14 @@ public final class ClusterCommands {
     HelpCommand.reply(call);
   }
 
-  private static Command inCluster(Command body, ClusterMode cluster) {
-    return onNode((call, node) -> body.execute(call), cluster);
+  private static Command inCluster(Command body, ServerParts server) {
+    return onNode((call, node) -> body.execute(call), server);
   }
 
-  private static Command onNode(BiConsumer<Call, ClusterNode> body, ClusterMode cluster) {
-    Command command = onMember(body, cluster);
+  private static Command onNode(BiConsumer<Call, ClusterNode> body, ServerParts server) {
+    Command command = onMember(body, server);
     return call -> {
-      if (!cluster.hasSlots()) {
+      if (!server.cluster().hasSlots()) {
         throw DISABLED;
       }
       command.execute(call);
@@ -173,9 +130,9 @@ public final class ClusterCommands {
   }
 
   /** A command that manages members, which a group without slots has too. */
-  private static Command onMember(BiConsumer<Call, ClusterNode> body, ClusterMode cluster) {
+  private static Command onMember(BiConsumer<Call, ClusterNode> body, ServerParts server) {
     return call -> {
-      ClusterNode node = cluster.node();
+      ClusterNode node = MemberMode.node(server);
       if (node == null) {
         throw DISABLED;
       }

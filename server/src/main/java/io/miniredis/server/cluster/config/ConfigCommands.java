@@ -21,6 +21,7 @@ import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -55,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node runs one such command at a time, on the control loop. The methods that take a {@link
  * Call} do not return the first time: see {@link Call#offload}.
  */
-public final class ConfigCommands {
+public final class ConfigCommands implements ReplicatedConfig {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
   private static final long MAX_RETRY_MILLIS = 10_000;
   private static final long RETRY_MILLIS = 20;
@@ -129,7 +130,12 @@ public final class ConfigCommands {
         });
   }
 
-  /** ACL SETUSER. */
+  @Override
+  public boolean hasUsers() {
+    return clusterUsers.areKnown();
+  }
+
+  @Override
   public void setUser(Call call, String name, List<String> rules) {
     run(call, commit -> setUser(commit, name, rules));
   }
@@ -150,16 +156,13 @@ public final class ConfigCommands {
         });
   }
 
-  /** ACL DELUSER; returns how many of the users existed. */
+  @Override
   public long deleteUsers(Call call, List<String> names) {
     return run(call, commit -> commit.apply(new ConfigChange(Kind.DELETE_USERS, names)));
   }
 
-  /**
-   * ACL LOAD: see {@link FilesRule#load}.
-   *
-   * @param read returns the users of the file
-   */
+  /** See {@link FilesRule#load}. */
+  @Override
   public void loadUsers(Call call, Supplier<List<User>> read) {
     run(call, commit -> loop.compute(read).thenCompose(loaded -> load(commit, loaded)));
   }
@@ -189,12 +192,12 @@ public final class ConfigCommands {
     return 0;
   }
 
-  /** ACL SAVE, of which {@code write} does the writing. */
+  @Override
   public void saveUsers(Call call, Runnable write) {
     run(call, commit -> save(commit, () -> files.withAclFile(users.all()), write));
   }
 
-  /** CONFIG REWRITE, of which {@code write} does the writing. */
+  @Override
   public void rewrite(Call call, Runnable write) {
     run(call, commit -> save(commit, files::rewritten, write));
   }
@@ -319,6 +322,7 @@ public final class ConfigCommands {
   }
 
   /** Replaces users and shared settings, for the reset of an embedded node. It waits. */
+  @Override
   public void replace(List<User> nextUsers, Config nextSettings) {
     loop.await(
         () ->

@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.cluster.spi.SpillBuffer;
+import io.miniredis.server.command.shared.SlotLinks;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.KeyReader;

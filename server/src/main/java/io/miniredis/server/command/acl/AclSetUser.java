@@ -3,8 +3,8 @@ package io.miniredis.server.command.acl;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.engine.AccessControl;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -57,7 +57,7 @@ final class AclSetUser implements Command {
     for (int i = 3; i < call.argc(); i++) {
       rules.add(call.arg(i).toString());
     }
-    ConfigCommands group = cluster.configCommands();
+    ReplicatedConfig group = cluster.replicatedConfig();
     try {
       if (group == null) {
         access.endForbiddenSubscribers(users.change(name, rules));

@@ -6,9 +6,9 @@ import io.miniredis.server.acl.AclFile;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ContainerErrors;
+import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -165,7 +165,7 @@ final class AclSubcommands {
    */
   void load(Call call) {
     AclFile file = file();
-    ConfigCommands group = cluster.configCommands();
+    ReplicatedConfig group = cluster.replicatedConfig();
     if (group == null) {
       users
           .replace(call.offload(() -> read(file)))
@@ -202,7 +202,7 @@ final class AclSubcommands {
    */
   void save(Call call) {
     AclFile file = file();
-    ConfigCommands group = cluster.configCommands();
+    ReplicatedConfig group = cluster.replicatedConfig();
     if (group == null) {
       call.offload(Executors.callable(() -> write(file)));
     } else {
@@ -244,7 +244,7 @@ final class AclSubcommands {
     if (names.contains(Users.DEFAULT)) {
       throw DEFAULT_STAYS;
     }
-    ConfigCommands group = cluster.configCommands();
+    ReplicatedConfig group = cluster.replicatedConfig();
     call.reply().integer(group == null ? deleteHere(call, names) : group.deleteUsers(call, names));
   }
 

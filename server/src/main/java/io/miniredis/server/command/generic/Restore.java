@@ -1,8 +1,8 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.cluster.group.SlotLinks;
 import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.SlotLinks;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.DebugSwitches;
 import io.miniredis.server.config.table.Settings;

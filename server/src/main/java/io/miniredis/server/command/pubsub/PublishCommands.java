@@ -2,7 +2,6 @@ package io.miniredis.server.command.pubsub;
 
 import static io.miniredis.server.engine.spec.KeySpec.notKey;
 
-import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -76,12 +75,6 @@ final class PublishCommands {
   /** Sends the message to other nodes, and returns the gate that it has to pass. */
   private MessageGate forward(Call call, boolean sharded) {
     replicas.publish(call);
-    ClusterNode node = cluster.node();
-    if (node == null) {
-      return MessageGate.OPEN;
-    }
-    MessageGate gate = node.messageGate(call.isNested());
-    node.pubsub().forward(sharded, call.arg(1), call.arg(2), gate);
-    return gate;
+    return cluster.forward(call, sharded);
   }
 }

@@ -1,8 +1,8 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -75,8 +75,8 @@ final class ConfigSet implements Command {
             || names(pairs, Settings.CLUSTER_PREVIOUS_SECRET))) {
       throw SECRET_FIRST; // the new secret would cut the connections that show an open peer
     }
-    ClusterNode node = cluster.node();
-    if (node != null && !node.hasUsers()) {
+    ReplicatedConfig group = cluster.replicatedConfig();
+    if (group != null && !group.hasUsers()) {
       checkOnEmptyMember(call.session(), pairs);
     }
     try {

@@ -2,9 +2,8 @@ package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
@@ -68,10 +67,7 @@ final class ConfigSubcommands {
   /** Resets the counters of INFO. */
   void resetStatistics(Call call) {
     engine.resetStats();
-    ClusterNode node = cluster.node();
-    if (node != null) {
-      node.usage().reset();
-    }
+    cluster.resetStats();
     call.reply().simple(SharedReplies.OK);
   }
 
@@ -94,7 +90,7 @@ final class ConfigSubcommands {
   }
 
   static void rewriteFile(Call call, boolean withDefaults, Config config, ClusterMode cluster) {
-    ConfigCommands group = cluster.configCommands();
+    ReplicatedConfig group = cluster.replicatedConfig();
     Runnable write = () -> config.rewrite(withDefaults);
     try {
       if (group == null || config.file() == null) {

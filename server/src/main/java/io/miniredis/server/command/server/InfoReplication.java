@@ -1,6 +1,5 @@
 package io.miniredis.server.command.server;
 
-import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -48,14 +47,10 @@ final class InfoReplication {
         .put("repl_backlog_histlen", first > 0 ? replication.offset() + 1 - first : 0);
   }
 
-  /** A replication group has no CLUSTER INFO, so its state is here. */
   static void writeCluster(InfoText text, ClusterMode cluster) {
-    text.section("Cluster").put("cluster_enabled", cluster.hasSlots() ? 1 : 0);
-    ClusterNode node = cluster.node();
-    if (node != null && !node.hasSlots()) {
-      text.put("replication_group_state", node.isUp() ? "ok" : "fail");
-      node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
-    }
+    text.section("Cluster")
+        .put("cluster_enabled", cluster.hasSlots() ? 1 : 0)
+        .putAll(cluster.info());
   }
 
   /** A leader shows the replicas outside its group with the group's offset, less their lag. */

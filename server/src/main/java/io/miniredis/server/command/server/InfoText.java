@@ -1,5 +1,7 @@
 package io.miniredis.server.command.server;
 
+import java.util.Map;
+
 /** The text of INFO: sections of lines, each with a name and a value. */
 final class InfoText {
   private static final String[] UNITS = {"B", "K", "M", "G", "T", "P"};
@@ -24,6 +26,13 @@ final class InfoText {
 
   InfoText put(String name, long value) {
     text.append(name).append(':').append(value).append("\r\n");
+    return this;
+  }
+
+  InfoText putAll(Map<String, ?> fields) {
+    for (Map.Entry<String, ?> field : fields.entrySet()) {
+      put(field.getKey(), String.valueOf(field.getValue()));
+    }
     return this;
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.server;
 
-import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.metrics.LatencyMonitor;
@@ -42,15 +41,8 @@ public final class UnlockedInfo {
           "stall_" + history.event(),
           "count=" + history.count() + ",seconds=" + history.totalMillis() / 1000.0);
     }
-    ClusterNode node = server.cluster().node();
-    if (node != null) {
-      text.section("Cluster")
-          .put("cluster_up", node.isUp() ? 1 : 0)
-          .put("cluster_known_nodes", node.topology().nodes().size())
-          .put("cluster_own_slots", node.topology().own().slots().size())
-          .put("cluster_connected_replicas", node.health().connectedFollowers());
-      node.health().details().forEach(text::put);
-      node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
+    if (server.cluster().hasLog()) {
+      text.section("Cluster").putAll(server.cluster().metrics());
     }
     return text.toString();
   }

@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.config.Config;
@@ -66,9 +65,8 @@ final class QInfo implements Command {
   }
 
   private String crashLoses() {
-    ClusterNode node = cluster.node();
-    if (node != null) {
-      return node.hasLogOnDisk() ? "nothing" : "everything";
+    if (cluster.hasLog()) {
+      return cluster.hasLogOnDisk() ? "nothing" : "everything";
     }
     if (persistence.hasWholeAppendOnlyFile()) {
       boolean syncs =

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.acl.InitialUsers;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
@@ -27,6 +27,7 @@ import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.persistence.backup.BackupWriter;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ final class SimulatedNode {
     Engine engine = new Engine(config, environment, 1, databases, HEAP, new Control());
     CrashingDisk disk = new CrashingDisk();
     ServerParts parts = ServerParts.around(engine, disk);
-    Commands.define(parts);
+    AllCommands.define(parts);
     InitialUsers.load(config, engine.users());
     SimulatedTransport transport = new SimulatedTransport(engine);
     SimulatedLog log = new SimulatedLog(simulation, group, address, storage, host, engine.shards());
@@ -127,7 +128,8 @@ final class SimulatedNode {
           ClusterLayout.of(
               config, address.host(), List.of(address.port()), parts.persistence().initialData());
       ClusterNode cluster =
-          parts.join(layout, (settings, self, members) -> new ClusterProvider.Services(log, bus));
+          MemberMode.join(
+              parts, layout, (settings, self, members) -> new ClusterProvider.Services(log, bus));
       server = new Server(host, engine, cluster, log, bus, transport, parts.persistence());
     } catch (IOException e) {
       throw new AssertionError(address + " cannot start", e);

@@ -2,10 +2,10 @@ package io.miniredis.server.command.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.wiring.AllCommands;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class CommandDocsTest {
 
   @Test
   void theArgumentsOfTheHistoryAreThoseOfTheUsage() {
-    for (CommandTable.Row row : Commands.table().allRows()) {
+    for (CommandTable.Row row : AllCommands.table().allRows()) {
       CommandSpec spec = row.spec();
       List<String> words = Arrays.asList(spec.usage().split("[\\[\\]<>| ]+"));
       for (CommandHistory.Change change : CommandHistory.of(spec.fullName())) {

@@ -2,10 +2,10 @@ package io.miniredis.server.command.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.wiring.AllCommands;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,6 +83,6 @@ class UsageTest {
   }
 
   private static List<CommandSpec> specs() {
-    return Commands.table().allRows().stream().map(CommandTable.Row::spec).toList();
+    return AllCommands.table().allRows().stream().map(CommandTable.Row::spec).toList();
   }
 }

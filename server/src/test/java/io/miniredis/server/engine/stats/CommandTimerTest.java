@@ -2,13 +2,13 @@ package io.miniredis.server.engine.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.value.ValueLimits;
+import io.miniredis.server.wiring.AllCommands;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +22,7 @@ class CommandTimerTest {
   private final SlowCommandRecorder recorder = new SlowCommandRecorder(config, clock);
   private final CommandTimer commandTimer =
       new CommandTimer(clock, recorder, CachedSettings.follow(config, new ValueLimits()));
-  private final CommandTable table = Commands.table();
+  private final CommandTable table = AllCommands.table();
   private final CommandStats stats = new CommandStats(CommandTable.MAX_ROWS);
   private final CommandTable.Row get = row("get"); // is fast
   private final CommandTable.Row set = row("set"); // is light, though not flagged as fast

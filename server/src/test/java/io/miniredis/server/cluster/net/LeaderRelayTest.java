@@ -1,4 +1,4 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.ReplicationGroupFixture;
+import io.miniredis.server.net.AdmissionControl;
+import io.miniredis.server.net.OutsideAddress;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;

@@ -1,4 +1,4 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import io.netty.buffer.ByteBuf;
 

@@ -1,27 +1,24 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.net.AdmissionControl;
+import io.miniredis.server.net.KeepAlive;
+import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.net.RejectionLog;
 import io.miniredis.server.net.preauth.PreAuthGuard;
-import io.miniredis.server.net.tls.TlsHandshakes;
-import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
-import io.miniredis.server.tls.TlsContextHolder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Admits the clients of {@code sentinel-port} and {@code leader-port}. Both ports speak TLS if the
  * node's port in {@code cluster-nodes} does.
  */
-final class ReplicationGroupPorts {
+public final class ReplicationGroupPorts {
   private static final int RELAY_BYTES = 4096; // two channels with their pipelines
   private static final int SENTINEL_BYTES = 4096;
   private static final int SENTINEL_READ_BYTES = 2048; // per turn, so a flood delays others little
@@ -38,65 +35,35 @@ final class ReplicationGroupPorts {
   private final Config config;
   private final RelayBuffers relayBuffers;
   private final Supplier<@Nullable ClusterNode> node;
-  private final TlsContextHolder tls;
-  private final ChannelHandler plain;
-  private final ChannelHandler secure;
+  private final NetworkServer network;
   private final RejectionLog rejections;
-  private final TlsHandshakes handshakes;
-  private final AtomicInteger encryptedRelays;
 
   /**
    * @param node null until the server has joined its group
-   * @param plain serves a connection as the ordinary port does; {@code secure} as that for TLS
-   * @param encryptedRelays counts the relays that have file descriptors, but no slot
    */
-  ReplicationGroupPorts(
-      Engine engine,
-      Supplier<@Nullable ClusterNode> node,
-      TlsContextHolder tls,
-      ChannelHandler plain,
-      ChannelHandler secure,
-      TlsHandshakes handshakes,
-      RejectionLog rejections,
-      AtomicInteger encryptedRelays) {
-    this.encryptedRelays = encryptedRelays;
-    this.handshakes = handshakes;
+  public ReplicationGroupPorts(
+      Engine engine, NetworkServer network, Supplier<@Nullable ClusterNode> node) {
     this.engine = engine;
     this.config = engine.config();
     this.relayBuffers =
-        new RelayBuffers(engine.memory(), engine.stats(), ConnectionOutput.MAX_UNREAD / 2);
+        new RelayBuffers(engine.memory(), engine.stats(), NetworkServer.maxUnread() / 2);
     this.node = node;
-    this.tls = tls;
-    this.plain = plain;
-    this.secure = secure;
-    this.rejections = rejections;
+    this.network = network;
+    this.rejections = network.rejectionLog();
   }
 
   /**
    * Opens the ports that the settings name.
    *
    * @param freePorts whether port 0 selects a free port; otherwise it disables the port
+   * @throws IOException if a socket cannot be opened
    */
-  void open(Function<ChannelHandler, TcpListener> listeners, boolean freePorts) throws IOException {
+  public void open(boolean freePorts) throws IOException {
     if (freePorts || config.integer(Settings.SENTINEL_PORT) != 0) {
-      listen(Settings.SENTINEL_PORT, listeners.apply(accepting(this::acceptSentinelClient)));
+      network.listen(Settings.SENTINEL_PORT, accepting(this::acceptSentinelClient));
     }
     if (freePorts || config.integer(Settings.LEADER_PORT) != 0) {
-      listen(Settings.LEADER_PORT, listeners.apply(accepting(this::acceptForLeader)));
-    }
-  }
-
-  private void listen(Setting<Integer> setting, TcpListener listener) throws IOException {
-    int port = listener.listen(config.get(Settings.BIND), config.integer(setting));
-    config.put(setting, port); // a free port becomes the setting
-    config.onChange(Settings.BIND, names -> bind(listener, names, port));
-  }
-
-  private static void bind(TcpListener listener, List<String> names, int port) {
-    try {
-      listener.listen(names, port);
-    } catch (IOException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()));
+      network.listen(Settings.LEADER_PORT, accepting(this::acceptForLeader));
     }
   }
 
@@ -128,7 +95,7 @@ final class ReplicationGroupPorts {
         .config()
         .setRecvByteBufAllocator(
             new FixedRecvByteBufAllocator(SENTINEL_READ_BYTES).maxMessagesPerRead(1));
-    TlsContext context = joined.endpoints().usesTls() ? tls.context() : null;
+    TlsContext context = joined.endpoints().usesTls() ? network.tlsContext() : null;
     int bytes = SENTINEL_BYTES + (context == null ? 0 : PreAuthGuard.TLS_BYTES);
     Runnable serve =
         () -> {
@@ -146,7 +113,7 @@ final class ReplicationGroupPorts {
     if (context == null) {
       serve.run();
     } else {
-      handshakes.begin(channel, context, session -> serve.run());
+      network.handshakes().begin(channel, context, session -> serve.run());
     }
   }
 
@@ -162,7 +129,7 @@ final class ReplicationGroupPorts {
   private void acceptForLeader(SocketChannel channel, ClusterNode joined) {
     LeaderWatch watch = joined.leaderWatch();
     boolean usesTls = joined.endpoints().usesTls();
-    ChannelHandler serveHere = usesTls ? secure : plain;
+    ChannelHandler serveHere = network.clientHandler(usesTls);
     if (watch.self().equals(watch.leader())) {
       channel.pipeline().addLast(serveHere);
     } else if (mayConnect(channel, joined, false)) { // the leader will see this node's address
@@ -194,8 +161,8 @@ final class ReplicationGroupPorts {
    */
   private Runnable admitRelayed(Channel channel, boolean usesTls) {
     if (usesTls) {
-      encryptedRelays.incrementAndGet();
-      return occupy(channel, RELAY_BYTES, encryptedRelays::decrementAndGet);
+      network.connectionsWithoutSlot().incrementAndGet();
+      return occupy(channel, RELAY_BYTES, network.connectionsWithoutSlot()::decrementAndGet);
     }
     engine.sessionRegistry().admit(Long.MAX_VALUE);
     return occupy(channel, RELAY_BYTES, engine.sessionRegistry()::leave);

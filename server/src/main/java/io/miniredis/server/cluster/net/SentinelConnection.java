@@ -1,7 +1,9 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import io.miniredis.server.cluster.sentinel.Sentinel;
 import io.miniredis.server.cluster.sentinel.SentinelSession;
+import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.net.RejectionLog;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

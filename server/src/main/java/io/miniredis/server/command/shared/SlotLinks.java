@@ -1,4 +1,4 @@
-package io.miniredis.server.cluster.group;
+package io.miniredis.server.command.shared;
 
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.Value;

@@ -1,8 +1,11 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.net.AdmissionControl;
+import io.miniredis.server.net.NettyLoop;
+import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;

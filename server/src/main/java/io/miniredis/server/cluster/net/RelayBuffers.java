@@ -1,7 +1,8 @@
-package io.miniredis.server.net;
+package io.miniredis.server.cluster.net;
 
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.stats.ServerStats;
+import io.miniredis.server.net.SocketAddresses;
 import io.netty.channel.Channel;
 import java.util.Comparator;
 import java.util.Map;
