@@ -20,9 +20,11 @@ import io.miniredis.server.cluster.gather.StrayKeys;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.CurrentStatus;
 import io.miniredis.server.cluster.gossip.GossipState;
 import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
@@ -193,11 +195,15 @@ public final class ClusterNode {
 
     ConfigLines syntax = new ConfigLines(engine.users());
     ConfigFiles files = new ConfigFiles(syntax, engine.users(), config, loop::newId);
-    GossipState gossip = new GossipState(this::changed);
+    CurrentStatus status =
+        new CurrentStatus(
+            NodeStatus.initial(
+                self, layout.seeds(), layout.beforeBootstrap(config.integer(Settings.DATABASES))));
+    GossipState gossip = new GossipState(status, this::changed);
     GroupStateCopy state =
         new GroupStateCopy(
             self,
-            layout.beforeBootstrap(config.integer(Settings.DATABASES)),
+            status,
             layout.initialData(),
             gossip,
             engine.clientSideCaching(),
@@ -208,6 +214,7 @@ public final class ClusterNode {
     member =
         new GroupMember(
             self,
+            status,
             services.log(),
             new ReplicatedData(keyspace, state, config),
             loop,
@@ -223,7 +230,7 @@ public final class ClusterNode {
     readIndex = new ReadIndex(self, member, rpc, loop, this::readIndexPassed);
     messages = new UncommittedMessages(member, engine.pubsub(), messageThread, memory);
 
-    view = new ClusterView(self, member, state, gossip);
+    view = new ClusterView(self, status, state);
     clocks = new ClockSkew(member, config, clock, engine.monotonicMillis());
     heartbeats =
         new Heartbeats(
@@ -278,7 +285,7 @@ public final class ClusterNode {
     eligibility =
         new Eligibility(
             view, member, heartbeats, startupCheck, alarmHandover, failover, bootstrap, features);
-    exclusion = new Exclusion(view, member);
+    exclusion = new Exclusion(view, status, member);
     memberList =
         new MemberList(
             view,
@@ -300,6 +307,7 @@ public final class ClusterNode {
     enforced =
         new EnforcedConfig(
             view,
+            status,
             member,
             readIndex,
             heartbeats,
@@ -309,7 +317,7 @@ public final class ClusterNode {
             engine.access(),
             config,
             this::changed);
-    users = new ClusterUsers(view, enforced, busGuard, rpc, loop, layout.seeds(), this::changed);
+    users = new ClusterUsers(view, enforced, busGuard, rpc, loop, status, this::changed);
     configEditor =
         new ConfigEditor(
             view,
@@ -363,11 +371,10 @@ public final class ClusterNode {
     router =
         new SlotRouter(
             view,
-            exclusion,
+            status,
             endpoints,
             member,
             readIndex,
-            users,
             keys,
             migrations,
             usage,
@@ -404,7 +411,7 @@ public final class ClusterNode {
             loop,
             services.log(),
             router::requireCurrent);
-    role = new MemberRole(view, member, readIndex, heartbeats, router, users);
+    role = new MemberRole(view, member, readIndex, heartbeats);
     trimmer = new SlotTrimmer(member, editor, migrations, keys, keyspace, loop);
     importer =
         new SlotImporter(
@@ -534,6 +541,7 @@ public final class ClusterNode {
     return role.isCaughtUp();
   }
 
+  /** The alarms of this moment. */
   public Alarms alarms() {
     return member.alarms();
   }
@@ -815,6 +823,7 @@ public final class ClusterNode {
   }
 
   private void reportLeader() {
+    loop.assertInLoop();
     exclusion.update();
     leaderWatch.update();
     sentinel.update();

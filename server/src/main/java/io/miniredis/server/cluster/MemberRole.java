@@ -1,41 +1,37 @@
 package io.miniredis.server.cluster;
 
-import io.miniredis.server.cluster.config.ClusterUsers;
 import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.MemberStatus;
 import io.miniredis.server.cluster.group.ReadIndex;
-import io.miniredis.server.cluster.slots.SlotRouter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a group as Redis's clients and tools see it: a master, or a replica. Thread-safe. */
-record MemberRole(
-    ClusterView view,
-    GroupMember member,
-    ReadIndex readIndex,
-    Heartbeats heartbeats,
-    SlotRouter router,
-    ClusterUsers users)
+record MemberRole(ClusterView view, GroupMember member, ReadIndex readIndex, Heartbeats heartbeats)
     implements ReplicationRole {
 
   /** See {@link ClusterNode#isCaughtUp}. */
   boolean isCaughtUp() {
-    Alarms alarms = member.alarms();
+    NodeStatus status = view.status();
+    MemberStatus own = status.member();
     return readIndex.isCaughtUp()
-        && users.areKnown()
-        && (member.serving() != null || (alarms.allowServing() && !alarms.arePending()));
+        && status.usersAreKnown()
+        && (own.serving() != null
+            || (own.alarms().allowServing() && !own.is(MemberStatus.Flag.CHECKS_PENDING)));
   }
 
   @Override
   public @Nullable Master master() {
     NodeAddress self = view.self();
-    NodeAddress leader = view.topology().own().leader();
-    if (leader.equals(self) && (readIndex.isStarting() || router.lacksMajority())) {
+    NodeStatus status = view.status();
+    NodeAddress leader = status.topology().own().leader();
+    if (leader.equals(self) && (status.member().isStarting() || status.lacksMajority())) {
       // the health check of a proxy must not take this node for the master
       leader =
           member.members().stream().filter(other -> !other.equals(self)).findFirst().orElse(leader);

@@ -39,7 +39,7 @@ class AlarmsTest {
       assertThat(sentinel.send("SENTINEL", "REPLICAS", "mymaster")).containsOnlyOnce("s_down");
       assertThat(groups.client(group.leaderPort(follower)).send("SET", "k", "v")).isEqualTo("+OK");
 
-      node(follower).alarms().clear(alarm);
+      node(follower).member.clear(alarm);
       assertThat(client.send("EXISTS", "other")).isEqualTo(":0");
     }
   }
@@ -71,7 +71,7 @@ class AlarmsTest {
         .containsExactly("+OK", "v");
 
     ClusterNode mended = others.get(others.get(0).leads() ? 1 : 0);
-    mended.alarms().clear(Alarm.CLOCK_SKEW);
+    mended.member.clear(Alarm.CLOCK_SKEW);
 
     Await.until("the mended member leads", mended::leads);
   }
@@ -104,7 +104,7 @@ class AlarmsTest {
   }
 
   private static void raise(ClusterNode node, Alarm alarm) {
-    node.alarms().raise(alarm, "mend it");
+    node.member.raise(alarm, "mend it");
     assertThat(TestLogs.takeErrors()).singleElement().asString().contains(alarm + ": mend it");
   }
 

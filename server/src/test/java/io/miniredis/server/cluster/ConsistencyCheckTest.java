@@ -80,7 +80,7 @@ class ConsistencyCheckTest {
   void aMemberThatAppliesNoEntriesSaysSoAtOnce() {
     EmbeddedReplicationGroup group = groups.start();
     ClusterNode small = requireNonNull(MemberMode.node(EngineAccess.parts(group.node(2))));
-    small.alarms().raise(Alarm.INSUFFICIENT_MEMORY, "too small");
+    small.member.raise(Alarm.INSUFFICIENT_MEMORY, "too small");
 
     assertThat(send(group.leader(), "CLUSTER VERIFY")).contains("incomplete", "see its alarms");
     assertThat(TestLogs.takeErrors()).hasSize(1);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A log that commits and confirms only when its test says so. */
-final class ManualLog implements GroupLog {
+public final class ManualLog implements GroupLog {
   private final LinkedBlockingQueue<byte[]> proposed = new LinkedBlockingQueue<>();
   private final Queue<Consumer<Boolean>> questions = new LinkedBlockingQueue<>();
   private final List<byte[]> committed = new ArrayList<>();

@@ -31,8 +31,8 @@ class MemberListTest {
                 + " last-contact=0 myself=yes shard=\\p{XDigit}{40}");
 
     cluster.partition(cluster.node(silent));
-    nodes.node(unfit).alarms().raise(Alarm.DISK_STALLED, "a test");
-    nodes.node(unfit).alarms().raise(Alarm.CLOCK_SKEW, "a test");
+    nodes.node(unfit).member.raise(Alarm.DISK_STALLED, "a test");
+    nodes.node(unfit).member.raise(Alarm.CLOCK_SKEW, "a test");
     cluster.execute("SET", "a", "x".repeat(1000));
     cluster.execute("SET", "b", "x".repeat(1000));
 

@@ -3,6 +3,8 @@ package io.miniredis.server.cluster.config;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.CurrentStatus;
+import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ConfigTable;
@@ -12,7 +14,6 @@ import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Iterator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,14 +44,13 @@ public final class ClusterUsers {
   private final BusGuard busGuard;
   private final ClusterRpc rpc;
   private final ControlLoop loop;
-  private final List<NodeAddress> seeds;
+  private final CurrentStatus status;
   private final Runnable onOverdue;
-  private volatile int waitedTicks;
+  private int waitedTicks;
   private ConfigVersion refused = ConfigVersion.NONE;
 
   /**
-   * @param seeds the nodes of {@code cluster-nodes} or {@code cluster-join}
-   * @param onOverdue runs when {@link #areOverdue} becomes true; it must not block
+   * @param onOverdue runs when commands should stop waiting for the users; it must not block
    */
   public ClusterUsers(
       ClusterView view,
@@ -58,7 +58,7 @@ public final class ClusterUsers {
       BusGuard busGuard,
       ClusterRpc rpc,
       ControlLoop loop,
-      List<NodeAddress> seeds,
+      CurrentStatus status,
       Runnable onOverdue) {
     this.view = view;
     this.enforced = enforced;
@@ -66,7 +66,7 @@ public final class ClusterUsers {
     this.busGuard = busGuard;
     this.rpc = rpc;
     this.loop = loop;
-    this.seeds = seeds;
+    this.status = status;
     this.onOverdue = onOverdue;
     rpc.handle(
         ClusterRpc.Request.FETCH_USERS,
@@ -75,32 +75,15 @@ public final class ClusterUsers {
 
   /** Whether this node has the users of its group or cluster, and so may serve clients. */
   public boolean areKnown() {
-    ConfigVersion version = enforced.users().version();
-    return !version.isProvisional() || (!version.equals(ConfigVersion.NONE) && !awaitsCluster());
-  }
-
-  /** A restored shard has slots at once, but the cluster may have lived on without it. */
-  private boolean awaitsCluster() {
-    Topology topology = view.topology();
-    return newerCopy(enforced.users().version()) != null
-        || (!topology.own().slots().isEmpty() && !knowsAllShards(topology));
-  }
-
-  private boolean knowsAllShards(Topology topology) {
-    return topology.hasAllSlots() || topology.nodes().containsAll(seeds);
-  }
-
-  /** Whether commands should stop waiting until the users {@link #areKnown}. */
-  public boolean areOverdue() {
-    return waitedTicks >= MAX_WAIT_TICKS;
+    return view.status().usersAreKnown();
   }
 
   public void tick() {
     enforced.updateLease(/* awaitsUsers= */ sourceOfNews() != null);
     boolean awaitsShard = !areKnown() && !enforced.users().version().equals(ConfigVersion.NONE);
-    int waited = awaitsShard ? Math.min(waitedTicks + 1, MAX_WAIT_TICKS + 1) : 0;
-    waitedTicks = waited;
-    if (waited == MAX_WAIT_TICKS) {
+    waitedTicks = awaitsShard ? Math.min(waitedTicks + 1, MAX_WAIT_TICKS) : 0;
+    boolean isOverdue = waitedTicks == MAX_WAIT_TICKS;
+    if (status.setOverdue(NodeStatus.Wait.USERS, isOverdue) && isOverdue) {
       LOG.warn(
           "This shard serves no clients until it has the users of its cluster. Start the other"
               + " shards, or correct cluster-nodes");
@@ -116,7 +99,7 @@ public final class ClusterUsers {
   GroupInfo home() {
     Topology topology = view.topology();
     GroupInfo owner = topology.owner(HOME_SLOT);
-    if (owner == null && (topology.groups().size() > 1 || !knowsAllShards(topology))) {
+    if (owner == null && (topology.groups().size() > 1 || !topology.knowsAllShards())) {
       throw NO_HOME;
     }
     return owner == null ? topology.own() : owner;
@@ -137,28 +120,14 @@ public final class ClusterUsers {
             ? state.serves(HOME_SLOT)
             : topology.groups().size() == 1;
     return isHome
-        && newerCopy(state.users.version()) == null
-        && (!state.users.version().isProvisional() || knowsAllShards(topology));
-  }
-
-  /** The shard with the newest users, if they are newer than a version. */
-  private @Nullable GroupInfo newerCopy(ConfigVersion version) {
-    Topology topology = view.topology();
-    GroupInfo newest = null;
-    for (GroupInfo group : view.hasSlots() ? topology.groups() : List.of(topology.own())) {
-      ConfigVersion its = group.usersVersion();
-      if (!its.isProvisional()
-          && its.isNewerThan(newest == null ? version : newest.usersVersion())) {
-        newest = group;
-      }
-    }
-    return newest;
+        && topology.withNewerUsers(state.users.version()) == null
+        && (!state.users.version().isProvisional() || topology.knowsAllShards());
   }
 
   /** The shard that {@link #catchUp} would fetch from. An empty member waits for its own log. */
   private @Nullable GroupInfo sourceOfNews() {
     ConfigVersion version = enforced.users().version();
-    return version.equals(ConfigVersion.NONE) ? null : newerCopy(version);
+    return version.equals(ConfigVersion.NONE) ? null : view.topology().withNewerUsers(version);
   }
 
   /** Enforces the newest users that this node has heard of, if it can get them. */

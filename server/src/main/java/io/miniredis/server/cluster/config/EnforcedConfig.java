@@ -6,6 +6,7 @@ import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.CurrentStatus;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
@@ -38,6 +39,7 @@ public final class EnforcedConfig {
   private static final Logger LOG = LoggerFactory.getLogger(EnforcedConfig.class);
 
   private final ClusterView view;
+  private final CurrentStatus status;
   private final GroupMember member;
   private final ReadIndex readIndex;
   private final Heartbeats heartbeats;
@@ -57,6 +59,7 @@ public final class EnforcedConfig {
    */
   public EnforcedConfig(
       ClusterView view,
+      CurrentStatus status,
       GroupMember member,
       ReadIndex readIndex,
       Heartbeats heartbeats,
@@ -67,6 +70,7 @@ public final class EnforcedConfig {
       Config config,
       Runnable onChange) {
     this.view = view;
+    this.status = status;
     this.member = member;
     this.readIndex = readIndex;
     this.heartbeats = heartbeats;
@@ -110,6 +114,7 @@ public final class EnforcedConfig {
    * @param awaitsUsers whether another node has newer users
    */
   void updateLease(boolean awaitsUsers) {
+    loop.assertInLoop();
     long now = loop.nanos();
     long length = newsCurrentNanos();
     if (length == 0 || !(awaitsUsers || isOutOfDate())) {
@@ -141,7 +146,7 @@ public final class EnforcedConfig {
   /** The first users must be the newest that this member has heard of. */
   private boolean mayTakeUsers() {
     return !enforcedUsers.version().equals(ConfigVersion.NONE)
-        || (!readIndex.isStarting()
+        || (!member.status().isStarting()
             && !view.topology()
                 .own()
                 .usersVersion()
@@ -177,6 +182,7 @@ public final class EnforcedConfig {
           if (nextUsers.version().isNewerThan(enforcedUsers.version())) {
             enforceUsers(nextUsers);
             enforcedUsers = nextUsers;
+            status.change(last -> last.withUsers(nextUsers.version()));
           }
         });
     onChange.run();

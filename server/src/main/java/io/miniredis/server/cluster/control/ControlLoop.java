@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The loop never waits: not for a lock of the data, the disk, another node or time. An operation
  * of several steps is a chain of futures, under one rule: <em>a future that a method of the control
- * logic returns completes on the loop</em>, and such methods are called only there. So every step
- * runs on the loop, and the state between steps needs no synchronization. Other threads enter by
- * {@link #execute}, {@link #submit}, {@link #await} or {@link #offload}. They read control state
- * only where it is published in a volatile field.
+ * logic returns completes on the loop</em>, and such methods are called only there, which the steps
+ * assert. So every step runs on the loop, and the state between steps needs no synchronization.
+ * Other threads enter by {@link #execute}, {@link #submit}, {@link #await} or {@link #offload}.
+ * They read control state only where it is published as an immutable value.
  *
  * <p>Slow work leaves the loop and returns as an event: by {@link #exclusively} if it needs the
  * locks of the data, which a script may hold for long, and by {@link #compute} otherwise.
@@ -92,6 +92,13 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   /** Queues an event after a delay. */
   public Scheduler.Timer after(long millis, Runnable event) {
     return loop.schedule(() -> handle(event), millis);
+  }
+
+  /** Completes on the loop after a delay. */
+  public CompletableFuture<Boolean> delay(long millis) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    after(millis, () -> result.complete(true));
+    return result;
   }
 
   /** Queues an event again and again, with this delay before each. */
@@ -158,6 +165,11 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
     return result;
   }
 
+  /** Asserts that the caller runs on this loop. Tests and the simulation enable assertions. */
+  public void assertInLoop() {
+    assert inLoop() : "not on the control loop: " + Thread.currentThread().getName();
+  }
+
   /** Throws if the caller, which is about to block, is this loop. */
   public void requireOtherThread() {
     if (inLoop()) {
@@ -165,20 +177,14 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
     }
   }
 
-  // ---- steps of an operation; their futures complete on the loop
-
-  /** Completes after a delay. */
-  public CompletableFuture<Boolean> delay(long millis) {
-    CompletableFuture<Boolean> result = new CompletableFuture<>();
-    after(millis, () -> result.complete(true));
-    return result;
-  }
+  // ---- steps of an operation: they are called on the loop, and their futures complete there
 
   /**
    * Completes with true when a condition holds, or with false at the timeout. The condition is
    * checked after each event, so whoever changes it outside the loop must {@link #wake} it.
    */
   public CompletableFuture<Boolean> when(BooleanSupplier condition, long timeoutMillis) {
+    assertInLoop();
     hasGuards = true; // first, so that a change after the check causes an event
     if (condition.getAsBoolean()) {
       return CompletableFuture.completedFuture(true);
@@ -239,6 +245,7 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   }
 
   private <T> CompletableFuture<T> onLoop(CompletableFuture<T> foreign) {
+    assertInLoop();
     CompletableFuture<T> result = new CompletableFuture<>();
     Futures.afterEnd(foreign, () -> execute(() -> Futures.relay(foreign, result)));
     return result;

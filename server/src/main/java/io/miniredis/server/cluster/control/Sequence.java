@@ -14,6 +14,7 @@ public final class Sequence {
 
   /** Starts an operation when all earlier ones have succeeded or failed. */
   public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> operation) {
+    loop.assertInLoop();
     CompletableFuture<?> before = last;
     CompletableFuture<T> result = new CompletableFuture<>();
     last = result;

@@ -302,7 +302,7 @@ public final class ClockSkew {
     confirmedJumps = jumps;
     clock.correct(0, jumps);
     decide();
-    member.alarms().clear(Alarm.CLOCK_SKEW);
+    member.clear(Alarm.CLOCK_SKEW);
   }
 
   private void yieldTo(Sample right, String whose) {
@@ -311,16 +311,14 @@ public final class ClockSkew {
       clock.correct(right.ahead, right.jumps);
     }
     offset = -right.ahead;
-    member
-        .alarms()
-        .raise(
-            Alarm.CLOCK_SKEW,
-            "this member's clock is "
-                + describe(offset)
-                + " "
-                + whose
-                + ", which exceeds cluster-max-clock-skew. Set the clock, and check"
-                + " the time synchronization (NTP) of this machine");
+    member.raise(
+        Alarm.CLOCK_SKEW,
+        "this member's clock is "
+            + describe(offset)
+            + " "
+            + whose
+            + ", which exceeds cluster-max-clock-skew. Set the clock, and check"
+            + " the time synchronization (NTP) of this machine");
   }
 
   /** The ticks of leases and delays count from the time of the start, which may have been wrong. */

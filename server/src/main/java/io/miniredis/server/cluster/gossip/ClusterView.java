@@ -1,42 +1,42 @@
 package io.miniredis.server.cluster.gossip;
 
-import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.FeatureVersion;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** Derives the current {@link Topology} from this node's log and from gossip. Thread-safe. */
+/**
+ * What this node knows now, from its log and from gossip. Thread-safe. Two calls may see two
+ * moments, so a caller that combines facts takes the {@link #status} once.
+ */
 public final class ClusterView {
   private final NodeAddress self;
-  private final GroupMember member;
+  private final CurrentStatus status;
   private final GroupStateCopy copy;
-  private final GossipState gossip;
-  private volatile @Nullable Topology topology;
 
-  public ClusterView(
-      NodeAddress self, GroupMember member, GroupStateCopy copy, GossipState gossip) {
+  public ClusterView(NodeAddress self, CurrentStatus status, GroupStateCopy copy) {
     this.self = self;
-    this.member = member;
+    this.status = status;
     this.copy = copy;
-    this.gossip = gossip;
   }
 
   public NodeAddress self() {
     return self;
   }
 
+  public NodeStatus status() {
+    return status.get();
+  }
+
   /** Whether keys have hash slots. */
   public boolean hasSlots() {
-    return copy.get().form.hasSlots();
+    return status().hasSlots();
   }
 
   /** The state of the own group. The caller must not change it. */
   public GroupState state() {
-    return copy.get();
+    return status().state();
   }
 
   /** As {@link #state}, without the changes of this leader that are not committed yet. */
@@ -59,23 +59,10 @@ public final class ClusterView {
   }
 
   public ClusterMetadata metadata() {
-    return gossip.metadata();
+    return topology().metadata();
   }
 
   public Topology topology() {
-    NodeAddress leader = member.leader();
-    GroupState state;
-    ClusterMetadata metadata;
-    do { // with a move between the two reads, its slots would seem to have no owner
-      state = copy.get();
-      metadata = gossip.metadata();
-    } while (state != copy.get());
-    Set<NodeAddress> failed = gossip.failed();
-    Topology current = topology;
-    if (current == null || !current.isOf(state, metadata, leader, failed)) {
-      current = new Topology(self, state, metadata, leader, failed);
-      topology = current;
-    }
-    return current;
+    return status().topology();
   }
 }

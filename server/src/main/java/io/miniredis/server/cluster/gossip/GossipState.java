@@ -1,12 +1,9 @@
 package io.miniredis.server.cluster.gossip;
 
-import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import io.miniredis.server.cluster.topology.Topology;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,31 +13,25 @@ public final class GossipState {
   private static final Logger LOG = LoggerFactory.getLogger(GossipState.class);
 
   private final Runnable onChange;
-  private final AtomicReference<ClusterMetadata> metadata =
-      new AtomicReference<>(ClusterMetadata.EMPTY);
+  private final CurrentStatus status;
   private volatile Predicate<ClusterMetadata> admission = news -> true;
-
-  private volatile Set<NodeAddress> failed = Set.of();
 
   /**
    * @param onChange must not block
    */
-  public GossipState(Runnable onChange) {
+  public GossipState(CurrentStatus status, Runnable onChange) {
+    this.status = status;
     this.onChange = onChange;
   }
 
   public ClusterMetadata metadata() {
-    return requireNonNull(metadata.get());
-  }
-
-  /** The nodes that have not answered for {@code cluster-node-timeout}. */
-  Set<NodeAddress> failed() {
-    return failed;
+    return status.get().topology().metadata();
   }
 
   /** Merges metadata; returns whether it had news. */
   public boolean learn(ClusterMetadata news) {
-    boolean changed = !metadata.getAndAccumulate(news, ClusterMetadata::merge).equals(metadata());
+    Topology before = status.changeTopology(last -> last.with(last.metadata().merge(news)));
+    boolean changed = !before.metadata().equals(metadata());
     if (changed) {
       onChange.run();
     }
@@ -59,17 +50,11 @@ public final class GossipState {
     }
   }
 
-  /** For the control loop. */
+  /** Notes whether a node has not answered for {@code cluster-node-timeout}. */
   void markFailed(NodeAddress address, boolean fails) {
-    if (fails != failed.contains(address)) {
-      Set<NodeAddress> next = new HashSet<>(failed);
-      if (fails) {
-        next.add(address);
-      } else {
-        next.remove(address);
-      }
+    if (fails != status.get().topology().hasFailed(address)) {
       LOG.info("Node {} {}", address.endpoint(), fails ? "is failing" : "is reachable again");
-      failed = next;
+      status.changeTopology(last -> last.withFailure(address, fails));
       onChange.run();
     }
   }

@@ -24,18 +24,19 @@ public final class GroupStateCopy implements ReplicatedState {
 
   private final NodeAddress self;
   private final GroupState beforeBootstrap;
+  private final CurrentStatus status;
   private final GossipState gossip;
   private final ClientSideCaching caching;
   private final Runnable onSlotsLost;
   private final Runnable onChange;
   private final Runnable onCommitted;
   private final AtomicLong slotVersion = new AtomicLong();
-  private volatile GroupState state;
+
   private volatile GroupState lastCommitted;
   private @Nullable InitialData unchecked;
 
   /**
-   * @param beforeBootstrap the group before its bootstrap
+   * @param status has the state of the group before its bootstrap
    * @param files those of this node, which the group must know
    * @param onSlotsLost runs when slots may have left the group; like {@code onChange}, it must not
    *     block
@@ -43,7 +44,7 @@ public final class GroupStateCopy implements ReplicatedState {
    */
   public GroupStateCopy(
       NodeAddress self,
-      GroupState beforeBootstrap,
+      CurrentStatus status,
       @Nullable InitialData files,
       GossipState gossip,
       ClientSideCaching caching,
@@ -51,19 +52,19 @@ public final class GroupStateCopy implements ReplicatedState {
       Runnable onChange,
       Runnable onCommitted) {
     this.self = self;
-    this.beforeBootstrap = beforeBootstrap;
+    this.status = status;
     this.gossip = gossip;
     this.caching = caching;
     this.onSlotsLost = onSlotsLost;
     this.onChange = onChange;
     this.onCommitted = onCommitted;
-    state = beforeBootstrap;
+    beforeBootstrap = status.get().state();
     lastCommitted = beforeBootstrap;
     unchecked = files;
   }
 
   public GroupState get() {
-    return state;
+    return status.get().state();
   }
 
   GroupState lastCommitted() {
@@ -83,7 +84,7 @@ public final class GroupStateCopy implements ReplicatedState {
 
   /** Replaces the state. Clients get no more messages about slots that have left. */
   public void set(GroupState next) {
-    boolean shrinks = !state.group.slots().minus(next.group.slots()).isEmpty();
+    boolean shrinks = !get().group.slots().minus(next.group.slots()).isEmpty();
     replace(next);
     if (shrinks) {
       caching.flushed();
@@ -93,8 +94,7 @@ public final class GroupStateCopy implements ReplicatedState {
   }
 
   private void replace(GroupState next) {
-    GroupState last = state;
-    state = next;
+    GroupState last = status.changeTopology(topology -> topology.with(next)).state();
     if (!next.servedSlots().equals(last.servedSlots())
         || !next.copiedSlots().minus(last.copiedSlots()).isEmpty()) {
       slotVersion.incrementAndGet();
@@ -161,12 +161,12 @@ public final class GroupStateCopy implements ReplicatedState {
 
   @Override
   public int featureVersion() {
-    return Math.max(FeatureVersion.oldest(), state.metadata.featureVersion());
+    return Math.max(FeatureVersion.oldest(), get().metadata.featureVersion());
   }
 
   @Override
   public long memoryLimit() {
-    GroupState current = state;
+    GroupState current = get();
     boolean isAlone = current.memoryLimits.size() == 1 && current.memoryLimits.containsKey(self);
     return isAlone ? 0 : current.smallestMemoryLimit();
   }
@@ -178,6 +178,6 @@ public final class GroupStateCopy implements ReplicatedState {
 
   @Override
   public Consumer<WireWriter> capture() {
-    return state::write;
+    return get()::write;
   }
 }

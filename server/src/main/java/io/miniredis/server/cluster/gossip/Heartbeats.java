@@ -374,8 +374,8 @@ public final class Heartbeats {
         .filter(Objects::nonNull)
         .findAny()
         .ifPresentOrElse(
-            reason -> member.alarms().raise(Alarm.INCOMPATIBLE_VERSION, reason),
-            () -> member.alarms().clear(Alarm.INCOMPATIBLE_VERSION));
+            reason -> member.raise(Alarm.INCOMPATIBLE_VERSION, reason),
+            () -> member.clear(Alarm.INCOMPATIBLE_VERSION));
   }
 
   private void answered(NodeAddress address, Peer peer, WireReader in, Sent sent) {

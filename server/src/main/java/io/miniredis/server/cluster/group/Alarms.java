@@ -1,63 +1,38 @@
 package io.miniredis.server.cluster.group;
 
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The active {@link Alarm}s of this member. Unless they {@link #allowServing}, it is not ready,
- * serves no reads as a follower, and does not lead while another member can. Thread-safe; no method
- * blocks.
+ * The active {@link Alarm}s of a member. Unless they {@link #allowServing}, it is not ready, serves
+ * no reads as a follower, and does not lead while another member can. Immutable.
  */
 public final class Alarms {
-  private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
+  static final Alarms NONE = new Alarms(new EnumMap<>(Alarm.class));
 
-  private final NavigableMap<Alarm, String> active = new ConcurrentSkipListMap<>();
-  private final Runnable onChange;
-  private volatile boolean pending;
+  private final Map<Alarm, String> active;
+  private final @Nullable String description;
+  private final boolean allowLeading;
 
-  /**
-   * @param onChange must not block
-   */
-  Alarms(Runnable onChange) {
-    this.onChange = onChange;
+  private Alarms(Map<Alarm, String> active) {
+    this.active = Collections.unmodifiableMap(active);
+    description =
+        active.entrySet().stream()
+            .filter(alarm -> !alarm.getKey().allowsServing())
+            .map(alarm -> "alarm " + alarm.getKey() + ": " + alarm.getValue())
+            .findFirst()
+            .orElse(null);
+    allowLeading = active.keySet().stream().allMatch(Alarm::keepsDataIntact);
   }
 
-  /**
-   * Activates an alarm and logs it, or updates the reason of an active one.
-   *
-   * @param reason one line: what is wrong, and what the operator can do
-   */
-  public void raise(Alarm alarm, String reason) {
-    if (active.put(alarm, reason) == null) {
-      LOG.error("Alarm {}: {}", alarm, reason);
-      onChange.run();
-    }
-  }
-
-  public void clear(Alarm alarm) {
-    if (active.remove(alarm) != null) {
-      LOG.info("Alarm {} is cleared", alarm);
-      onChange.run();
-    }
-  }
-
-  /** Whether the checks after the start may still raise an alarm, so that reads must wait. */
-  public boolean arePending() {
-    return pending;
-  }
-
-  /** Sets {@link #arePending}; for the control loop. */
-  public void setPending(boolean next) {
-    boolean ends = pending && !next;
-    pending = next;
-    if (ends) {
-      onChange.run();
-    }
+  /** These alarms with one more, or without that one if the reason is null. */
+  public Alarms with(Alarm alarm, @Nullable String reason) {
+    Map<Alarm, String> next = new EnumMap<>(Alarm.class);
+    next.putAll(active);
+    next.compute(alarm, (same, earlier) -> reason);
+    return new Alarms(next);
   }
 
   public boolean isActive(Alarm alarm) {
@@ -66,12 +41,12 @@ public final class Alarms {
 
   /** Whether no alarm makes the member unfit. */
   public boolean allowServing() {
-    return active.isEmpty() || active.keySet().stream().allMatch(Alarm::allowsServing);
+    return description == null;
   }
 
   /** Whether the member may serve as the leader, if no other member can. */
   public boolean allowLeading() {
-    return active.isEmpty() || active.keySet().stream().allMatch(Alarm::keepsDataIntact);
+    return allowLeading;
   }
 
   /**
@@ -79,21 +54,18 @@ public final class Alarms {
    * null if none.
    */
   public @Nullable String describe() {
-    return active.entrySet().stream()
-        .filter(alarm -> !alarm.getKey().allowsServing())
-        .map(alarm -> "alarm " + alarm.getKey() + ": " + alarm.getValue())
-        .findFirst()
-        .orElse(null);
+    return description;
   }
 
   /** The error line for a command that needs the data; null if the member is fit. */
   public @Nullable String refusal() {
-    String alarm = describe();
-    return alarm == null ? null : "MASTERDOWN This member serves no data because of the " + alarm;
+    return description == null
+        ? null
+        : "MASTERDOWN This member serves no data because of the " + description;
   }
 
-  /** A view of the active alarms with their reasons, in the order of {@link Alarm}. */
+  /** The active alarms with their reasons, in the order of {@link Alarm}. */
   public Map<Alarm, String> active() {
-    return Collections.unmodifiableMap(active);
+    return active;
   }
 }

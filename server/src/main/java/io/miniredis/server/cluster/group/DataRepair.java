@@ -175,12 +175,10 @@ final class DataRepair {
   }
 
   private void raiseAlarm() {
-    member
-        .alarms()
-        .raise(
-            Alarm.DIVERGED,
-            "the data of this member differs from that of the leader and of a majority. It serves"
-                + " no data until the leader has repaired it");
+    member.raise(
+        Alarm.DIVERGED,
+        "the data of this member differs from that of the leader and of a majority. It serves"
+            + " no data until the leader has repaired it");
   }
 
   /** Whether an entry asks this member to repair itself, and it still needs that. */
@@ -267,7 +265,7 @@ final class DataRepair {
     try {
       log.setMark(GroupLog.Mark.DIVERGED, false);
       repairs.increment();
-      member.alarms().clear(Alarm.DIVERGED);
+      member.clear(Alarm.DIVERGED);
     } catch (IOException e) {
       LOG.warn("The repair will be repeated: {}", FileErrors.describe(e));
     }

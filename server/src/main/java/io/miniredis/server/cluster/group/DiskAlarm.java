@@ -13,16 +13,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class DiskAlarm {
   private final GroupLog log;
-  private final Alarms alarms;
+  private final GroupMember member;
   private final Config config;
   private final Ticker ticker;
   private final AtomicLong stalls = new AtomicLong();
   private long cleared; // the stalls that have ended
   private long stalledNanos;
 
-  public DiskAlarm(GroupLog log, Alarms alarms, Config config, Ticker ticker) {
+  public DiskAlarm(GroupLog log, GroupMember member, Config config, Ticker ticker) {
     this.log = log;
-    this.alarms = alarms;
+    this.member = member;
     this.config = config;
     this.ticker = ticker;
   }
@@ -35,7 +35,7 @@ public final class DiskAlarm {
       if (stalls() == cleared) {
         stalls.incrementAndGet();
       }
-      alarms.raise(
+      member.raise(
           Alarm.DISK_STALLED,
           "the "
               + overdue
@@ -45,7 +45,7 @@ public final class DiskAlarm {
     } else if (stalls() > cleared
         && TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - stalledNanos) > timeout) {
       cleared = stalls();
-      alarms.clear(Alarm.DISK_STALLED);
+      member.clear(Alarm.DISK_STALLED);
     }
   }
 

@@ -5,6 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
+import io.miniredis.server.cluster.group.GroupRole.Elected;
+import io.miniredis.server.cluster.group.GroupRole.Following;
+import io.miniredis.server.cluster.group.GroupRole.HandingOver;
+import io.miniredis.server.cluster.group.GroupRole.Leading;
+import io.miniredis.server.cluster.group.GroupRole.Preparing;
+import io.miniredis.server.cluster.group.GroupRole.Serving;
+import io.miniredis.server.cluster.group.GroupRole.Starting;
+import io.miniredis.server.cluster.group.MemberStatus.Flag;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
@@ -42,9 +50,9 @@ import org.slf4j.LoggerFactory;
  * it serves no data, and rebuilds its memory from the log before it applies the next entry. A new
  * leader serves once its own first entry is committed.
  *
- * <p>The role changes only under the locks of all shards, so never in the middle of a command. The
- * thread of the log applies entries and reports elections. Methods that return a future are for the
- * control loop, which reads the role from volatile fields.
+ * <p>The {@link GroupRole} changes only under the locks of all shards, so never in the middle of a
+ * command. The thread of the log applies entries and reports elections. Methods that return a
+ * future are for the control loop.
  *
  * <p>A load takes long, so it runs without those locks, as on an ordinary replica: an event loop
  * that waited for them would fail the liveness probe. The monitor of the {@link ReplicatedData}
@@ -63,6 +71,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final long LOG_TIMEOUT_MILLIS = 60_000;
 
   private final NodeAddress self;
+  private final MemberStatus.Holder status;
   private final GroupLog log;
   private final ReplicatedData data;
   private final ControlLoop loop;
@@ -74,28 +83,21 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private final AtomicReference<ReplicatedData.@Nullable Image> nextSnapshot =
       new AtomicReference<>();
   private final AtomicReference<@Nullable Runnable> beforeReload = new AtomicReference<>();
-  private final Alarms alarms;
+
   private final WorkerDrain drain;
   private final Sequence maintenance;
   private final DurationHistogram commitTimes = new DurationHistogram();
   private final LongAdder reloads = new LongAdder();
   private final AtomicBoolean failed = new AtomicBoolean();
-  private volatile long term; // in which the log regards this node as its leader, or 0
-  private volatile @Nullable Leadership leadership;
-  private volatile @Nullable Leadership serving;
-  private volatile @Nullable NodeAddress leader;
   private volatile List<NodeAddress> members;
-  private volatile boolean dirty;
-  private volatile boolean hasServed;
-  private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
   private volatile boolean compactsEarly;
   private @Nullable MemberDigests digests;
   private @Nullable SnapshotOffers transfer;
-  private volatile boolean started; // whether the first entry of the leadership is committed
 
   public GroupMember(
       NodeAddress self,
+      MemberStatus.Holder status,
       GroupLog log,
       ReplicatedData data,
       ControlLoop loop,
@@ -106,6 +108,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       GroupListener listener,
       List<NodeAddress> members) {
     this.self = self;
+    this.status = status;
     this.log = log;
     this.data = data;
     this.loop = loop;
@@ -115,7 +118,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     this.memory = memory;
     this.listener = listener;
     this.members = members;
-    alarms = new Alarms(this::alarmsChanged);
+
     drain = new WorkerDrain(loop);
     maintenance = new Sequence(loop);
   }
@@ -125,30 +128,79 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     log.candidacyChanged();
   }
 
+  /**
+   * Activates an alarm and logs it, or updates the reason of an active one. It does not block.
+   *
+   * @param reason one line: what is wrong, and what the operator can do
+   */
+  public void raise(Alarm alarm, String reason) {
+    if (!replaceAlarm(alarm, reason)) {
+      LOG.error("Alarm {}: {}", alarm, reason);
+      alarmsChanged();
+    }
+  }
+
+  public void clear(Alarm alarm) {
+    if (alarms().isActive(alarm) && replaceAlarm(alarm, null)) {
+      LOG.info("Alarm {} is cleared", alarm);
+      alarmsChanged();
+    }
+  }
+
+  /** Returns whether the alarm was active. */
+  private boolean replaceAlarm(Alarm alarm, @Nullable String reason) {
+    return status
+        .changeMember(last -> last.with(last.alarms().with(alarm, reason)))
+        .alarms()
+        .isActive(alarm);
+  }
+
+  /** Sets {@link Flag#CHECKS_PENDING}. */
+  public void setChecksPending(boolean arePending) {
+    if (set(Flag.CHECKS_PENDING, arePending) && !arePending) {
+      alarmsChanged();
+    }
+  }
+
   private void alarmsChanged() {
     log.candidacyChanged();
     listener.changed();
   }
 
+  /** Sets a flag, and returns whether it has changed. It does not block. */
+  boolean set(Flag flag, boolean isOn) {
+    return status().is(flag) != isOn
+        && status.changeMember(last -> last.with(flag, isOn)).is(flag) != isOn;
+  }
+
   /** The bytes of entries that wait to be sent, applied or completed. */
   @Override
   public long heapBytes() {
-    Leadership own = leadership;
+    Leadership own = leadership();
     return (own == null ? 0 : own.heapBytes()) + log.heapBytes() + data.partBytes();
+  }
+
+  public MemberStatus status() {
+    return status.member();
+  }
+
+  private @Nullable Leadership leadership() {
+    return status().role() instanceof Leading leading ? leading.leadership() : null;
   }
 
   /** The leadership in which this node runs commands, or null. */
   public @Nullable Leadership serving() {
-    return serving;
+    return status().serving();
   }
 
   /** The leader; this node only while it serves. */
   public @Nullable NodeAddress leader() {
-    return leader;
+    return status().leader();
   }
 
+  /** The alarms of this moment. */
   public Alarms alarms() {
-    return alarms;
+    return status().alarms();
   }
 
   public WorkerDrain drain() {
@@ -167,11 +219,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   /** As {@link #offset}, without an entry that is still being applied. */
   long appliedOffset() {
     return appliedOffset;
-  }
-
-  /** Whether this node has served as the leader since its start. */
-  boolean hasServed() {
-    return hasServed;
   }
 
   /** The number of times that this node has rebuilt its memory from the log. */
@@ -205,22 +252,17 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Waits a while for a leader, as a node that has just started has none. */
   public CompletableFuture<Boolean> whenElected() {
-    return loop.when(() -> leader != null, ELECTION_MILLIS);
+    return loop.when(() -> leader() != null, ELECTION_MILLIS);
   }
 
   /** Waits a while until this node serves as the leader, and yields whether it does. */
   CompletableFuture<Boolean> whenServing() {
-    return loop.when(() -> serving != null, ELECTION_MILLIS);
+    return loop.when(() -> serving() != null, ELECTION_MILLIS);
   }
 
   /** Whether this member is rebuilding its memory from a snapshot or from the log. */
   public boolean isLoading() {
     return data.isLoading();
-  }
-
-  /** Whether the memory may differ from the log. */
-  public boolean isDirty() {
-    return dirty || awaitsReload();
   }
 
   /**
@@ -229,11 +271,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   public void reloadAfter(Runnable task) {
     beforeReload.set(task);
+    set(Flag.RELOAD_WANTED, true);
   }
 
   /** Whether {@link #reloadAfter} waits for an entry. */
   public boolean awaitsReload() {
-    return beforeReload.get() != null && !lacksMemory();
+    return status().awaitsReload();
   }
 
   /**
@@ -248,9 +291,9 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   @Override
   public void append(byte[] bytes, int offset, int length) {
-    Leadership current = serving;
+    Leadership current = serving();
     if (current == null) {
-      dirty = true;
+      set(Flag.DIRTY, true);
     } else {
       current.append(bytes, offset, length);
       memory.disk().log(length);
@@ -259,8 +302,8 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   @Override
   public void missed() {
-    dirty = true;
-    Leadership current = serving;
+    set(Flag.DIRTY, true);
+    Leadership current = serving();
     if (current != null) {
       current.fail();
     }
@@ -268,12 +311,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   @Override
   public boolean isOverloaded() {
-    Leadership current = serving;
+    Leadership current = serving();
     return current != null && current.isOverloaded();
   }
 
   public Leadership requireServing() {
-    Leadership current = serving;
+    Leadership current = serving();
     if (current == null) {
       throw NOT_LEADER;
     }
@@ -298,7 +341,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   public CompletableFuture<Void> commit(Leadership expected, Runnable work) {
     return loop.exclusively(
             () -> {
-              if (serving != expected) {
+              if (serving() != expected) {
                 throw NOT_LEADER;
               }
               work.run();
@@ -330,7 +373,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    * @return the barrier that reports the commit
    */
   public CommitBarrier proposeState(byte[] state) {
-    Leadership own = requireNonNull(leadership);
+    Leadership own = requireNonNull(leadership());
     own.propose(Kind.STATE, state);
     return own;
   }
@@ -344,7 +387,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   public void importData(InitialData files, Runnable check) throws IOException {
     data.importKeys(files, check);
     SpillBuffer rdb = data.takeImported();
-    requireNonNull(leadership).proposeDataset(rdb.size(), rdb::read, rdb);
+    requireNonNull(leadership()).proposeDataset(rdb.size(), rdb::read, rdb);
   }
 
   /**
@@ -354,7 +397,8 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   public void prepareImport(InitialData files, Runnable check) throws IOException {
     synchronized (data) {
-      if (term != 0 && !dirty) {
+      MemberStatus now = status();
+      if (!(now.role() instanceof Following) && !now.is(Flag.DIRTY)) {
         data.importKeys(files, check);
       }
     }
@@ -366,7 +410,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   public CompletableFuture<Void> passLeadership(NodeAddress successor) {
     return fromLog(log.transferLeadership(successor))
         .thenCompose(
-            begun -> Futures.withoutResult(loop.when(() -> leader != null, HANDOVER_MILLIS)));
+            begun -> Futures.withoutResult(loop.when(() -> leader() != null, HANDOVER_MILLIS)));
   }
 
   /** Changes the members of the group as its leader. */
@@ -382,7 +426,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return maintain()
         .thenCompose(
             done -> {
-              Leadership own = serving;
+              Leadership own = serving();
               return own == null ? Futures.done() : Futures.withoutResult(fromLog(own.commit()));
             });
   }
@@ -423,7 +467,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private boolean lacksMemory() {
-    return alarms.isActive(Alarm.INSUFFICIENT_MEMORY);
+    return alarms().isActive(Alarm.INSUFFICIENT_MEMORY);
   }
 
   /**
@@ -441,11 +485,13 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private void stayOut() throws IOException {
-    dirty = true;
-    postponed = true;
+    set(Flag.DIRTY, true);
     stepDown();
+    if (status().role() instanceof Elected elected) {
+      become(new Elected(elected.term(), /* isPostponed= */ true));
+    }
     data.dropKeys();
-    alarms.raise(
+    raise(
         Alarm.INSUFFICIENT_MEMORY,
         "the group's data does not fit into the "
             + (memory.heapLimit() >> 20)
@@ -462,7 +508,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Handles an entry whose changes this leader has in its memory already. */
   private boolean acknowledge(ReplicationEntry entry, CommittedEntry committed) {
-    Leadership own = leadership;
+    Leadership own = leadership();
     if (own == null || own.id() != entry.leadership() || entry.kind() == Kind.START) {
       return false;
     }
@@ -479,12 +525,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private void replay(ReplicationEntry entry, CommittedEntry committed) throws IOException {
-    if (started) {
+    if (hasStarted()) {
       shards.exclusively(this::stepDown);
     }
-    if (isDirty()) {
+    if (status().isDirty()) {
       LOG.info(
-          dirty
+          status().is(Flag.DIRTY)
               ? "Discarding changes that were not committed: reloading the data from the log"
               : "The clock was wrong at the start: reloading the data from the log");
       reloads.increment();
@@ -501,7 +547,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (!data.apply(entry)) {
       return;
     }
-    Leadership own = leadership;
+    Leadership own = leadership();
     if (entry.kind() == Kind.SNAPSHOT) {
       save(data.capture(), committed);
     } else if (own != null && own.id() == entry.leadership() && own.committed(entry)) {
@@ -545,13 +591,14 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
         () -> {
           shards.exclusively(this::stepDown);
           load(() -> data.snapshot(snapshot));
-          alarms.clear(Alarm.INSUFFICIENT_MEMORY);
+          clear(Alarm.INSUFFICIENT_MEMORY);
         });
     applied();
   }
 
   private void load(Shards.Work<IOException> source) throws IOException {
-    dirty = true;
+    set(Flag.DIRTY, true);
+    set(Flag.RELOAD_WANTED, false);
     Runnable task = beforeReload.getAndSet(null);
     if (task != null) {
       shards.exclusively(task::run);
@@ -559,7 +606,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     data.reload(
         () -> {
           source.run();
-          dirty = false;
+          set(Flag.DIRTY, false);
         });
     listener.changed();
   }
@@ -578,18 +625,18 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
               + " MiB of heap that it may take. Raise "
               + memory.setting());
     }
-    changeRole(nextTerm, null);
+    changeRole(new Elected(nextTerm, /* isPostponed= */ lacksMemory()));
   }
 
   @Override
   public void follows(NodeAddress next, long nextTerm) {
     LOG.info("Replicating {} in term {}", next.endpoint(), nextTerm);
-    changeRole(0, next);
+    changeRole(new Following(next));
   }
 
   @Override
   public void leaderLost() {
-    changeRole(0, null);
+    changeRole(GroupRole.LEADERLESS);
   }
 
   @Override
@@ -609,79 +656,80 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   // ---- roles
 
-  private void changeRole(long nextTerm, @Nullable NodeAddress nextLeader) {
+  /** All shards are locked. */
+  private void become(GroupRole next) {
+    status.changeMember(last -> last.with(next));
+  }
+
+  /** Whether the first entry of the current leadership is committed. */
+  private boolean hasStarted() {
+    GroupRole current = status().role();
+    return current instanceof Leading && !(current instanceof Starting);
+  }
+
+  private void changeRole(GroupRole next) {
     shards.exclusively(
         () -> {
           stepDown();
-          if (nextLeader != null) {
+          if (next instanceof Following following && following.leader() != null) {
             listener.beforeFollowing();
           }
-          term = nextTerm;
-          leader = nextLeader;
+          become(next);
           beginLeadership();
         });
     listener.changed();
   }
 
   private void beginLeadership() {
-    if (term != 0 && leadership == null && !failed.get() && !lacksMemory()) {
+    if (status().role() instanceof Elected elected && !failed.get() && !lacksMemory()) {
       Leadership next =
           new Leadership(
               log,
               loop,
-              term,
+              elected.term(),
               memory.share(MemoryShare.CHANGE_LOG),
               commitTimes,
-              () -> Futures.start(() -> loop.exclusively(this::dropEndedLeadership)));
-      leadership = next;
+              loop.coalescing(() -> loop.exclusively(this::dropEndedLeadership)));
+      become(new Starting(next));
       next.propose(Kind.START, NOTHING);
     }
   }
 
   private void dropEndedLeadership() {
-    Leadership own = leadership;
+    Leadership own = leadership();
     if (own != null && own.hasEnded()) {
       stepDown();
     }
   }
 
   private void beginServing(Leadership own) throws IOException {
-    postponed = !listener.mayServe() || awaitsReload();
-    if (postponed) {
+    if (!listener.mayServe() || awaitsReload()) {
       stepDown();
+      become(new Elected(own.term(), /* isPostponed= */ true));
       return;
     }
-    started = true;
+    become(new Preparing(own));
     data.forceSelect();
     listener.beforeServing();
-    hasServed = true;
-    serving = own;
-    leader = self;
+    status.changeMember(last -> last.with(new Serving(own, self)).with(Flag.WAS_CURRENT, true));
     role.becomeMaster();
-    LOG.info("Serving as the master in term {}", term);
+    LOG.info("Serving as the master in term {}", own.term());
     listener.changed();
   }
 
-  private void stopServing() {
-    serving = null;
-    leader = null;
-    role.becomeReplica();
-  }
-
   private void stepDown() {
-    Leadership own = leadership;
+    Leadership own = leadership();
     if (own == null) {
       return;
     }
     if (own.end()) {
-      dirty = true;
+      set(Flag.DIRTY, true);
     }
-    if (started) {
+    if (hasStarted()) {
       listener.stoppedLeading(own.isSealed());
     }
-    stopServing();
-    leadership = null;
-    started = false;
+    become(new Elected(own.term(), /* isPostponed= */ false));
+    role.becomeReplica();
     discardSnapshot();
   }
 
@@ -715,10 +763,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
             drained ->
                 loop.exclusively(
                     () -> {
-                      if (serving != own) {
+                      if (serving() != own) {
                         throw NOT_LEADER;
                       }
-                      stopServing();
+                      become(new HandingOver(own));
+                      role.becomeReplica();
                     }))
         .whenComplete(
             (done, failure) -> {
@@ -729,7 +778,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Commits effects that no reply waits for, such as those of expiry. */
   public void flush() {
-    Leadership own = leadership;
+    Leadership own = leadership();
     if (own != null) {
       own.flush();
     }
@@ -742,10 +791,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Begins a new leadership if the log has elected this node, and it has none. */
   private CompletableFuture<Void> resumeLeadership() {
-    if (term == 0 || leadership != null || failed.get()) {
+    if (!(status().role() instanceof Elected elected) || failed.get()) {
       return Futures.done();
     }
-    return (postponed ? listener.prepareToServe() : CompletableFuture.completedFuture(true))
+    return (elected.isPostponed()
+            ? listener.prepareToServe()
+            : CompletableFuture.completedFuture(true))
         .thenCompose(isReady -> isReady ? loop.exclusively(this::beginLeadership) : Futures.done());
   }
 
@@ -753,7 +804,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (transfer != null) {
       transfer.maintain();
     }
-    return serving == null
+    return serving() == null
         ? Futures.done()
         : listener
             .maintain()
@@ -782,7 +833,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Fails the waiting replies. It takes no lock, since a command may be stuck. */
   public void close() {
-    Leadership own = leadership;
+    Leadership own = leadership();
     if (own != null) {
       own.end();
     }

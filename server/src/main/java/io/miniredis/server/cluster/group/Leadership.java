@@ -107,6 +107,10 @@ public final class Leadership implements CommitBarrier {
     return id;
   }
 
+  long term() {
+    return term;
+  }
+
   /** Adds a unit of the change log to the open round. */
   synchronized void append(byte[] bytes, int offset, int size) {
     if (size > MAX_PAYLOAD) { // its array never changes again, so no copy needs to fit the heap

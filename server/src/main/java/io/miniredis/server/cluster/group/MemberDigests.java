@@ -102,7 +102,7 @@ final class MemberDigests {
 
   private CompletableFuture<DigestReport> begin() {
     Alarms alarms = member.alarms();
-    if (member.isDirty()
+    if (member.status().isDirty()
         || alarms.isActive(Alarm.INSUFFICIENT_MEMORY)
         || alarms.isActive(Alarm.INCOMPATIBLE_VERSION)) {
       return CompletableFuture.completedFuture(DigestReport.of(State.UNFIT));

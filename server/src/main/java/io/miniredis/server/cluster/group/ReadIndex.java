@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.group.MemberStatus.Flag;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.spec.CommandError;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * next one.
  *
  * <p>Event loops begin the rounds of their reads, so this class is thread-safe. The monitor is the
- * last lock that is taken, and nothing is called under it.
+ * last lock that is taken, and nothing blocks under it.
  */
 public final class ReadIndex {
   /** How long a node counts as caught up after it was last known to be current. */
@@ -46,7 +47,7 @@ public final class ReadIndex {
   private boolean wanted; // whether a read waits for the next round
   private long progressNanos;
   private volatile @Nullable Round passed;
-  private volatile boolean overdue;
+
   private volatile long currentNanos; // this node has all writes before it
 
   /**
@@ -96,16 +97,6 @@ public final class ReadIndex {
   public boolean hasPassed(long round) {
     Round last = passed;
     return last != null && last.number >= round;
-  }
-
-  /** Whether no round has passed for seconds, though there is a leader. */
-  public boolean isOverdue() {
-    return overdue;
-  }
-
-  /** Whether this node has never been current since its start. */
-  public boolean isStarting() {
-    return passed == null && !member.hasServed();
   }
 
   /** Whether this node leads, or is a member that has had all writes within the last seconds. */
@@ -207,10 +198,11 @@ public final class ReadIndex {
       if (unapplied.get(i).offset <= member.appliedOffset()) {
         Round round = unapplied.remove(i).round;
         if (!hasPassed(round.number)) {
+          member.set(Flag.WAS_CURRENT, true); // first: who sees the round pass relies on it
           passed = round;
           currentNanos = round.askedNanos;
           progressNanos = loop.nanos();
-          overdue = false;
+          member.set(Flag.READS_OVERDUE, false);
           progress = true;
         }
       }
@@ -220,16 +212,18 @@ public final class ReadIndex {
 
   /** Asks a new leader, repeats a failed question, and keeps {@link #isCaughtUp} current. */
   public void tick() {
-    boolean follows = member.leader() != null && member.serving() == null;
+    loop.assertInLoop();
+    MemberStatus status = member.status();
+    boolean follows = status.otherLeader() != null;
     boolean changed;
     synchronized (this) {
       long now = loop.nanos();
-      currentNanos = member.serving() != null ? now : currentNanos;
+      currentNanos = status.serving() != null ? now : currentNanos;
       boolean idle = inFlight == null && unapplied.isEmpty() && !wanted;
       progressNanos = idle || !follows ? now : progressNanos;
       wanted |= idle && follows && !hasPassedWithin(IDLE_NANOS);
-      changed = overdue != (TimeUnit.NANOSECONDS.toMillis(now - progressNanos) > MAX_WAIT_MILLIS);
-      overdue = overdue != changed;
+      boolean isOverdue = TimeUnit.NANOSECONDS.toMillis(now - progressNanos) > MAX_WAIT_MILLIS;
+      changed = member.set(Flag.READS_OVERDUE, isOverdue);
     }
     ask();
     if (changed) {

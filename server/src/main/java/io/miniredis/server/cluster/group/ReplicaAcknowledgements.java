@@ -64,7 +64,7 @@ public final class ReplicaAcknowledgements implements ExternalEvent {
   public Runnable onEvent(Runnable enough) {
     Leadership leadership = member.serving();
     if (leadership == null) {
-      Futures.start(() -> loop.run(enough));
+      loop.execute(() -> Futures.start(() -> loop.run(enough)));
     } else {
       leadership.await(
           Runnable::run,

@@ -196,18 +196,16 @@ public final class DiskLimits {
         since(hadRoomNanos) >= ALARM_DELAY_NANOS || others.stream().anyMatch(Member::isFull);
     if (!refusesEntries && !room.isFull(wasFull)) {
       hadRoomNanos = loop.nanos();
-      member.alarms().clear(Alarm.DISK_FULL);
+      member.clear(Alarm.DISK_FULL);
     } else if (since(hadRoomNanos) >= ALARM_DELAY_NANOS) {
-      member
-          .alarms()
-          .raise(
-              Alarm.DISK_FULL,
-              "the disk has no room for more data: "
-                  + (Math.max(0, room.space().free()) >> 20)
-                  + " MiB are free for the Raft log and the next snapshot of up to "
-                  + (room.mostBytes() >> 20)
-                  + " MiB. Free or add disk space, or delete keys. Unless a majority of the members"
-                  + " has room, writes that add data are refused");
+      member.raise(
+          Alarm.DISK_FULL,
+          "the disk has no room for more data: "
+              + (Math.max(0, room.space().free()) >> 20)
+              + " MiB are free for the Raft log and the next snapshot of up to "
+              + (room.mostBytes() >> 20)
+              + " MiB. Free or add disk space, or delete keys. Unless a majority of the members"
+              + " has room, writes that add data are refused");
     }
     return member.alarms().isActive(Alarm.DISK_FULL);
   }

@@ -45,7 +45,7 @@ public final class GroupHealth {
     this.readIndex = readIndex;
     this.heartbeats = heartbeats;
     this.log = log;
-    diskAlarm = new DiskAlarm(log, member.alarms(), config, ticker);
+    diskAlarm = new DiskAlarm(log, member, config, ticker);
   }
 
   /** For the control loop. */

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.MemberStatus;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.state.GroupStateEditor;
@@ -41,17 +42,18 @@ public final class StartupCheck {
         ClusterRpc.Request.NEXT_ENTRY,
         (in, out) -> member.commit(() -> editor.update(unchanged -> {})));
     asked = !clocks.isOwn();
-    member.alarms().setPending(!asked);
+    member.setChecksPending(!asked);
   }
 
   /** Whether this member may serve as the leader. */
   public boolean allowsLeading() {
-    return !member.alarms().arePending() && (asked || view.state().isBootstrapped());
+    return !member.status().is(MemberStatus.Flag.CHECKS_PENDING)
+        && (asked || view.state().isBootstrapped());
   }
 
   public void tick() {
     if (asked || clocks.isDecided()) {
-      member.alarms().setPending(false);
+      member.setChecksPending(false);
     } else if (member.leader() != null) {
       ask();
     }

@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.membership;
 
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.CurrentStatus;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,16 +25,17 @@ import org.jspecify.annotations.Nullable;
 public final class Exclusion {
   private final ClusterView view;
   private final GroupMember member;
-  private volatile @Nullable String reason;
+  private final CurrentStatus status;
 
-  public Exclusion(ClusterView view, GroupMember member) {
+  public Exclusion(ClusterView view, CurrentStatus status, GroupMember member) {
+    this.status = status;
     this.view = view;
     this.member = member;
   }
 
   /** Why this node is no member, and what the operator can do; null if it is one. */
   public @Nullable String reason() {
-    return reason;
+    return status.get().exclusion();
   }
 
   /** Adopts the newest metadata. For the control loop. */
@@ -57,11 +60,14 @@ public final class Exclusion {
         next = "This node is not a member of its " + kind + " yet. To add it, " + meet;
       }
     }
-    reason = removal != null ? removal : next;
+    String reason = removal != null ? removal : next;
+    if (!Objects.equals(reason, reason())) {
+      status.change(last -> last.withExclusion(reason));
+    }
     if (removal != null) {
-      member.alarms().raise(Alarm.REMOVED, removal);
+      member.raise(Alarm.REMOVED, removal);
     } else {
-      member.alarms().clear(Alarm.REMOVED);
+      member.clear(Alarm.REMOVED);
     }
   }
 

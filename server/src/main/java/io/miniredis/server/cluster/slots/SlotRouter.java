@@ -1,21 +1,17 @@
 package io.miniredis.server.cluster.slots;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.miniredis.server.cluster.config.ClusterUsers;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
-import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.gossip.CurrentStatus;
+import io.miniredis.server.cluster.gossip.NodeStatus;
+import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
-import io.miniredis.server.cluster.membership.Exclusion;
-import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
-import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.ClusterGate;
@@ -24,7 +20,7 @@ import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
-import java.util.Map;
+import io.miniredis.server.value.bytes.HashSlot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,23 +30,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the engine's {@link ClusterGate}: serve, wait, MOVED, ASK or CLUSTERDOWN. A group without
- * slots has READONLY and MASTERDOWN instead, which ordinary clients know from Redis's replicas.
+ * Answers the engine's {@link ClusterGate}. For each answer it reads the node's status once, and
+ * passes it to the {@link RoutingRules}. It also ends waits that take too long.
  */
 public final class SlotRouter implements ClusterRouting {
   private static final Logger LOG = LoggerFactory.getLogger(SlotRouter.class);
-  private static final String DOWN = "CLUSTERDOWN The cluster is down";
-  private static final String READS_ONLY = DOWN + " and only accepts read commands";
-  private static final String UNASSIGNED = "CLUSTERDOWN Hash slot not served";
   private static final long MAX_ELECTION_MILLIS = 5000;
   private static final long MAX_START_MILLIS = 30_000;
 
   private final ClusterView view;
-  private final Exclusion exclusion;
-  private final ClientEndpoints endpoints;
+  private final CurrentStatus current;
+  private final RoutingRules rules;
   private final GroupMember member;
   private final ReadIndex readIndex;
-  private final ClusterUsers users;
   private final SlotKeys keys;
   private final Migrations migrations;
   private final SlotUsage usage;
@@ -63,8 +55,6 @@ public final class SlotRouter implements ClusterRouting {
   private boolean warned;
   private GroupState.@Nullable Handoff lastHandoff;
   private SlotSet lastContested = SlotSet.EMPTY;
-  private volatile boolean electionOverdue;
-  private volatile boolean handoffOverdue;
 
   /**
    * @param gates makes a gate for one thread
@@ -72,11 +62,10 @@ public final class SlotRouter implements ClusterRouting {
    */
   public SlotRouter(
       ClusterView view,
-      Exclusion exclusion,
+      CurrentStatus current,
       ClientEndpoints endpoints,
       GroupMember member,
       ReadIndex readIndex,
-      ClusterUsers users,
       SlotKeys keys,
       Migrations migrations,
       SlotUsage usage,
@@ -85,11 +74,10 @@ public final class SlotRouter implements ClusterRouting {
       Supplier<ClusterGate> gates,
       Runnable onChange) {
     this.view = view;
-    this.exclusion = exclusion;
-    this.endpoints = endpoints;
+    this.current = current;
+    rules = new RoutingRules(config, endpoints::endpoint);
     this.member = member;
     this.readIndex = readIndex;
-    this.users = users;
     this.keys = keys;
     this.migrations = migrations;
     this.usage = usage;
@@ -117,99 +105,12 @@ public final class SlotRouter implements ClusterRouting {
 
   @Override
   public @Nullable String refusal(int slot, Access access, boolean asking) {
-    if (slot < 0) {
-      return refusalWithoutKeys(access);
-    }
-    if (exclusion.reason() != null) {
-      return noLeader();
-    }
-    Topology topology = view.topology();
-    if (!topology.assigned().contains(slot)) {
-      return UNASSIGNED;
-    }
-    if (lacksCoverage(topology) && !isAllowedWhenDown(access)) {
-      return access == Access.WRITE && isAllowedWhenDown(Access.READ) ? READS_ONLY : DOWN;
-    }
-    if (topology.own().slots().contains(slot)) {
-      return access == Access.CHANNEL ? null : refusalInOwnGroup(slot, access);
-    }
-    if (asking && isImporting(slot) && barrier() != null) {
-      return null;
-    }
-    return moved(slot, requireNonNull(topology.owner(slot)).leader());
-  }
-
-  private @Nullable String refusalInOwnGroup(int slot, Access access) {
-    boolean served = view.state().serves(slot);
-    NodeAddress leader = otherLeader();
-    String alarm = refusalByAlarm(access);
-    if (alarm != null) {
-      return leader == null || alarm.equals(WAIT) ? alarm : moved(slot, leader);
-    }
-    if (barrier() != null) {
-      return served ? null : waitForHandoff();
-    }
-    if (access == Access.STALE_READ
-        && served
-        && !member.isDirty()
-        && (leader != null || isAllowedWhenDown(access) || allowsStaleReads())) {
-      return null;
-    }
-    return leader == null ? waitForLeader() : moved(slot, leader);
-  }
-
-  private @Nullable String refusalWithoutKeys(Access access) {
-    if (exclusion.reason() != null) {
-      return noLeader();
-    }
-    if (access == Access.CHANNEL) {
-      return null;
-    }
-    String alarm = refusalByAlarm(access);
-    if (alarm != null) {
-      return alarm;
-    }
-    if (barrier() != null) {
-      // FLUSHALL would miss the keys that are on their way
-      return access == Access.WRITE && view.state().handoff != null ? waitForHandoff() : null;
-    }
-    if (otherLeader() == null
-        && !(access == Access.STALE_READ && allowsStaleReads() && !member.isDirty())) {
-      return waitForLeader();
-    }
-    if (access == Access.WRITE || (access == Access.READ && !hasSlots())) {
-      return READ_ONLY;
-    }
-    return member.isDirty() ? LoadingState.REPLY : null;
-  }
-
-  /** Writes are redirected as usual, and reads wait for an election: a handover causes no error. */
-  private @Nullable String refusalByAlarm(Access access) {
-    Alarms alarms = member.alarms();
-    if (alarms.allowServing()) {
-      return alarms.arePending() && access == Access.STALE_READ && otherLeader() != null
-          ? WAIT
-          : null;
-    }
-    if (barrier() != null) {
-      return alarms.allowLeading() ? null : alarms.refusal();
-    }
-    if (access == Access.WRITE) {
-      return null;
-    }
-    return otherLeader() == null && !lacksMajority() ? WAIT : alarms.refusal();
-  }
-
-  /** A node that has never been current may lack any data. */
-  private boolean allowsStaleReads() {
-    return config.isOn(Settings.CLUSTER_STALE_READS) && !readIndex.isStarting();
+    return rules.refusal(current.get(), slot, access, asking);
   }
 
   @Override
   public boolean needsReadIndex() {
-    return barrier() == null
-        && !allowsStaleReads()
-        && !(hasSlots() && member.leader() == null && isAllowedWhenDown(Access.READ));
+    return rules.needsReadIndex(current.get());
   }
 
   @Override
@@ -219,17 +120,15 @@ public final class SlotRouter implements ClusterRouting {
 
   @Override
   public @Nullable String refusalOfRead(long round) {
-    if (readIndex.hasPassed(round)) {
-      return null;
-    }
-    return readIndex.isOverdue() ? LoadingState.REPLY : WAIT;
+    return readIndex.hasPassed(round) ? null : RoutingRules.waitForRound(current.get());
   }
 
   @Override
   public @Nullable String refusalOfDataset() {
-    String refusal = refusalWithoutKeys(Access.STALE_READ);
+    NodeStatus status = current.get();
+    String refusal = rules.refusal(status, HashSlot.NONE, Access.STALE_READ, false);
     return WAIT.equals(refusal)
-        ? requireNonNullElse(member.alarms().refusal(), noLeader())
+        ? requireNonNullElse(status.member().alarms().refusal(), RoutingRules.noLeader(status))
         : refusal;
   }
 
@@ -241,15 +140,20 @@ public final class SlotRouter implements ClusterRouting {
   @Override
   public @Nullable String awaitRead() {
     long round = beginRead();
-    BooleanSupplier isDecided = () -> !WAIT.equals(refusalOfDatasetIn(round));
+    BooleanSupplier isDecided = () -> !WAIT.equals(refusalOfDatasetIn(current.get(), round));
     if (!isDecided.getAsBoolean()) {
       loop.await(() -> loop.when(isDecided, MAX_ELECTION_MILLIS));
     }
-    String refusal = refusalOfDatasetIn(round);
-    if (WAIT.equals(refusal)) {
-      return member.leader() == null ? noLeader() : LoadingState.REPLY;
-    }
-    return refusal;
+    NodeStatus status = current.get();
+    String refusal = refusalOfDatasetIn(status, round);
+    return WAIT.equals(refusal) ? RoutingRules.notCurrent(status) : refusal;
+  }
+
+  private @Nullable String refusalOfDatasetIn(NodeStatus status, long round) {
+    String refusal = rules.refusal(status, HashSlot.NONE, Access.STALE_READ, false);
+    return refusal == null && rules.needsReadIndex(status) && !readIndex.hasPassed(round)
+        ? RoutingRules.waitForRound(status)
+        : refusal;
   }
 
   /** Completes when this node leads or has all writes so far, and fails if that takes too long. */
@@ -258,43 +162,19 @@ public final class SlotRouter implements ClusterRouting {
         .thenAccept(
             isCurrent -> {
               if (!isCurrent) {
-                throw CommandError.of(member.leader() == null ? noLeader() : LoadingState.REPLY);
+                throw CommandError.of(RoutingRules.notCurrent(current.get()));
               }
             });
   }
 
-  private @Nullable String refusalOfDatasetIn(long round) {
-    String refusal = refusalWithoutKeys(Access.STALE_READ);
-    return refusal == null && needsReadIndex() ? refusalOfRead(round) : refusal;
-  }
-
   @Override
   public @Nullable String refusalOfPrivileged() {
-    if ((!readIndex.isStarting() && users.areKnown()) || !mayWaitForUsers()) {
-      return null;
-    }
-    // A node contacts its group only after it has loaded its own snapshot, which may take minutes.
-    return member.isLoading() && member.leader() == null ? LoadingState.REPLY : WAIT;
-  }
-
-  /** It does not ask whether they are known: they may have arrived since the caller has asked. */
-  private boolean mayWaitForUsers() {
-    return !readIndex.isOverdue() && !users.areOverdue() && !lacksMajority();
+    return RoutingRules.refusalOfPrivileged(current.get(), member.isLoading());
   }
 
   @Override
   public @Nullable String refusalWithoutUsers() {
-    if (users.areKnown()) {
-      return null;
-    }
-    if (mayWaitForUsers()) {
-      return WAIT;
-    }
-    if (users.areOverdue()) {
-      return "CLUSTERDOWN This shard does not have the users of its cluster yet";
-    }
-    return requireNonNullElse(
-        member.alarms().refusal(), member.leader() == null ? noLeader() : LoadingState.REPLY);
+    return RoutingRules.refusalWithoutUsers(current.get());
   }
 
   @Override
@@ -309,22 +189,9 @@ public final class SlotRouter implements ClusterRouting {
     }
   }
 
-  private @Nullable NodeAddress otherLeader() {
-    NodeAddress leader = member.leader();
-    return view.self().equals(leader) ? null : leader;
-  }
-
-  private String waitForLeader() {
-    return lacksMajority() ? noLeader() : WAIT;
-  }
-
   @Override
   public String noLeader() {
-    String outside = exclusion.reason();
-    if (outside != null) {
-      return (hasSlots() ? "CLUSTERDOWN " : "MASTERDOWN ") + outside;
-    }
-    return hasSlots() ? DOWN : NO_MAJORITY;
+    return RoutingRules.noLeader(current.get());
   }
 
   /** As {@link #noLeader}, but a node that is loading has not contacted its group yet. */
@@ -332,62 +199,23 @@ public final class SlotRouter implements ClusterRouting {
     return member.isLoading() ? LoadingState.REPLY : noLeader();
   }
 
-  /** Whether there is no leader, and waiting for one is of no use. */
+  /** See {@link NodeStatus#lacksMajority}. */
   public boolean lacksMajority() {
-    return member.leader() == null
-        && (electionOverdue || exclusion.reason() != null || isIsolated());
-  }
-
-  private boolean isIsolated() {
-    Topology topology = view.topology();
-    long failed = topology.nodes().stream().filter(topology::hasFailed).count();
-    return failed > 0 && failed == topology.nodes().size() - 1;
-  }
-
-  private String waitForHandoff() {
-    return handoffOverdue ? DOWN : WAIT;
-  }
-
-  private boolean lacksCoverage(Topology topology) {
-    return !topology.isCovered() && config.isOn(Settings.CLUSTER_REQUIRE_FULL_COVERAGE);
-  }
-
-  private boolean isAllowedWhenDown(Access access) {
-    return access != Access.WRITE
-        && config.isOn(
-            access == Access.CHANNEL
-                ? Settings.CLUSTER_ALLOW_PUBSUBSHARD_WHEN_DOWN
-                : Settings.CLUSTER_ALLOW_READS_WHEN_DOWN);
+    return current.get().lacksMajority();
   }
 
   public boolean isUp() {
-    Topology topology = view.topology();
-    return member.leader() != null
-        && exclusion.reason() == null
-        && view.state().isBootstrapped()
-        && !topology.assigned().isEmpty()
-        && !lacksCoverage(topology);
-  }
-
-  private String moved(int slot, NodeAddress to) {
-    return "MOVED " + slot + " " + endpoints.endpoint(to);
+    return rules.isUp(current.get());
   }
 
   @Override
   public @Nullable String askRedirection(int slot) {
-    Map<Integer, String> migrating = view.state().migrating;
-    String id = migrating.isEmpty() ? null : migrating.get(slot);
-    if (id == null) {
-      return null;
-    }
-    GroupInfo target = view.topology().group(id);
-    return target == null ? DOWN : "ASK " + slot + " " + endpoints.endpoint(target.leader());
+    return rules.askRedirection(current.get(), slot);
   }
 
   @Override
   public boolean isImporting(int slot) {
-    Map<Integer, String> importing = view.state().importing;
-    return !importing.isEmpty() && importing.containsKey(slot);
+    return view.state().isImporting(slot);
   }
 
   @Override
@@ -420,9 +248,11 @@ public final class SlotRouter implements ClusterRouting {
    * Ends the wait of commands when an election or a handoff takes too long. For the control loop.
    */
   public void tick() {
+    loop.assertInLoop();
     long now = loop.nanos();
-    GroupState.Handoff handoff = view.state().handoff;
-    leaderSeenNanos = member.leader() == null ? leaderSeenNanos : now;
+    NodeStatus status = current.get();
+    GroupState.Handoff handoff = status.state().handoff;
+    leaderSeenNanos = status.member().leader() == null ? leaderSeenNanos : now;
     handoffSeenNanos = handoff != null && handoff.equals(lastHandoff) ? handoffSeenNanos : now;
     lastHandoff = handoff;
     boolean election =
@@ -434,8 +264,8 @@ public final class SlotRouter implements ClusterRouting {
     // the other nodes of a first start may take a while
     boolean warns =
         election
-            && exclusion.reason() == null
-            && (!readIndex.isStarting()
+            && status.exclusion() == null
+            && (!status.member().isStarting()
                 || TimeUnit.NANOSECONDS.toMillis(now - leaderSeenNanos) > MAX_START_MILLIS);
     if (warns && !warned) {
       LOG.warn(
@@ -444,23 +274,23 @@ public final class SlotRouter implements ClusterRouting {
           member.members());
     }
     warned = warns;
-    if (handoff != null && stuck && !handoffOverdue) {
+    if (handoff != null && stuck && !status.isOverdue(Wait.HANDOFF)) {
       LOG.warn(
           "The slots {} are down until the shard {} reports whether it has taken them",
           handoff.slots(),
           handoff.target());
     }
-    warnOfContestedSlots();
-    if (election != electionOverdue || stuck != handoffOverdue) {
-      electionOverdue = election;
-      handoffOverdue = stuck;
+    warnOfContestedSlots(status);
+    boolean electionChanged = current.setOverdue(Wait.ELECTION, election);
+    boolean handoffChanged = current.setOverdue(Wait.HANDOFF, stuck);
+    if (electionChanged || handoffChanged) {
       onChange.run();
     }
   }
 
-  private void warnOfContestedSlots() {
-    Topology topology = view.topology();
-    SlotSet contested = barrier() == null ? SlotSet.EMPTY : topology.contested();
+  private void warnOfContestedSlots(NodeStatus status) {
+    SlotSet contested =
+        status.member().serving() == null ? SlotSet.EMPTY : status.topology().contested();
     if (!contested.isEmpty() && !contested.equals(lastContested)) {
       LOG.warn(
           "Another shard has been given the slots {} too, and serves them: cluster-nodes differs between the shards",
@@ -478,6 +308,6 @@ public final class SlotRouter implements ClusterRouting {
    * Makes blocked clients send their commands again: their replies belong to an earlier leadership.
    */
   public void restartBlockedClients() {
-    gates.get().redirectBlocked(slot -> moved(slot, view.self()));
+    gates.get().redirectBlocked(slot -> rules.moved(slot, view.self()));
   }
 }

@@ -94,6 +94,11 @@ public final class GroupState {
     return group.slots().contains(slot) && (handoff == null || !handoff.slots.contains(slot));
   }
 
+  /** Whether a slot is in state IMPORTING. */
+  public boolean isImporting(int slot) {
+    return !importing.isEmpty() && importing.containsKey(slot);
+  }
+
   /** The slots of this group, without those that it has offered to another. */
   public SlotSet servedSlots() {
     return handoff == null ? group.slots() : group.slots().minus(handoff.slots);

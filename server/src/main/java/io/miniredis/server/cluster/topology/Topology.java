@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster as one node sees it at one moment. Immutable. */
 public final class Topology {
+  private final NodeAddress self;
+  private final List<NodeAddress> seeds;
   private final GroupState state;
   private final ClusterMetadata metadata;
   private final @Nullable NodeAddress leader;
@@ -29,16 +32,23 @@ public final class Topology {
   private final boolean hasAllSlots;
   private final SlotSet contested;
   private final boolean covered;
+  private final boolean knowsAllShards;
+  private final boolean isIsolated;
+  private final @Nullable GroupInfo withNewestUsers;
 
   /**
+   * @param seeds the nodes of {@code cluster-nodes} or {@code cluster-join}
    * @param leader of the own group; without one the last is shown, as clients need a node to ask
    */
   public Topology(
       NodeAddress self,
+      List<NodeAddress> seeds,
       GroupState state,
       ClusterMetadata metadata,
       @Nullable NodeAddress leader,
       Set<NodeAddress> failed) {
+    this.self = self;
+    this.seeds = seeds;
     this.state = state;
     this.metadata = metadata;
     this.leader = leader;
@@ -69,6 +79,14 @@ public final class Topology {
                         !group.equals(own)
                             && !group.slots().isEmpty()
                             && failed.contains(group.leader()));
+    knowsAllShards = hasAllSlots || nodes.containsAll(seeds);
+    isIsolated =
+        nodes.size() > 1 && nodes.stream().filter(failed::contains).count() == nodes.size() - 1;
+    withNewestUsers =
+        (state.form.hasSlots() ? groups.stream() : Stream.of(own))
+            .filter(group -> !group.usersVersion().isProvisional())
+            .max(Comparator.comparing(GroupInfo::usersVersion))
+            .orElse(null);
   }
 
   /** A follower may have heard of its group before its log has caught up. */
@@ -99,16 +117,38 @@ public final class Topology {
     return claims;
   }
 
-  @SuppressWarnings("ReferenceEquality") // the inputs are immutable, and each command asks
-  public boolean isOf(
-      GroupState state,
-      ClusterMetadata metadata,
-      @Nullable NodeAddress leader,
-      Set<NodeAddress> failed) {
-    return this.state == state
-        && this.metadata == metadata
-        && this.leader == leader
-        && this.failed == failed;
+  public Topology with(GroupState next) {
+    return new Topology(self, seeds, next, metadata, leader, failed);
+  }
+
+  public Topology with(ClusterMetadata next) {
+    return next.equals(metadata) ? this : new Topology(self, seeds, state, next, leader, failed);
+  }
+
+  public Topology withLeader(@Nullable NodeAddress next) {
+    return Objects.equals(next, leader)
+        ? this
+        : new Topology(self, seeds, state, metadata, next, failed);
+  }
+
+  public Topology withFailure(NodeAddress node, boolean fails) {
+    Set<NodeAddress> next = new HashSet<>(failed);
+    if (fails) {
+      next.add(node);
+    } else {
+      next.remove(node);
+    }
+    return new Topology(self, seeds, state, metadata, leader, next);
+  }
+
+  /** This node's copy of the state of its group. */
+  public GroupState state() {
+    return state;
+  }
+
+  /** What this node knows of all groups, from its log and from heartbeats. */
+  public ClusterMetadata metadata() {
+    return metadata;
   }
 
   /** The group of this node. */
@@ -138,6 +178,23 @@ public final class Topology {
   /** Whether every slot has an owner, so that all shards of the bootstrap are known. */
   public boolean hasAllSlots() {
     return hasAllSlots;
+  }
+
+  /** Whether it {@link #hasAllSlots}, or has all nodes that the settings name. */
+  public boolean knowsAllShards() {
+    return knowsAllShards;
+  }
+
+  /** Whether there are other nodes, and all of them have failed. */
+  public boolean isIsolated() {
+    return isIsolated;
+  }
+
+  /** The shard with the newest users, if they are newer than a version. */
+  public @Nullable GroupInfo withNewerUsers(ConfigVersion version) {
+    return withNewestUsers != null && withNewestUsers.usersVersion().isNewerThan(version)
+        ? withNewestUsers
+        : null;
   }
 
   /** The slots that the log of this group names, though another has them and none is moving. */

@@ -39,6 +39,14 @@ class ControlLoopTest {
   }
 
   @Test
+  void aStepOnAnotherThreadFailsItsAssertion() {
+    assertThatThrownBy(() -> loop.when(() -> true, 1)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> loop.adopt(Futures.done())).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> new Sequence(loop).run(Futures::done))
+        .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
   void slowWorkLeavesTheLoopAndReturnsToIt() {
     finish(
         loop.submit(

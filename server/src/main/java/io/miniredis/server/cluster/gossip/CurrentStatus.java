@@ -1,0 +1,49 @@
+package io.miniredis.server.cluster.gossip;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.topology.Topology;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+
+/**
+ * The only place of the facts in a {@link NodeStatus}. Each part of a node replaces its own facts,
+ * from any thread and without a lock, and then reports the change to those that wait.
+ */
+public final class CurrentStatus implements MemberStatus.Holder {
+  private final AtomicReference<NodeStatus> status;
+
+  public CurrentStatus(NodeStatus initial) {
+    status = new AtomicReference<>(initial);
+  }
+
+  public NodeStatus get() {
+    return requireNonNull(status.get());
+  }
+
+  /** Applies a change atomically, which may run more than once. Returns the previous value. */
+  public NodeStatus change(UnaryOperator<NodeStatus> change) {
+    return status.getAndUpdate(change);
+  }
+
+  /** Sets whether a wait is overdue, and returns whether that has changed. */
+  public boolean setOverdue(NodeStatus.Wait wait, boolean isOverdue) {
+    return get().isOverdue(wait) != isOverdue
+        && change(last -> last.withOverdue(wait, isOverdue)).isOverdue(wait) != isOverdue;
+  }
+
+  Topology changeTopology(UnaryOperator<Topology> change) {
+    return change(last -> last.with(change.apply(last.topology()))).topology();
+  }
+
+  @Override
+  public MemberStatus member() {
+    return get().member();
+  }
+
+  @Override
+  public MemberStatus changeMember(UnaryOperator<MemberStatus> change) {
+    return change(last -> last.with(change.apply(last.member()))).member();
+  }
+}

@@ -1,0 +1,102 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ConfigVersion;
+import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.topology.Topology;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that decides whether a node serves a command, at one moment. Immutable, so an answer that is
+ * derived from one value cannot combine the facts of two moments.
+ *
+ * @param member the role and the alarms
+ * @param topology the slots and the other nodes, with the leader of {@code member}
+ * @param exclusion why this node is outside its group, and what the operator can do; or null
+ * @param users the version of the users that this node enforces
+ * @param overdue what has taken so long that commands no longer wait for it
+ */
+public record NodeStatus(
+    MemberStatus member,
+    Topology topology,
+    @Nullable String exclusion,
+    ConfigVersion users,
+    Set<Wait> overdue) {
+
+  /** Something that commands wait for. */
+  public enum Wait {
+    ELECTION,
+    HANDOFF,
+    /** The users of the cluster, which another shard has. */
+    USERS
+  }
+
+  /** The status of a node that has just started. */
+  public static NodeStatus initial(NodeAddress self, List<NodeAddress> seeds, GroupState state) {
+    return new NodeStatus(
+        MemberStatus.INITIAL,
+        new Topology(self, seeds, state, ClusterMetadata.EMPTY, null, Set.of()),
+        null,
+        ConfigVersion.NONE,
+        Set.of());
+  }
+
+  /** The state of the own group. The caller must not change it. */
+  public GroupState state() {
+    return topology.state();
+  }
+
+  /** Whether keys have hash slots. */
+  public boolean hasSlots() {
+    return state().form.hasSlots();
+  }
+
+  /** Whether this node has the users of its group or cluster, and so may serve clients. */
+  public boolean usersAreKnown() {
+    return !users.isProvisional() || (!users.equals(ConfigVersion.NONE) && !awaitsCluster());
+  }
+
+  /** A restored shard has slots at once, but the cluster may have lived on without it. */
+  private boolean awaitsCluster() {
+    return topology.withNewerUsers(users) != null
+        || (!topology.own().slots().isEmpty() && !topology.knowsAllShards());
+  }
+
+  /** Whether there is no leader, and waiting for one is of no use. */
+  public boolean lacksMajority() {
+    return member.leader() == null
+        && (isOverdue(Wait.ELECTION) || exclusion != null || topology.isIsolated());
+  }
+
+  public boolean isOverdue(Wait wait) {
+    return overdue.contains(wait);
+  }
+
+  public NodeStatus with(MemberStatus next) {
+    return new NodeStatus(next, topology.withLeader(next.leader()), exclusion, users, overdue);
+  }
+
+  public NodeStatus with(Topology next) {
+    return new NodeStatus(member, next, exclusion, users, overdue);
+  }
+
+  public NodeStatus withExclusion(@Nullable String next) {
+    return new NodeStatus(member, topology, next, users, overdue);
+  }
+
+  public NodeStatus withUsers(ConfigVersion next) {
+    return new NodeStatus(member, topology, exclusion, next, overdue);
+  }
+
+  public NodeStatus withOverdue(Wait wait, boolean isOverdue) {
+    Set<Wait> next = EnumSet.allOf(Wait.class);
+    next.removeIf(each -> each == wait ? !isOverdue : !isOverdue(each));
+    return new NodeStatus(member, topology, exclusion, users, Collections.unmodifiableSet(next));
+  }
+}

@@ -1,0 +1,83 @@
+package io.miniredis.server.cluster.group;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a node's status that concerns its own group. Immutable. */
+public record MemberStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
+  public static final MemberStatus INITIAL =
+      new MemberStatus(GroupRole.LEADERLESS, Alarms.NONE, Set.of());
+
+  /** A fact that may hold in any role. */
+  public enum Flag {
+    /** The memory has changes that the log may lack, or is being rebuilt. */
+    DIRTY,
+    /** The memory is to be rebuilt before the next entry: see {@link GroupMember#reloadAfter}. */
+    RELOAD_WANTED,
+    /** The checks after the start may still raise an alarm, so reads must wait. */
+    CHECKS_PENDING,
+    /** Since its start, this node has served, or has had all writes of a leader. */
+    WAS_CURRENT,
+    /** No round of the {@link ReadIndex} has passed for seconds, though there is a leader. */
+    READS_OVERDUE
+  }
+
+  /** Keeps the current value. Thread-safe; no method blocks. */
+  public interface Holder {
+    MemberStatus member();
+
+    /** Applies a change atomically, which may run more than once. Returns the previous value. */
+    MemberStatus changeMember(UnaryOperator<MemberStatus> change);
+  }
+
+  public boolean is(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  /** The leadership in which this node runs commands, or null. */
+  public @Nullable Leadership serving() {
+    return role instanceof GroupRole.Serving serving ? serving.leadership() : null;
+  }
+
+  /** The leader; this node only while it serves. */
+  public @Nullable NodeAddress leader() {
+    return role instanceof GroupRole.Serving serving ? serving.self() : otherLeader();
+  }
+
+  /** The leader that this node follows, or null. */
+  public @Nullable NodeAddress otherLeader() {
+    return role instanceof GroupRole.Following following ? following.leader() : null;
+  }
+
+  /** Whether this node has never been current since its start, so that it may lack any data. */
+  public boolean isStarting() {
+    return !is(Flag.WAS_CURRENT);
+  }
+
+  /** Whether the memory may differ from the log. */
+  public boolean isDirty() {
+    return is(Flag.DIRTY) || awaitsReload();
+  }
+
+  boolean awaitsReload() {
+    return is(Flag.RELOAD_WANTED) && !alarms.isActive(Alarm.INSUFFICIENT_MEMORY);
+  }
+
+  public MemberStatus with(GroupRole next) {
+    return new MemberStatus(next, alarms, flags);
+  }
+
+  public MemberStatus with(Alarms next) {
+    return new MemberStatus(role, next, flags);
+  }
+
+  public MemberStatus with(Flag flag, boolean isOn) {
+    Set<Flag> next = EnumSet.allOf(Flag.class);
+    next.removeIf(each -> each == flag ? !isOn : !is(each));
+    return new MemberStatus(role, alarms, Collections.unmodifiableSet(next));
+  }
+}

@@ -1,0 +1,226 @@
+package io.miniredis.server.cluster.slots;
+
+import static io.miniredis.server.engine.client.ClusterRouting.WAIT;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.miniredis.server.cluster.gossip.NodeStatus;
+import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
+import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.group.MemberStatus.Flag;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.GroupInfo;
+import io.miniredis.server.cluster.topology.Topology;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.client.ClusterRouting;
+import io.miniredis.server.engine.client.ClusterRouting.Access;
+import io.miniredis.server.engine.keyspace.LoadingState;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node serves a command: a pure function of its {@link NodeStatus}, the command
+ * and the settings. Each method returns null to serve, {@link ClusterRouting#WAIT}, or an error
+ * line.
+ *
+ * <p>A cluster has MOVED, ASK and CLUSTERDOWN. A group without slots has READONLY and MASTERDOWN
+ * instead, which ordinary clients know from Redis's replicas.
+ *
+ * @param endpoints gives the address by which clients know a node
+ */
+record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
+  private static final String DOWN = "CLUSTERDOWN The cluster is down";
+  private static final String READS_ONLY = DOWN + " and only accepts read commands";
+  private static final String UNASSIGNED = "CLUSTERDOWN Hash slot not served";
+
+  /** See {@link ClusterRouting#refusal}. */
+  @Nullable String refusal(NodeStatus status, int slot, Access access, boolean asking) {
+    if (status.exclusion() != null) {
+      return noLeader(status);
+    }
+    if (slot < 0) {
+      return access == Access.CHANNEL ? null : refusalWithoutKeys(status, access);
+    }
+    Topology topology = status.topology();
+    if (!topology.assigned().contains(slot)) {
+      return UNASSIGNED;
+    }
+    if (lacksCoverage(topology) && !isAllowedWhenDown(access)) {
+      return access == Access.WRITE && isAllowedWhenDown(Access.READ) ? READS_ONLY : DOWN;
+    }
+    if (topology.own().slots().contains(slot)) {
+      return access == Access.CHANNEL ? null : refusalInOwnGroup(status, slot, access);
+    }
+    if (asking && status.state().isImporting(slot) && status.member().serving() != null) {
+      return null;
+    }
+    return moved(slot, requireNonNull(topology.owner(slot)).leader());
+  }
+
+  private @Nullable String refusalInOwnGroup(NodeStatus status, int slot, Access access) {
+    MemberStatus member = status.member();
+    boolean served = status.state().serves(slot);
+    NodeAddress leader = member.otherLeader();
+    String alarm = refusalByAlarm(status, access);
+    if (alarm != null) {
+      return leader == null || alarm.equals(WAIT) ? alarm : moved(slot, leader);
+    }
+    if (member.serving() != null) {
+      return served ? null : waitForHandoff(status);
+    }
+    if (access == Access.STALE_READ
+        && served
+        && !member.isDirty()
+        && (leader != null || isAllowedWhenDown(access) || allowsStaleReads(member))) {
+      return null;
+    }
+    return leader == null ? waitForLeader(status) : moved(slot, leader);
+  }
+
+  private @Nullable String refusalWithoutKeys(NodeStatus status, Access access) {
+    MemberStatus member = status.member();
+    String alarm = refusalByAlarm(status, access);
+    if (alarm != null) {
+      return alarm;
+    }
+    if (member.serving() != null) {
+      // FLUSHALL would miss the keys that are on their way
+      return access == Access.WRITE && status.state().handoff != null
+          ? waitForHandoff(status)
+          : null;
+    }
+    if (member.otherLeader() == null
+        && !(access == Access.STALE_READ && allowsStaleReads(member) && !member.isDirty())) {
+      return waitForLeader(status);
+    }
+    if (access == Access.WRITE || (access == Access.READ && !status.hasSlots())) {
+      return ClusterRouting.READ_ONLY;
+    }
+    return member.isDirty() ? LoadingState.REPLY : null;
+  }
+
+  /** Writes are redirected as usual, and reads wait for an election: a handover causes no error. */
+  private static @Nullable String refusalByAlarm(NodeStatus status, Access access) {
+    MemberStatus member = status.member();
+    Alarms alarms = member.alarms();
+    if (alarms.allowServing()) {
+      return access == Access.STALE_READ
+              && member.is(Flag.CHECKS_PENDING)
+              && member.otherLeader() != null
+          ? WAIT
+          : null;
+    }
+    if (member.serving() != null) {
+      return alarms.allowLeading() ? null : alarms.refusal();
+    }
+    if (access == Access.WRITE) {
+      return null;
+    }
+    return member.otherLeader() == null && !status.lacksMajority() ? WAIT : alarms.refusal();
+  }
+
+  private boolean allowsStaleReads(MemberStatus member) {
+    return config.isOn(Settings.CLUSTER_STALE_READS) && !member.isStarting();
+  }
+
+  /** See {@link ClusterRouting#needsReadIndex}. */
+  boolean needsReadIndex(NodeStatus status) {
+    MemberStatus member = status.member();
+    return member.serving() == null
+        && !allowsStaleReads(member)
+        && !(status.hasSlots() && member.leader() == null && isAllowedWhenDown(Access.READ));
+  }
+
+  /** For a read whose round of the read index has not passed. */
+  static String waitForRound(NodeStatus status) {
+    return status.member().is(Flag.READS_OVERDUE) ? LoadingState.REPLY : WAIT;
+  }
+
+  /** See {@link ClusterRouting#refusalOfPrivileged}. */
+  static @Nullable String refusalOfPrivileged(NodeStatus status, boolean isLoading) {
+    if ((!status.member().isStarting() && status.usersAreKnown()) || !mayWaitForUsers(status)) {
+      return null;
+    }
+    // A node contacts its group only after it has loaded its own snapshot, which may take minutes.
+    return isLoading && status.member().leader() == null ? LoadingState.REPLY : WAIT;
+  }
+
+  /** See {@link ClusterRouting#refusalWithoutUsers}. */
+  static @Nullable String refusalWithoutUsers(NodeStatus status) {
+    if (status.usersAreKnown()) {
+      return null;
+    }
+    if (mayWaitForUsers(status)) {
+      return WAIT;
+    }
+    if (status.isOverdue(Wait.USERS)) {
+      return "CLUSTERDOWN This shard does not have the users of its cluster yet";
+    }
+    return requireNonNullElse(status.member().alarms().refusal(), notCurrent(status));
+  }
+
+  private static boolean mayWaitForUsers(NodeStatus status) {
+    return !status.member().is(Flag.READS_OVERDUE)
+        && !status.isOverdue(Wait.USERS)
+        && !status.lacksMajority();
+  }
+
+  /** See {@link ClusterRouting#askRedirection}. */
+  @Nullable String askRedirection(NodeStatus status, int slot) {
+    Map<Integer, String> migrating = status.state().migrating;
+    String id = migrating.isEmpty() ? null : migrating.get(slot);
+    if (id == null) {
+      return null;
+    }
+    GroupInfo target = status.topology().group(id);
+    return target == null ? DOWN : "ASK " + slot + " " + endpoints.apply(target.leader());
+  }
+
+  /** Whether {@code cluster_state} is {@code ok}. */
+  boolean isUp(NodeStatus status) {
+    return status.member().leader() != null
+        && status.exclusion() == null
+        && status.state().isBootstrapped()
+        && !status.topology().assigned().isEmpty()
+        && !lacksCoverage(status.topology());
+  }
+
+  /** The error of a node that has waited in vain for the writes of its group. */
+  static String notCurrent(NodeStatus status) {
+    return status.member().leader() == null ? noLeader(status) : LoadingState.REPLY;
+  }
+
+  static String noLeader(NodeStatus status) {
+    if (status.exclusion() != null) {
+      return (status.hasSlots() ? "CLUSTERDOWN " : "MASTERDOWN ") + status.exclusion();
+    }
+    return status.hasSlots() ? DOWN : ClusterRouting.NO_MAJORITY;
+  }
+
+  String moved(int slot, NodeAddress to) {
+    return "MOVED " + slot + " " + endpoints.apply(to);
+  }
+
+  private static String waitForLeader(NodeStatus status) {
+    return status.lacksMajority() ? noLeader(status) : WAIT;
+  }
+
+  private static String waitForHandoff(NodeStatus status) {
+    return status.isOverdue(Wait.HANDOFF) ? DOWN : WAIT;
+  }
+
+  private boolean lacksCoverage(Topology topology) {
+    return !topology.isCovered() && config.isOn(Settings.CLUSTER_REQUIRE_FULL_COVERAGE);
+  }
+
+  private boolean isAllowedWhenDown(Access access) {
+    return access != Access.WRITE
+        && config.isOn(
+            access == Access.CHANNEL
+                ? Settings.CLUSTER_ALLOW_PUBSUBSHARD_WHEN_DOWN
+                : Settings.CLUSTER_ALLOW_READS_WHEN_DOWN);
+  }
+}
