@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.health;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.cluster.control.ControlLoop;
@@ -10,6 +9,8 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.group.SnapshotHistory;
+import io.miniredis.server.cluster.health.GroupDisks.LastSnapshot;
+import io.miniredis.server.cluster.health.GroupDisks.Member;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -19,10 +20,7 @@ import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.DiskQuota.Grant;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /**
  * The owner of a group's policy for disk space. For the control loop.
@@ -30,7 +28,8 @@ import java.util.stream.Stream;
  * <p>Members store the same entries, so equal disks fill together. Only a snapshot frees space, and
  * it is written beside the old one. So the leader never lets the log take the room of the next
  * snapshots: a group that has filled its own disks can always compact. {@link DiskRoom} has the
- * arithmetic. As the room shrinks:
+ * arithmetic of one disk, and {@link GroupDisks} the decisions; this class measures and acts. As
+ * the room shrinks:
  *
  * <ol>
  *   <li>The leader takes snapshots early.
@@ -49,18 +48,8 @@ public final class DiskLimits {
   /** A file system may report the space of a deleted file late. */
   private static final long ALARM_DELAY_NANOS = SECONDS.toNanos(1);
 
+  /** Writes that have waited this long for room are refused. */
   private static final long MAX_WAIT_NANOS = SECONDS.toNanos(30);
-  private static final long SETTLE_NANOS = MILLISECONDS.toNanos(150); // for reports of a snapshot
-  private static final long RETRY_NANOS = SECONDS.toNanos(10); // of a snapshot that may not fit
-
-  /**
-   * @param lag bytes of changes that the member has yet to store
-   */
-  private record Member(NodeAddress address, DiskRoom room, boolean isFull, long lag) {
-    Member withoutLimit() {
-      return new Member(address, room.on(DiskSpace.UNLIMITED), false, lag);
-    }
-  }
 
   private final NodeAddress self;
   private final GroupMember member;
@@ -108,6 +97,7 @@ public final class DiskLimits {
   }
 
   public void tick() {
+    loop.assertInLoop();
     DiskSpace space = log.diskSpace();
     if (space.equals(DiskSpace.UNLIMITED)) {
       return;
@@ -121,27 +111,30 @@ public final class DiskLimits {
     DiskRoom room = estimate(space, stored - memory.startup(), offset);
     List<Member> others = others(room, uncommitted);
 
-    boolean isNeeded =
-        !isMajority(others.stream().filter(other -> other.room.takesEntries()).count());
-    long kept = leadership == null && !isNeeded ? room.toKeepFree() : 0;
+    int size = member.members().size();
+    long kept = leadership == null ? GroupDisks.toKeepFree(size, room, others) : 0;
     log.keepFree(kept);
+    boolean hasAlarm = updateAlarm(room, kept > 0 && space.free() < kept, others);
     Member own =
-        new Member(
-            self, room, updateAlarm(room, kept > 0 && space.free() < kept, others), uncommitted);
-    successors = successors(own, others, quota.wanted());
-    boolean isFull = isGroupFull(own, others);
+        new Member(self, room, hasAlarm, /* mayLead= */ true, member.offset(), uncommitted);
+
+    GroupDisks disks = new GroupDisks(size, own, others, quota.wanted());
+    successors = disks.successors();
+    boolean isFull = disks.areFull();
     fullSinceOffset = isFull ? Math.min(fullSinceOffset, offset) : Long.MAX_VALUE;
 
-    Grant grant = leadership == null ? Grant.unlimited(isFull) : grant(own, others, isFull);
+    Grant grant = leadership == null ? Grant.unlimited(isFull) : disks.grant();
     if (quota.grant(grant, logged, stored)) {
       pausedCommands.release();
     }
-    if (!quota.isSpent()) {
+    boolean writesWait = quota.isSpent();
+    if (!writesWait) {
       wroteFreelyNanos = loop.nanos();
     }
-    writeRefusal.logIsFull(
-        since(wroteFreelyNanos) > (isFull && isHopeless(own, others) ? 0 : MAX_WAIT_NANOS));
-    member.compactEarly(leadership != null && isSnapshotDue(own, others, offset));
+    long waited = since(wroteFreelyNanos);
+    writeRefusal.logIsFull(waited > (isFull && disks.areHopeless() ? 0 : MAX_WAIT_NANOS));
+    member.compactEarly(
+        leadership != null && disks.needSnapshot(lastSnapshot(offset), writesWait ? waited : -1));
     if (leadership != null && (grant.bytes() < grant.largest() / 2 || quota.isSpent())) {
       askMembers.run(); // their space may be a second old
     }
@@ -170,21 +163,20 @@ public final class DiskLimits {
       if (!each.equals(self) && heartbeats.link(each).connected()) {
         MemberReport report = heartbeats.report(each);
         if (report != null && !report.diskSpace().equals(DiskSpace.UNLIMITED)) {
-          long behind = Math.max(0, member.offset() - heartbeats.link(each).offset());
+          long offset = heartbeats.link(each).offset();
+          long behind = Math.max(0, member.offset() - offset);
           others.add(
               new Member(
                   each,
                   own.on(report.diskSpace()),
                   heartbeats.hasAlarm(each, Alarm.DISK_FULL),
+                  heartbeats.isEligible(each),
+                  offset,
                   uncommitted + Math.min(behind, own.space().log())));
         }
       }
     }
     return others;
-  }
-
-  private boolean isMajority(long count) {
-    return 2 * count > member.members().size();
   }
 
   /**
@@ -210,105 +202,17 @@ public final class DiskLimits {
     return member.alarms().isActive(Alarm.DISK_FULL);
   }
 
-  /** A leader gives way if it is full, or if a waiting write fits only on the other members. */
-  private List<NodeAddress> successors(Member own, List<Member> others, long wanted) {
-    boolean isTooSmall =
-        wanted > Math.max(0, own.room.largestWrite(false))
-            && wanted <= largestWriteWithoutLeader(others);
-    return withRoom(others)
-        .filter(other -> own.isFull || (isTooSmall && other.room.largestWrite(false) >= wanted))
-        .map(Member::address)
-        .toList();
-  }
-
-  private Stream<Member> withRoom(List<Member> others) {
-    return others.stream()
-        .filter(other -> !other.isFull && !other.room.isFull(true))
-        .filter(other -> heartbeats.isEligible(other.address));
-  }
-
-  private long largestWriteWithoutLeader(List<Member> others) {
-    return withRoom(others)
-        .map(other -> other.room.largestWrite(false))
-        .sorted(Comparator.reverseOrder())
-        .skip(member.members().size() / 2)
-        .findFirst()
-        .orElse(0L);
-  }
-
-  /** Whether there is no majority with room, or no member with room that can lead it. */
-  private boolean isGroupFull(Member own, List<Member> others) {
-    long full = others.stream().filter(Member::isFull).count() + (own.isFull ? 1 : 0);
-    return (own.isFull && successors.isEmpty())
-        || (full > 0 && !isMajority(others.size() + 1 - full));
-  }
-
-  private Grant grant(Member own, List<Member> others, boolean isFull) {
-    List<Member> counted = others.stream().filter(other -> isFull || !other.isFull).toList();
-    // a leader that is about to hand over holds large writes for its successor
-    Member sizing = !isFull && own.room.isFull(false) ? own.withoutLimit() : own;
-    return new Grant(
-        ofMajority(own, counted, each -> each.room.allowance(each.lag, isFull || each.isFull)),
-        Math.max(
-            ofMajority(sizing, counted, each -> each.room.largestWrite(isFull || each.isFull)),
-            largestWriteWithoutLeader(others)),
-        isFull,
-        !isFull || ofMajority(own, counted, each -> each.room.reserveForJobs()) > 0);
-  }
-
-  /** The highest value that this member and enough others for a majority reach. */
-  private long ofMajority(Member own, List<Member> others, ToLongFunction<Member> value) {
-    return others.stream()
-        .map(value::applyAsLong)
-        .sorted(Comparator.reverseOrder())
-        .limit(member.members().size() / 2)
-        .reduce(value.applyAsLong(own), Math::min);
-  }
-
-  /** Whether no compaction will let writes that wait go on. */
-  private boolean isHopeless(Member own, List<Member> others) {
-    return ofMajority(own, others, each -> each.room.canCompact() ? 1 : each.room.spare()) <= 0;
-  }
-
-  private boolean isSnapshotDue(Member own, List<Member> others, long offset) {
+  private LastSnapshot lastSnapshot(long offset) {
     SnapshotHistory snapshots = member.snapshots();
     if (snapshots.isBusy()) {
       tookSnapshotNanos = loop.nanos();
     }
-    long pause = since(tookSnapshotNanos);
-    long logged = offset - snapshots.last().offset();
-    DiskRoom room = own.room;
-    if (pause < SETTLE_NANOS) {
-      return false;
-    }
-    if (!room.fitsSnapshot()) { // the estimate may be too high
-      return room.mayFitSnapshot() && logged > 0 && pause > RETRY_NANOS;
-    }
-    if (memory.disk().isSpent() && !isHopeless(own, others)) {
-      return pause > since(wroteFreelyNanos) / 4; // a backoff, if snapshots do not help
-    }
-    long deleted = snapshots.last().heapBytes() - (memory.stored() - memory.startup());
-    boolean anyIsFull = own.isFull || others.stream().anyMatch(Member::isFull);
-    return (anyIsFull && logged > 0 && deleted > room.space().margin() / 4)
-        || room.needsCompaction(logged)
-        || others.stream().anyMatch(other -> needsSnapshot(other, logged, own.isFull));
-  }
-
-  /**
-   * A follower that has stopped storing entries needs a snapshot that fits, and gets it only once
-   * the log no longer has those entries.
-   */
-  private boolean needsSnapshot(Member other, long logged, boolean leaderIsFull) {
-    boolean keepsUp = other.room.space().free() >= other.room.toKeepFree();
-    if (!other.isFull || (leaderIsFull && keepsUp)) {
-      return other.room.needsCompaction(logged);
-    }
-    long offset = heartbeats.link(other.address).offset();
-    SnapshotHistory snapshots = member.snapshots();
-    boolean lastIsTooLarge = logged > 0 && snapshots.last().bytes() >= other.room.space().free();
-    return other.room.canInstallSnapshot(leaderIsFull)
-        && offset < member.offset()
-        && (offset >= snapshots.logStart() || lastIsTooLarge)
-        && since(tookSnapshotNanos) > ALARM_DELAY_NANOS;
+    SnapshotHistory.Snapshot last = snapshots.last();
+    return new LastSnapshot(
+        last.bytes(),
+        snapshots.logStart(),
+        offset - last.offset(),
+        last.heapBytes() - (memory.stored() - memory.startup()),
+        since(tookSnapshotNanos));
   }
 }

@@ -1,0 +1,167 @@
+package io.miniredis.server.cluster.health;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.miniredis.server.cluster.spi.DiskSpace;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.memory.DiskQuota.Grant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * What follows from the reports of the members about their disks: a pure function, which {@link
+ * DiskLimits} applies.
+ *
+ * @param size the number of members, including those that do not answer
+ * @param others the members that answer
+ * @param wanted the size of the largest write that waits for room
+ */
+record GroupDisks(int size, Member own, List<Member> others, long wanted) {
+  /** The time that the members need to report the effect of a snapshot. */
+  private static final long SETTLE_NANOS = MILLISECONDS.toNanos(150);
+
+  /** The pause between snapshots for a follower that has stopped storing entries. */
+  private static final long CATCH_UP_NANOS = SECONDS.toNanos(1);
+
+  /** The pause between attempts at a snapshot that may not fit. */
+  private static final long RETRY_NANOS = SECONDS.toNanos(10);
+
+  /**
+   * @param isFull whether it has the alarm
+   * @param mayLead whether nothing but its disk could keep it from leading
+   * @param offset its replication offset
+   * @param lag bytes of changes that it has yet to store
+   */
+  record Member(
+      NodeAddress address, DiskRoom room, boolean isFull, boolean mayLead, long offset, long lag) {
+    Member withoutLimit() {
+      return new Member(address, room.on(DiskSpace.UNLIMITED), false, mayLead, offset, lag);
+    }
+  }
+
+  /**
+   * The leader's last snapshot, and what has happened since.
+   *
+   * @param bytes its size on the disk
+   * @param logStart the offset from which the log has entries
+   * @param logged the bytes of changes since
+   * @param deleted by how much the data in memory has shrunk since
+   */
+  record LastSnapshot(long bytes, long logStart, long logged, long deleted, long ageNanos) {}
+
+  /** The room that a follower keeps for the leader's snapshot; none if a majority needs it. */
+  static long toKeepFree(int size, DiskRoom own, List<Member> others) {
+    long storing = others.stream().filter(other -> other.room.takesEntries()).count();
+    return 2 * storing > size ? own.toKeepFree() : 0;
+  }
+
+  /** A leader gives way if it is full, or if a waiting write fits only on the other members. */
+  List<NodeAddress> successors() {
+    boolean isTooSmall =
+        wanted > Math.max(0, own.room.largestWrite(false)) && wanted <= largestWriteWithoutLeader();
+    return withRoom()
+        .filter(other -> own.isFull || (isTooSmall && other.room.largestWrite(false) >= wanted))
+        .map(Member::address)
+        .toList();
+  }
+
+  private Stream<Member> withRoom() {
+    return others.stream()
+        .filter(other -> other.mayLead && !other.isFull && !other.room.isFull(true));
+  }
+
+  private long largestWriteWithoutLeader() {
+    return withRoom()
+        .map(other -> other.room.largestWrite(false))
+        .sorted(Comparator.reverseOrder())
+        .skip(size / 2)
+        .findFirst()
+        .orElse(0L);
+  }
+
+  /** Whether there is no majority with room, or no member with room that can lead it. */
+  boolean areFull() {
+    long full = countFull();
+    return (own.isFull && successors().isEmpty())
+        || (full > 0 && 2 * (others.size() + 1 - full) <= size);
+  }
+
+  private long countFull() {
+    return others.stream().filter(Member::isFull).count() + (own.isFull ? 1 : 0);
+  }
+
+  /** What this member may write as the leader. */
+  Grant grant() {
+    boolean isFull = areFull();
+    List<Member> counted = others.stream().filter(other -> isFull || !other.isFull).toList();
+    // a leader that is about to hand over holds large writes for its successor
+    Member sizing = !isFull && own.room.isFull(false) ? own.withoutLimit() : own;
+    return new Grant(
+        ofMajority(own, counted, each -> each.room.allowance(each.lag, isFull || each.isFull)),
+        Math.max(
+            ofMajority(sizing, counted, each -> each.room.largestWrite(isFull || each.isFull)),
+            largestWriteWithoutLeader()),
+        isFull,
+        !isFull || ofMajority(own, counted, each -> each.room.reserveForJobs()) > 0);
+  }
+
+  /** The highest value that a leader and enough followers for a majority reach. */
+  private long ofMajority(Member leader, List<Member> followers, ToLongFunction<Member> value) {
+    return followers.stream()
+        .map(value::applyAsLong)
+        .sorted(Comparator.reverseOrder())
+        .limit(size / 2)
+        .reduce(value.applyAsLong(leader), Math::min);
+  }
+
+  /** Whether no compaction will let writes that wait go on. */
+  boolean areHopeless() {
+    return ofMajority(own, others, each -> each.room.canCompact() ? 1 : each.room.spare()) <= 0;
+  }
+
+  /**
+   * Whether the leader should take a snapshot early.
+   *
+   * @param waitedNanos how long writes have been waiting for room; negative if they are not
+   */
+  boolean needSnapshot(LastSnapshot last, long waitedNanos) {
+    if (last.ageNanos < SETTLE_NANOS) {
+      return false;
+    }
+    if (!own.room.fitsSnapshot()) { // the estimate may be too high
+      return own.room.mayFitSnapshot() && last.logged > 0 && last.ageNanos > RETRY_NANOS;
+    }
+    if (waitedNanos >= 0 && !areHopeless()) {
+      return last.ageNanos > waitedNanos / 4; // a backoff, if snapshots do not help
+    }
+    boolean freesDeleted = last.logged > 0 && last.deleted > own.room.space().margin() / 4;
+    return (freesDeleted && countFull() > 0)
+        || own.room.needsCompaction(last.logged)
+        || others.stream()
+            .anyMatch(
+                other ->
+                    storesEntries(other)
+                        ? other.room.needsCompaction(last.logged)
+                        : catchesUpBySnapshot(other, last));
+  }
+
+  /** A full follower goes on only beside a full leader, and while it has room for a snapshot. */
+  private boolean storesEntries(Member other) {
+    return !other.isFull || (own.isFull && other.room.space().free() >= other.room.toKeepFree());
+  }
+
+  /**
+   * A follower that has stopped storing entries needs a snapshot that fits, and gets it only once
+   * the log no longer has those entries.
+   */
+  private boolean catchesUpBySnapshot(Member other, LastSnapshot last) {
+    boolean lastIsTooLarge = last.logged > 0 && last.bytes >= other.room.space().free();
+    return other.room.canInstallSnapshot(own.isFull)
+        && other.offset < own.offset
+        && (other.offset >= last.logStart || lastIsTooLarge)
+        && last.ageNanos > CATCH_UP_NANOS;
+  }
+}
