@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.engine.CommandTable;
-import io.miniredis.server.engine.journal.RecordedCommand;
+import io.miniredis.server.testserver.journal.RecordedCommand;
 import io.miniredis.server.value.bytes.GlobPattern;
 import java.util.List;
 import java.util.function.Predicate;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.miniredis.server.engine.CommandTable;
-import io.miniredis.server.engine.journal.CommandJournal;
+import io.miniredis.server.testserver.journal.CommandJournal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

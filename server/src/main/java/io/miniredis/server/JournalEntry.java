@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.miniredis.server.engine.journal.RecordedCommand;
-import io.miniredis.server.engine.journal.ReplySummary;
+import io.miniredis.server.testserver.journal.RecordedCommand;
+import io.miniredis.server.testserver.journal.ReplySummary;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.miniredis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.server.engine.journal.ReplySummary;
+import io.miniredis.server.testserver.journal.ReplySummary;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,7 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.server.engine.clock.AdjustableClock;
-import io.miniredis.server.engine.host.ClockAdvancer;
+import io.miniredis.server.testserver.ClockAdvancer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

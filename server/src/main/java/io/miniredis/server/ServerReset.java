@@ -3,14 +3,14 @@ package io.miniredis.server;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.host.ClockAdvancer;
-import io.miniredis.server.engine.host.EngineReset;
 import io.miniredis.server.persistence.AofReplacement;
 import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.replication.Replication;
 import io.miniredis.server.scripting.LazyScripting;
+import io.miniredis.server.testserver.ClockAdvancer;
+import io.miniredis.server.testserver.EngineReset;
 
 /** Returns a server to an earlier state, between tests. */
 final class ServerReset {

@@ -2,10 +2,10 @@ package io.miniredis.server;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;
-import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
+import io.miniredis.server.testserver.TestControls;
 import io.miniredis.server.testserver.net.FaultTracker;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.miniredis.server.console;
 
 import io.miniredis.server.engine.clock.Ticker;
-import io.miniredis.server.engine.journal.RecordedCommand;
 import io.miniredis.server.http.HttpListener;
+import io.miniredis.server.testserver.journal.RecordedCommand;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

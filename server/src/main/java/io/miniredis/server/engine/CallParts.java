@@ -7,7 +7,6 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.clock.Scheduler;
-import io.miniredis.server.engine.journal.JournalRecorder;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.keyspace.LoadingState;
@@ -17,6 +16,7 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.pubsub.PubSub;
+import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.value.ValueLimits;
 import java.util.function.Function;
 

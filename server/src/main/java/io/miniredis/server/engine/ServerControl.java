@@ -1,6 +1,7 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.server.engine.clock.AdjustableClock;
+import io.miniredis.server.testserver.TestControls;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.miniredis.console.http.RequestMemory;
 import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleServer;
 import io.miniredis.server.engine.clock.Ticker;
-import io.miniredis.server.engine.journal.RecordedCommand;
+import io.miniredis.server.testserver.journal.RecordedCommand;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,5 @@
 /**
- * Access for the embedding program and for persistence: internal clients, replay, reset, test time.
+ * Access for the embedding program and for persistence: internal clients and replay.
  * Uses all other packages of the engine.
  */
 @NullMarked

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.testserver.TestControls;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.miniredis.server.engine.journal;
+package io.miniredis.server.testserver.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.miniredis.server.engine.host;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;

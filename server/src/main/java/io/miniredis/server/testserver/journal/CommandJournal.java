@@ -1,4 +1,4 @@
-package io.miniredis.server.engine.journal;
+package io.miniredis.server.testserver.journal;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;

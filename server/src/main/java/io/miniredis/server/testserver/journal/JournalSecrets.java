@@ -1,6 +1,6 @@
-package io.miniredis.server.engine.journal;
+package io.miniredis.server.testserver.journal;
 
-import static io.miniredis.server.engine.journal.RecordedCommand.REDACTED;
+import static io.miniredis.server.testserver.journal.RecordedCommand.REDACTED;
 
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;

@@ -1,4 +1,4 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;

@@ -1,14 +1,14 @@
-package io.miniredis.server.engine.journal;
+package io.miniredis.server.testserver.journal;
 
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.journal.RecordedCommand.Origin;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.testserver.journal.RecordedCommand.Origin;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Map;

@@ -1,0 +1,8 @@
+/**
+ * What makes a server a test server: resetting it and advancing its clock, and in the subpackages
+ * the journal, injected faults and the {@code TEST.*} commands.
+ */
+@NullMarked
+package io.miniredis.server.testserver;
+
+import org.jspecify.annotations.NullMarked;
