@@ -14,8 +14,10 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.engine.clock.CorrectedClock;
 import io.miniredis.server.engine.memory.HeapLimits;
@@ -30,6 +32,8 @@ import io.miniredis.server.shutdown.ShutdownSequence;
 import io.miniredis.server.testserver.ClockAdvancer;
 import io.miniredis.server.testserver.TestControls;
 import io.miniredis.server.testserver.journal.CommandJournal;
+import io.miniredis.server.testserver.journal.JournalRecorder;
+import io.miniredis.server.testserver.net.FaultInjector;
 import io.miniredis.server.testserver.net.FaultTracker;
 import io.miniredis.server.tls.SelfSignedCertificate;
 import io.miniredis.server.wiring.AllCommands;
@@ -59,6 +63,8 @@ final class EmbeddedServer implements MiniRedis {
   private final AdjustableClock time;
   private final ServerClock clock;
   private final FaultTracker faultTracker;
+  private final FaultInjector faultInjector;
+  private final @Nullable CommandJournal journal;
   private final ServerReset serverReset;
   private final EmbeddedCommands embeddedCommands;
   private final Runnable onShutdown;
@@ -92,6 +98,7 @@ final class EmbeddedServer implements MiniRedis {
     HeapLimits heap =
         cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
     time = cluster == null ? new AdjustableClock(builder.environment.clock()) : cluster.time;
+    journal = cluster == null ? CommandJournal.of(config) : cluster.journal;
     engine =
         new Engine(
             config,
@@ -103,10 +110,6 @@ final class EmbeddedServer implements MiniRedis {
             new Control(cluster == null));
     if (!config.get(Settings.EMULATED_VERSION).isEmpty()) {
       engine.version().emulate(new EmulatedVersion(config, engine.commands()));
-    }
-    CommandJournal journal = cluster == null ? CommandJournal.of(config) : cluster.journal;
-    if (journal != null) {
-      engine.journal().recordInto(journal);
     }
     faultTracker = cluster == null ? new FaultTracker() : cluster.faultTracker;
     parts = ServerParts.around(engine, Disk.real());
@@ -120,7 +123,8 @@ final class EmbeddedServer implements MiniRedis {
       engine.commands().buildAll(); // a server for production lets no client wait for classes
     }
     InitialUsers.load(config, engine.users());
-    network = new NetworkServer(engine, config.get(Settings.TRANSPORT));
+    faultInjector = new FaultInjector(engine);
+    network = new NetworkServer(engine, config.get(Settings.TRANSPORT), faultInjector);
     shutdownSequence = new ShutdownSequence(parts, network);
     embeddedCommands =
         new EmbeddedCommands(
@@ -241,7 +245,7 @@ final class EmbeddedServer implements MiniRedis {
   private void startConsole(boolean freePort, CountDownLatch takesClients) throws IOException {
     if (freePort || engine.config().integer(Settings.CONSOLE_PORT) != 0) {
       ConsoleDeployment nodes = new ConsoleDeployment(parts, network, takesClients);
-      shutdownSequence.endWith(new ConsoleEngine(engine, network, nodes).serve()::close);
+      shutdownSequence.endWith(new ConsoleEngine(engine, network, nodes, journal).serve()::close);
     }
   }
 
@@ -315,7 +319,13 @@ final class EmbeddedServer implements MiniRedis {
     faults().clear();
     engine.randomness().restart();
     serverReset.reset(connections);
-    engine.journal().clear();
+    clearJournal();
+  }
+
+  private void clearJournal() {
+    if (journal != null) {
+      journal.clear();
+    }
   }
 
   @Override
@@ -347,7 +357,7 @@ final class EmbeddedServer implements MiniRedis {
     faults().clear();
     engine.randomness().restart();
     serverReset.restore(connections, state);
-    engine.journal().clear();
+    clearJournal();
   }
 
   @Override
@@ -499,7 +509,7 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   Faults faults(FaultTracker tracker) {
-    return network.faults().faults(tracker, shutdownSequence::hasEnded);
+    return faultInjector.faults(tracker, shutdownSequence::hasEnded);
   }
 
   @Override
@@ -509,13 +519,17 @@ final class EmbeddedServer implements MiniRedis {
 
   @Override
   public Journal journal() {
-    Journal all = Journal.of(engine.journal().journal(), engine.commands());
+    Journal all = Journal.of(journal, engine.commands());
     return engine.cluster() == null ? all : all.node(engine.identity().runId()::equals);
   }
 
   @Override
   public String report() {
-    return keys() + (engine.journal().journal() == null ? "" : "\n" + journal());
+    return keys() + (hasJournal() ? "\n" + journal() : "");
+  }
+
+  boolean hasJournal() {
+    return journal != null;
   }
 
   String keys() {
@@ -582,6 +596,11 @@ final class EmbeddedServer implements MiniRedis {
         controls.compareAndSet(null, new ServerTestControls(EmbeddedServer.this, hasOwnClock));
       }
       return Objects.requireNonNull(controls.get());
+    }
+
+    @Override
+    public CommandListener commandListener(String runId, CommandTable commands) {
+      return journal == null ? CommandListener.NONE : new JournalRecorder(runId, commands, journal);
     }
 
     @Override

@@ -203,7 +203,7 @@ final class ServerTestControls implements TestControls {
   }
 
   private Journal journal(@Nullable String client) {
-    if (server.engine().journal().journal() == null) {
+    if (!server.hasJournal()) {
       throw new IllegalStateException(
           "the journal is off: start the server with --journal-max-len " + Journal.DEFAULT_LENGTH);
     }

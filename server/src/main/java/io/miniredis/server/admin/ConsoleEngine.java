@@ -24,7 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server as its console sees it. */
-public record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
+public record ConsoleEngine(
+    Engine engine,
+    NetworkServer network,
+    ConsoleNodes nodes,
+    @Nullable CommandJournal commandJournal)
     implements ConsoleServer {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleEngine.class);
 
@@ -96,9 +100,10 @@ public record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes n
 
   @Override
   public @Nullable List<RecordedCommand> journal() {
-    CommandJournal journal = engine.journal().journal();
-    return journal == null
+    return commandJournal == null
         ? null
-        : journal.contents().commands().stream().filter(command -> !command.handshake()).toList();
+        : commandJournal.contents().commands().stream()
+            .filter(command -> !command.handshake())
+            .toList();
   }
 }

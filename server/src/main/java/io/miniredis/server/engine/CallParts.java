@@ -4,6 +4,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.blocking.ObservedKeys;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.clock.Scheduler;
@@ -16,7 +17,6 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.pubsub.PubSub;
-import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.value.ValueLimits;
 import java.util.function.Function;
 
@@ -40,7 +40,7 @@ record CallParts(
     WatchedKeys watchedKeys,
     PubSub pubsub,
     MonitorClients monitorClients,
-    JournalRecorder journal,
+    CommandListener commandListener,
     VersionGate version,
     Randomness randomness,
     ErrorStats errors,

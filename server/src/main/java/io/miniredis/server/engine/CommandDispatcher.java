@@ -8,6 +8,7 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.blocking.ObservedKeys;
 import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.PushMessages;
 import io.miniredis.server.engine.client.QueuedCommand;
@@ -25,7 +26,6 @@ import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.pubsub.Outbox;
-import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.value.bytes.Hashing;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -58,7 +58,7 @@ public final class CommandDispatcher {
   private final ObservedKeys observedKeys;
   private final ChangeLog changeLog;
   private final MonitorClients monitorClients;
-  private final JournalRecorder journal;
+  private final CommandListener commandListener;
   private final VersionGate version;
   private final SlowCommandRecorder slowCommandRecorder;
   private final PipelineBatch batch;
@@ -105,7 +105,7 @@ public final class CommandDispatcher {
     observedKeys = parts.observedKeys();
     changeLog = parts.changeLog();
     monitorClients = parts.monitorClients();
-    journal = parts.journal();
+    commandListener = parts.commandListener();
     version = parts.version();
     call = new Call(parts, loop, reply, CallMode.DIRECT);
     outbox = new Outbox(pushMessages.mailbox());
@@ -244,14 +244,14 @@ public final class CommandDispatcher {
       pushMessages.follow();
     }
     long mark = reply.mark();
-    journal.arrived(session, call);
+    commandListener.arrived(session, call);
     Outcome outcome = dispatch(session, mark, index);
     timer.offloadedNanos = 0;
     if (session.feed() != null && (outcome != Outcome.DONE || reply.sizeSince(mark) > 0)) {
       return refusals.replyToReplica(session, mark);
     }
     if (outcome != Outcome.HELD && outcome != Outcome.BLOCKED) {
-      journal.replied(session, reply, mark);
+      commandListener.replied(session, reply, mark);
       if (session.replyMode() != Session.ReplyMode.ON) {
         session.silence(reply, Math.max(mark, runner.takeSettled()));
       }

@@ -4,6 +4,7 @@ import io.miniredis.protocol.ReplyTooLargeException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.ClusterRouting;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.QueuedCommand;
@@ -29,7 +30,6 @@ import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.engine.stats.UnblockedStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.pubsub.PubSub;
-import io.miniredis.server.testserver.journal.JournalRecorder;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +58,7 @@ public final class CommandRunner {
   private final ErrorStats errors;
   private final PubSub pubsub;
   private final MonitorClients monitorClients;
-  private final JournalRecorder journal;
+  private final CommandListener commandListener;
   private final VersionGate version;
   private final ReplyWriter reply;
   private final MemoryCredit credit;
@@ -94,7 +94,7 @@ public final class CommandRunner {
     errors = parts.errors();
     pubsub = parts.pubsub();
     monitorClients = parts.monitorClients();
-    journal = parts.journal();
+    commandListener = parts.commandListener();
     version = parts.version();
     budget = parts.memory();
     reply = loop.reply;
@@ -251,7 +251,7 @@ public final class CommandRunner {
       } else {
         refuse(row, reply, refusal);
       }
-      journal.ranQueued(session, reply, mark);
+      commandListener.ranQueued(session, reply, mark);
       slowCommandRecorder.sized(session, row.spec, nested, nested.bytes(), reply.sizeSince(mark));
       nested.end();
       session.counters().countCommand();

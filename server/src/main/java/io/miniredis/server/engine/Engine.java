@@ -13,6 +13,7 @@ import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.ClusterRouting;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.OutputBufferLimiter;
 import io.miniredis.server.engine.client.PausedCommands;
@@ -56,8 +57,6 @@ import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.memory.SnapshotLimiter;
-import io.miniredis.server.engine.spec.Arguments;
-import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.CommandTotals;
@@ -75,7 +74,6 @@ import io.miniredis.server.engine.tracking.KeyspaceNotifications;
 import io.miniredis.server.metrics.LatencyHistogram;
 import io.miniredis.server.pubsub.Mailbox;
 import io.miniredis.server.pubsub.PubSub;
-import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +128,7 @@ public final class Engine {
   private final ServerIdentity identity;
   private final SlowCommandRecorder slowCommandRecorder;
   private final MonitorClients monitorClients;
-  private final JournalRecorder journal;
+  private final CommandListener commandListener;
   private final VersionGate version = new VersionGate(conditions);
   private final Randomness randomness;
   private final HotKeys hotKeys;
@@ -182,7 +180,8 @@ public final class Engine {
     KeyspaceNotifications notifications = new KeyspaceNotifications(config, pubsub, conditions);
     pubsub.onChange(this::pubsubChanged);
     this.slowCommandRecorder = new SlowCommandRecorder(config, clock);
-    this.journal = new JournalRecorder(identity.runId(), conditions, this::specOf);
+    this.commandListener = serverControl.commandListener(identity.runId(), commands);
+    conditions.update(ServerConditions.LISTENING, () -> commandListener != CommandListener.NONE);
     this.randomness = new Randomness(config, environment.random());
     this.hotKeys = new HotKeys(clock, environment.random(), conditions);
     this.writeRefusal = new WriteRefusal(config, conditions);
@@ -260,7 +259,7 @@ public final class Engine {
             watchedKeys,
             pubsub,
             monitorClients,
-            journal,
+            commandListener,
             version,
             randomness,
             errors,
@@ -540,7 +539,7 @@ public final class Engine {
     blockedClients.ended(session);
     watchedKeys.unwatch(session);
     clientSideCaching.ended(session);
-    journal.ended(session);
+    commandListener.ended(session);
   }
 
   /** Subscriptions to channels and patterns. */
@@ -663,14 +662,8 @@ public final class Engine {
     return monitorClients;
   }
 
-  /** Records the commands of clients, for tests. */
-  public JournalRecorder journal() {
-    return journal;
-  }
-
-  private @Nullable CommandSpec specOf(Arguments command) {
-    CommandTable.Row row = commands.find(command);
-    return row == null ? null : row.spec();
+  public CommandListener commandListener() {
+    return commandListener;
   }
 
   /** The version of Redis that clients see. */

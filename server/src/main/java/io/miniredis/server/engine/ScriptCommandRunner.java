@@ -2,6 +2,7 @@ package io.miniredis.server.engine;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Denial;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -9,7 +10,6 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.ErrorStats;
-import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.value.HeapSize;
 import java.util.Arrays;
 import java.util.Objects;
@@ -26,7 +26,7 @@ final class ScriptCommandRunner implements ScriptCommands {
   private final MemoryBudget budget;
   private final ErrorStats errors;
   private final Clock clock;
-  private final JournalRecorder journal;
+  private final CommandListener commandListener;
   private final VersionGate version;
   private final Call call;
   private final ReplyWriter reply;
@@ -52,7 +52,7 @@ final class ScriptCommandRunner implements ScriptCommands {
     this.budget = parts.memory();
     this.errors = parts.errors();
     this.clock = parts.clock();
-    this.journal = parts.journal();
+    this.commandListener = parts.commandListener();
     this.version = parts.version();
     this.call = call;
     this.reply = call.reply();
@@ -169,13 +169,13 @@ final class ScriptCommandRunner implements ScriptCommands {
     reply.clear();
     reply.protocol(protocol);
     runner.runInner(call, row(), reply, session, now);
-    journal.ranByScript(session, call, reply);
+    commandListener.ranByScript(session, call, reply);
   }
 
   @Override
   public void countRefusal(Session session, String line) {
     call.show(bytes, offsets, lengths, 0, count);
-    journal.refusedToScript(session, call, line);
+    commandListener.refusedToScript(session, call, line);
     errors.count(CommandError.codeOf(line));
     if (found != null) {
       loop.stats.rejected(found.id());

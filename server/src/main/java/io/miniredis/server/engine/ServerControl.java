@@ -1,5 +1,6 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.testserver.TestControls;
 import java.util.Collection;
@@ -50,6 +51,11 @@ public interface ServerControl {
 
   /** Starts a shutdown after a fatal error. A server process then exits with a failure status. */
   void fail();
+
+  /** Creates the listener of an engine that is being built, with this run ID and these commands. */
+  default CommandListener commandListener(String runId, CommandTable commands) {
+    return CommandListener.NONE;
+  }
 
   /** The clock that tests move; null for an engine without one. */
   default @Nullable AdjustableClock adjustableClock() {

@@ -1020,7 +1020,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean answer(DetachedReply reply, Runnable undelivered) {
-    engine.journal().replied(session, reply);
+    engine.commandListener().replied(session, reply);
     try {
       Runnable delivery = () -> takeAnswer(reply, undelivered);
       if (isOnThisLoop()) {

@@ -7,6 +7,7 @@ import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.engine.CronDriver;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.metrics.ProcessStats;
@@ -14,7 +15,6 @@ import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.miniredis.server.net.tls.CertificateCommonName;
 import io.miniredis.server.net.tls.TlsHandshakes;
 import io.miniredis.server.settings.ConfigException;
-import io.miniredis.server.testserver.net.FaultInjector;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsContextHolder;
 import io.netty.bootstrap.ServerBootstrap;
@@ -66,7 +66,7 @@ public final class NetworkServer implements AutoCloseable {
   private final TlsHandshakes handshakes;
   private final NetworkBuffers buffers;
   private final Listeners listeners;
-  private final FaultInjector faults;
+  private final ConnectionInterceptor interceptor;
   private final CronDriver cron;
   private volatile @Nullable Thread mainThread;
   private volatile boolean suspended;
@@ -79,8 +79,9 @@ public final class NetworkServer implements AutoCloseable {
    *
    * @throws IllegalArgumentException if the wanted transport is not available
    */
-  public NetworkServer(Engine engine, Transport wanted) {
+  public NetworkServer(Engine engine, Transport wanted, ConnectionInterceptor interceptor) {
     this.engine = engine;
+    this.interceptor = interceptor;
     rejectionLog = new RejectionLog(engine.ticker());
     OpenFileLimit files =
         OpenFileLimit.enforce(
@@ -93,8 +94,6 @@ public final class NetworkServer implements AutoCloseable {
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
     loops = new EventLoops(engine, transport);
-    faults =
-        new FaultInjector(engine, session -> ((Connection) session.clientConnection()).channel);
     // A single loop accepts by itself, which saves two wake-ups for each connection.
     acceptor =
         loops.size() == 1 && transport.isSynchronous()
@@ -224,9 +223,9 @@ public final class NetworkServer implements AutoCloseable {
     return ConnectionOutput.MAX_UNREAD;
   }
 
-  /** The faults that tests inject. */
-  public FaultInjector faults() {
-    return faults;
+  /** The channel of a client. Its last handler runs the commands. */
+  public static Channel channelOf(Session session) {
+    return ((Connection) session.clientConnection()).channel;
   }
 
   /** The thread of the first event loop; the caller's until that has started. */
@@ -504,7 +503,7 @@ public final class NetworkServer implements AutoCloseable {
       channel.close();
       throw e;
     }
-    faults.update(connection.session);
+    interceptor.intercept(connection.session);
     return connection;
   }
 
@@ -542,7 +541,7 @@ public final class NetworkServer implements AutoCloseable {
     @Override
     protected void initChannel(Channel channel) {
       keepAlive(channel);
-      if (faults.refuse(channel)) {
+      if (interceptor.refuse(channel)) {
         return;
       }
       if (engine.users().needPassword()) {
@@ -572,7 +571,7 @@ public final class NetworkServer implements AutoCloseable {
     protected void initChannel(Channel channel) {
       keepAlive(channel);
       TlsContext context = tls.context();
-      if (faults.refuse(channel)) {
+      if (interceptor.refuse(channel)) {
         return;
       }
       if (context != null && AdmissionControl.hasFreeSlot(engine)) {

@@ -43,8 +43,8 @@ public final class ServerConditions {
   /** Commands are measured by their keys (HOTKEYS); this holds no command back. */
   public static final int HOT_KEYS = 1 << 11;
 
-  /** Commands of clients are recorded in a journal. */
-  public static final int JOURNALED = 1 << 12;
+  /** A {@code CommandListener} follows the commands of clients. */
+  public static final int LISTENING = 1 << 12;
 
   /** The server refuses what an earlier version of Redis lacks. */
   public static final int EMULATING = 1 << 13;

@@ -3,9 +3,10 @@ package io.miniredis.server.testserver.journal;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.CommandTable;
+import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.testserver.journal.RecordedCommand.Origin;
@@ -14,7 +15,6 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command is recorded once, when it arrives. Its reply is added before the client can read it:
  * at once, when a blocked or held command ends, or when EXEC runs a queued one. The server's own
- * commands, TEST.* and the acknowledgements of replicas, are not recorded. Without a journal, each
- * method returns at once.
+ * commands, TEST.* and the acknowledgements of replicas, are not recorded.
  *
  * <p>The handshake of a connection is marked: the commands that set it up before its first other
  * command, unless they fail, and the probes that client libraries send regardless of the reply.
  */
-public final class JournalRecorder {
+public final class JournalRecorder implements CommandListener {
   static final String QUEUED = "QUEUED";
 
   /** A recorded command that lacks its reply. */
@@ -48,58 +47,37 @@ public final class JournalRecorder {
   }
 
   private final String runId;
-  private final ServerConditions conditions;
-  private final Function<Arguments, @Nullable CommandSpec> specs;
-  private final JournalSecrets secrets;
+  private final CommandTable commands;
+  private final CommandJournal journal;
+  private final JournalSecrets secrets = new JournalSecrets(this::specOf);
   private final Map<Session, ClientState> clients = new ConcurrentHashMap<>();
-  private volatile @Nullable CommandJournal journal;
 
-  /**
-   * @param specs finds the command or subcommand that arguments call; null if it is unknown
-   */
-  public JournalRecorder(
-      String runId, ServerConditions conditions, Function<Arguments, @Nullable CommandSpec> specs) {
+  public JournalRecorder(String runId, CommandTable commands, CommandJournal journal) {
     this.runId = runId;
-    this.conditions = conditions;
-    this.specs = specs;
-    this.secrets = new JournalSecrets(specs);
+    this.commands = commands;
+    this.journal = journal;
   }
 
-  /** Begins recording, before the server has clients. */
-  public void recordInto(CommandJournal target) {
-    journal = target;
-    conditions.update(ServerConditions.JOURNALED, () -> true);
+  /** The command or subcommand that arguments call; null if it is unknown. */
+  private @Nullable CommandSpec specOf(Arguments args) {
+    CommandTable.Row row = commands.find(args);
+    return row == null ? null : row.spec();
   }
 
-  /** The journal; null if it is off. */
-  public @Nullable CommandJournal journal() {
-    return journal;
+  private static boolean records(Session session) {
+    return session.id() != 0 && !session.clientConnection().isConsole();
   }
 
-  /** Empties the journal, if there is one. */
-  public void clear() {
-    CommandJournal own = journal;
-    if (own != null) {
-      own.clear();
-    }
-  }
-
-  private boolean records(Session session) {
-    return conditions.has(ServerConditions.JOURNALED)
-        && session.id() != 0
-        && !session.clientConnection().isConsole();
-  }
-
-  /** Records a client's command, unless it has been held back and arrives again. */
+  @Override
   public void arrived(Session session, Arguments args) {
     if (!records(session) || session.feed() != null) {
       return;
     }
     ClientState client = clients.computeIfAbsent(session, s -> new ClientState());
     if (client.current != null) {
-      return;
+      return; // it was held, and arrives again
     }
-    CommandSpec spec = specs.apply(args);
+    CommandSpec spec = specOf(args);
     if (spec != null && spec.isTestCommand()) {
       return;
     }
@@ -129,7 +107,7 @@ public final class JournalRecorder {
     if (records(session)) {
       arrived(session, args);
       Pending command = requireNonNull(requireNonNull(clients.get(session)).current);
-      requireNonNull(journal).answer(command.slot, null, true);
+      journal.answer(command.slot, null, true);
     }
   }
 
@@ -143,14 +121,14 @@ public final class JournalRecorder {
     }
   }
 
-  /** Adds the reply of the command that has {@linkplain #arrived arrived}. */
+  @Override
   public void replied(Session session, ReplyWriter reply, long mark) {
     if (records(session)) {
       replied(session, summary(reply, mark));
     }
   }
 
-  /** Adds the reply of a blocked command. */
+  @Override
   public void replied(Session session, DetachedReply reply) {
     if (!records(session)) {
       return;
@@ -176,7 +154,7 @@ public final class JournalRecorder {
     }
     if (!session.name().equals(client.name)) {
       client.name = session.name();
-      requireNonNull(journal).addClientName(client.name);
+      journal.addClientName(client.name);
     }
     client.failedByFault = false;
     client.queuedHadSecrets = false;
@@ -184,6 +162,7 @@ public final class JournalRecorder {
   }
 
   /** Replaces QUEUED by the reply of the next command that EXEC has run. */
+  @Override
   public void ranQueued(Session session, ReplyWriter reply, long mark) {
     ClientState client = records(session) ? clients.get(session) : null;
     Pending command = client == null ? null : client.queued.poll();
@@ -192,21 +171,21 @@ public final class JournalRecorder {
     }
   }
 
-  /** Records a command of a script; the writer contains only its reply. */
+  @Override
   public void ranByScript(Session session, Arguments args, ReplyWriter reply) {
     if (records(session)) {
       answer(add(session, Origin.SCRIPT, args, false), summary(reply, 0));
     }
   }
 
-  /** Records a command that a script may not run. */
+  @Override
   public void refusedToScript(Session session, Arguments args, String error) {
     if (records(session) && args.argc() > 0) {
       answer(add(session, Origin.SCRIPT, args, false), ReplySummary.ERROR + error);
     }
   }
 
-  /** Releases the state of a closed connection. */
+  @Override
   public void ended(Session session) {
     if (records(session)) {
       clients.remove(session);
@@ -214,13 +193,13 @@ public final class JournalRecorder {
   }
 
   private Pending add(Session session, Origin origin, Arguments args, boolean handshake) {
-    CommandSpec spec = specs.apply(args);
+    CommandSpec spec = specOf(args);
     IntPredicate secret = secrets.ofArguments(args);
     int nameWords = spec != null && spec.isSubcommand() ? 2 : 1;
     RecordedCommand command =
         RecordedCommand.of(runId, session, origin, args, nameWords, handshake, secret);
     return new Pending(
-        requireNonNull(journal).add(command),
+        journal.add(command),
         spec,
         IntStream.range(0, args.argc()).anyMatch(secret),
         isProbe(args));
@@ -233,7 +212,7 @@ public final class JournalRecorder {
 
   private boolean answer(Pending command, String reply, boolean failed) {
     String masked = JournalSecrets.masked(command.spec, command.hadSecrets, reply);
-    requireNonNull(journal).answer(command.slot, masked, failed);
+    journal.answer(command.slot, masked, failed);
     return !masked.equals(reply);
   }
 

@@ -9,6 +9,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.TimerQueue.TimerHandle;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.testserver.net.FaultAction.Delay;
 import io.miniredis.server.testserver.net.FaultAction.Lose;
 import io.miniredis.server.testserver.net.FaultAction.Refuse;
@@ -194,7 +195,9 @@ final class FaultHandler extends ChannelDuplexHandler {
     if (rule.action() instanceof Lose lose) {
       left = lose.bytes();
       if (!lose.executed()) {
-        engine.journal().lostByFault(session, command.call());
+        if (engine.commandListener() instanceof JournalRecorder journal) {
+          journal.lostByFault(session, command.call());
+        }
         bytes.release();
         end(rule);
         return;
@@ -202,7 +205,9 @@ final class FaultHandler extends ChannelDuplexHandler {
     } else if (rule.action() instanceof Refuse refuse) {
       boolean exec = command.row().spec().locks() == CommandSpec.Locks.TRANSACTION;
       error = exec ? ABORTED + refuse.error().replaceFirst("^ERR ", "") : refuse.error();
-      engine.journal().failedByFault(session, command.call(), error);
+      if (engine.commandListener() instanceof JournalRecorder journal) {
+        journal.failedByFault(session, command.call(), error);
+      }
       bytes.release();
       passed = Unpooled.copiedBuffer((exec ? command.call().arg(0) : "?") + " ?\n", ISO_8859_1);
     }

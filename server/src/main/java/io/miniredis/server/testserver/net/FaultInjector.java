@@ -5,6 +5,8 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
+import io.miniredis.server.net.ConnectionInterceptor;
+import io.miniredis.server.net.NetworkServer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -15,7 +17,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,20 +24,15 @@ import org.slf4j.LoggerFactory;
  * The faults of a server. Each connection has a {@link FaultHandler} only while a fault is set, so
  * faults cost nothing otherwise. Thread-safe.
  */
-public final class FaultInjector {
+public final class FaultInjector implements ConnectionInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(FaultInjector.class);
   private static final long PATIENCE_SECONDS = 10; // a loop may be busy with a very slow command
 
   private final Engine engine;
-  private final Function<Session, Channel> channels;
   private final List<FaultRule> rules = new CopyOnWriteArrayList<>(); // those not closed
 
-  /**
-   * @param channels returns the channel of a session, whose last handler is the connection
-   */
-  public FaultInjector(Engine engine, Function<Session, Channel> channels) {
+  public FaultInjector(Engine engine) {
     this.engine = engine;
-    this.channels = channels;
   }
 
   /**
@@ -48,7 +44,8 @@ public final class FaultInjector {
     return new ServerFaults(engine, this, tracker, hasEnded);
   }
 
-  /** Resets a new connection if a fault says so; returns whether it did. */
+  /** Resets a new connection if a fault says so. */
+  @Override
   public boolean refuse(Channel channel) {
     boolean refused = rules.stream().anyMatch(FaultRule::hitsConnection);
     if (refused) {
@@ -94,13 +91,14 @@ public final class FaultInjector {
             .map(
                 session ->
                     CompletableFuture.runAsync(
-                        () -> update(session), task -> execute(session, task)))
+                        () -> intercept(session), task -> execute(session, task)))
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Applies the current faults to a connection; called on its event loop. */
-  public void update(Session session) {
-    ChannelPipeline pipeline = channels.apply(session).pipeline();
+  /** Applies the current faults to a connection, new or not. */
+  @Override
+  public void intercept(Session session) {
+    ChannelPipeline pipeline = NetworkServer.channelOf(session).pipeline();
     FaultHandler handler = pipeline.get(FaultHandler.class);
     if (handler != null) {
       handler.proceed();

@@ -1,0 +1,34 @@
+package io.miniredis.server.engine.client;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.spec.Arguments;
+
+/**
+ * Follows the commands of all clients, and their replies. A server with a listener has no fast
+ * path. A {@code mark} is the position in the writer at which the command's reply begins.
+ */
+public interface CommandListener {
+  /** For a server without a listener. */
+  CommandListener NONE = new CommandListener() {};
+
+  /** A command is about to be checked. One that is held arrives again. */
+  default void arrived(Session session, Arguments args) {}
+
+  /** The command that has arrived has its reply, which the client cannot read yet. */
+  default void replied(Session session, ReplyWriter reply, long mark) {}
+
+  /** A blocked command has its reply. Any thread may call this. */
+  default void replied(Session session, DetachedReply reply) {}
+
+  /** EXEC has run the next of its commands. */
+  default void ranQueued(Session session, ReplyWriter reply, long mark) {}
+
+  /** A script has run a command; the writer contains only its reply. */
+  default void ranByScript(Session session, Arguments args, ReplyWriter reply) {}
+
+  /** A script has called a command that it may not run. */
+  default void refusedToScript(Session session, Arguments args, String error) {}
+
+  /** The connection is closed. */
+  default void ended(Session session) {}
+}

@@ -1,0 +1,13 @@
+package io.miniredis.server.net;
+
+import io.miniredis.server.engine.client.Session;
+import io.netty.channel.Channel;
+
+/** Sees each new client connection before its first command, on its event loop. */
+public interface ConnectionInterceptor {
+  /** May close a channel that was just accepted; returns whether it did. */
+  boolean refuse(Channel channel);
+
+  /** May add handlers to the {@linkplain NetworkServer#channelOf channel} of a new session. */
+  void intercept(Session session);
+}
