@@ -293,11 +293,10 @@ final class Connection extends ChannelInboundHandlerAdapter
    * large commands would all hold a buffer at the same time. In a tight heap, the {@link
    * InputQueue} orders them.
    */
-  @SuppressWarnings("deprecation") // of the type of the handle, which Netty's channels still use
   private void readAgain(ChannelHandlerContext ctx) {
     boolean isOneRead = ctx == ctx.pipeline().firstContext(); // TLS reports each record
     if (isOneRead && loop().readsSynchronously && !engine.memory().isTight()) {
-      channel.unsafe().recvBufAllocHandle().incMessagesRead(-1);
+      NettyInternals.allowAnotherRead(channel);
     }
   }
 

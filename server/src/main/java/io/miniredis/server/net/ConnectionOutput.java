@@ -16,12 +16,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
-import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -41,7 +39,7 @@ final class ConnectionOutput {
   private static final int SMALL_PIECE = 16 * 1024;
   private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;
-  private static final long DIRECT_MEMORY = PlatformDependent.maxDirectMemory();
+  private static final long DIRECT_MEMORY = NettyInternals.maxDirectMemory();
 
   /** The objects of a write that waits: Netty's entry in the queue, and the handles of a buffer. */
   private static final int WRITE_OVERHEAD = 400;
@@ -147,11 +145,8 @@ final class ConnectionOutput {
 
   /** Whether a write would go straight to the socket: Netty has no other handler, and no bytes. */
   private boolean isDirect() {
-    var queue = channel.unsafe().outboundBuffer();
     ChannelPipeline pipeline = channel.pipeline();
-    return queue != null
-        && queue.totalPendingWriteBytes() == 0
-        && pipeline.firstContext() == pipeline.lastContext();
+    return NettyInternals.isDrained(channel) && pipeline.firstContext() == pipeline.lastContext();
   }
 
   private StagingBuffer staging() {
@@ -171,7 +166,7 @@ final class ConnectionOutput {
     try {
       if (rest > 0 && channel.isOpen()) {
         ByteBuf copy = staging().copy(channel, stagedFrom + sentBytes, rest);
-        channel.unsafe().write(copy, channel.voidPromise());
+        NettyInternals.enqueue(channel, copy);
       }
     } finally {
       staging().release();
@@ -212,12 +207,13 @@ final class ConnectionOutput {
   void writeEnd() {
     ChannelPromise written = channel.newPromise();
     boolean plain = channel.isActive() && !secure;
+    SelectableChannel nio = NettyInternals.nioSocket(channel);
     if (plain && channel instanceof UnixChannel && channel instanceof SocketChannel socket) {
       channel.config().setOption(Cork.TCP_CORK, 1);
       // With unread input, a close alone would reset the connection, and discard the reply.
       written.addListener(done -> socket.shutdownOutput());
-    } else if (plain && unflushed && channel.unsafe() instanceof NioUnsafe nio) {
-      written.addListener(done -> shutDownOutput(nio.ch()));
+    } else if (plain && unflushed && nio != null) {
+      written.addListener(done -> shutDownOutput(nio));
       loop.context().yieldOncePerTurn();
     }
     send(Unpooled.EMPTY_BUFFER, written.addListener(ChannelFutureListener.CLOSE));
@@ -346,10 +342,9 @@ final class ConnectionOutput {
 
   /** The part of {@link #pending} that is in direct memory. */
   long pendingDirect() {
-    var buffer = channel.unsafe().outboundBuffer();
     PacedWrites handler = paced;
     return stagedBytes
-        + (buffer == null ? 0 : buffer.totalPendingWriteBytes())
+        + NettyInternals.queuedBytes(channel)
         + (handler == null ? 0 : handler.directBytes());
   }
 
@@ -358,9 +353,8 @@ final class ConnectionOutput {
    * are larger than its bytes. For the event loop.
    */
   long heapBytes() {
-    var buffer = channel.unsafe().outboundBuffer();
     long writes =
-        Math.max(buffer == null ? 0 : buffer.size(), writesInTls())
+        Math.max(NettyInternals.queuedWrites(channel), writesInTls())
             + (backlog == null ? 0 : backlog.size());
     PacedWrites handler = paced;
     return handler == null

@@ -99,7 +99,7 @@ final class LoopBinding {
     try {
       execute(() -> {});
     } catch (RejectedExecutionException e) {
-      channel.unsafe().closeForcibly(); // the server is shutting down
+      NettyInternals.closeForcibly(channel); // the server is shutting down
     }
   }
 

@@ -5,9 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.internal.PlatformDependent;
-import io.netty.util.internal.logging.InternalLoggerFactory;
-import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -73,12 +70,10 @@ public final class NettyWarmup {
     @Override
     public void run() {
       try {
-        // Without a provider of SLF4J, Netty would try other libraries, and start the JDK's
-        // logging.
-        InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
+        NettyInternals.logToSlf4j();
         initialize(new NioServerSocketChannel());
         initialize(new NioSocketChannel());
-        PlatformDependent.newMpscQueue();
+        NettyInternals.loadTaskQueue();
         ByteBufAllocator.DEFAULT.directBuffer(1).writeBytes(new byte[1]).release();
       } catch (RuntimeException | LinkageError e) {
         LoggerFactory.getLogger(NettyWarmup.class)
@@ -96,7 +91,7 @@ public final class NettyWarmup {
                   protected void initChannel(Channel unused) {}
                 });
       } finally {
-        channel.unsafe().closeForcibly();
+        NettyInternals.closeForcibly(channel);
       }
     }
   }

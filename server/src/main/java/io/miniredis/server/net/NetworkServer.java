@@ -32,7 +32,6 @@ import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ThreadPerTaskExecutor;
-import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -110,7 +109,7 @@ public final class NetworkServer implements AutoCloseable {
     handshakes = new TlsHandshakes(engine.preAuthBudget(), rejectionLog);
     buffers =
         new NetworkBuffers(
-            ByteBufAllocator.DEFAULT, PlatformDependent.maxDirectMemory(), engine.memory()::unread);
+            ByteBufAllocator.DEFAULT, NettyInternals.maxDirectMemory(), engine.memory()::unread);
     listeners =
         new Listeners(
             engine.config(),
@@ -531,7 +530,7 @@ public final class NetworkServer implements AutoCloseable {
         channel.pipeline().addLast(accepted);
         loops.next().register(channel); // which closes the channel if it fails
       } catch (RuntimeException | Error e) {
-        channel.unsafe().closeForcibly();
+        NettyInternals.closeForcibly(channel);
         throw e;
       }
     }

@@ -4,8 +4,6 @@ import io.miniredis.protocol.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.unix.Buffer;
-import io.netty.channel.unix.Socket;
-import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -42,7 +40,7 @@ final class StagingBuffer {
   /** Returns the number of bytes that the socket of an open channel has taken. */
   int send(Channel channel, int from, int length) {
     try {
-      return ((Socket) ((UnixChannel) channel).fd()).sendAddress(address, from, from + length);
+      return NettyInternals.send(channel, address, from, from + length);
     } catch (IOException e) {
       return 0; // Netty's write fails too, and closes the connection
     }

@@ -271,8 +271,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   }
 
   private static long unsent(@Nullable Channel channel) {
-    var buffer = channel == null ? null : channel.unsafe().outboundBuffer();
-    return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    return channel == null ? 0 : NettyInternals.queuedBytes(channel);
   }
 
   @Override
