@@ -127,6 +127,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final ReceiveLowWatermark lowWatermark;
   private final DurableReplies durableReplies;
   private final ClientBufferUsage account;
+  private final ConnectionAdmission admission;
 
   private int bytesAfterCommand;
   private boolean stopped; // closing: no more input is executed
@@ -134,7 +135,6 @@ final class Connection extends ChannelInboundHandlerAdapter
   private Scheduler.@Nullable Timer inputPoll; // while it waits for room in the heap
   private Scheduler.@Nullable Timer stallCheck; // while others lack the room that its input has
   private boolean running; // guards against reentrant calls
-  private boolean guarded; // it has a PreAuthGuard
   private boolean removed; // the connection may close while a script of it runs
   boolean unflushed; // registered for a flush at the end of the loop's work
   private boolean inputClosed; // the peer has closed its side, and still gets its replies
@@ -176,6 +176,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             output,
             this::repliesDurable);
     this.account = new ClientBufferUsage(channel, binding, session, input, output, durableReplies);
+    this.admission = new ConnectionAdmission(engine, this, input, account);
   }
 
   /** Begins to serve a client. It has a {@link PreAuthGuard}, or a slot that its session takes. */
@@ -183,13 +184,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     Connection connection = new Connection(channel, engine, loop);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.pipeline().addLast(connection);
-    if (PreAuthGuard.of(channel) == null) {
-      engine.sessionRegistry().opened(connection.session);
-    } else {
-      connection.guarded = true;
-      connection.account.exempt = true;
-      engine.sessionRegistry().openedWithoutSlot(connection.session);
-    }
+    connection.admission.open();
     return connection;
   }
 
@@ -198,40 +193,18 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (name != null) {
       engine.access().authenticateByCertificate(session, name);
     }
-    if (!updateGuard()) {
+    if (!admission.update()) {
       AdmissionControl.refuse(channel, AdmissionControl.TOO_MANY);
     }
   }
 
-  /**
-   * Follows AUTH, RESET and changes of the password. Returns false, and stops the connection, if
-   * the client is trusted now but {@code maxclients} has no slot for it.
-   */
-  private boolean updateGuard() {
-    if (guarded != input.isTrusted()) {
-      return true;
-    }
-    if (!guarded) {
-      PreAuthGuard.install(channel, engine.preAuthBudget());
-    } else if (!stopped && AdmissionControl.acquireSlot(engine, session)) {
-      PreAuthGuard.release(channel);
-      account.exempt = false;
-    } else {
-      stopped = true;
-      return false;
-    }
-    guarded = !guarded;
-    return true;
+  boolean isStopped() {
+    return stopped;
   }
 
-  /** As {@link #updateGuard()}; a refusal replaces the reply after a mark. */
-  private boolean updateGuard(ReplyWriter reply, long mark) {
-    boolean admitted = updateGuard();
-    if (!admitted) {
-      reply.rewind(mark);
-      reply.error(AdmissionControl.TOO_MANY.substring(1));
-    }
-    return admitted;
+  /** Executes no more input. */
+  void stop() {
+    stopped = true;
   }
 
   private EventLoopContext loop() {
@@ -267,7 +240,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       } else {
         bufferInput(in);
       }
-      if (guarded) {
+      if (admission.isGuarded()) {
         if (input.size() > ConnectionInput.ALWAYS_KEPT && !mayRun()) {
           stopReading(); // a large command may follow an AUTH that is held
         }
@@ -556,11 +529,10 @@ final class Connection extends ChannelInboundHandlerAdapter
       CommandDecoder d, CommandDispatcher dispatcher, byte[] buffer, int from, int to) {
     int at = from;
     boolean more = true;
-    long errorBytes = 0; // of replies before authentication
+    admission.beginInput();
     while (more && at < to) {
-      boolean mayAuthenticate = guarded || !session.authenticated(); // then a batch has one command
-      long mark = mayAuthenticate ? dispatcher.state().reply().mark() : 0;
-      if (mayAuthenticate && !updateGuard(dispatcher.state().reply(), mark)) {
+      boolean isPending = admission.isPending();
+      if (isPending && !admission.update(dispatcher.state().reply())) {
         break;
       }
       input.limit(d);
@@ -572,15 +544,8 @@ final class Connection extends ChannelInboundHandlerAdapter
 
       for (int i = 0; more && i < n; i++) {
         bytesAfterCommand = to - dispatcher.end(i);
-        Outcome outcome = dispatcher.execute(session, i);
-        if (mayAuthenticate && guarded) {
-          updateGuard(dispatcher.state().reply(), mark);
-          errorBytes += dispatcher.state().reply().sizeSince(mark);
-          if (guarded && errorBytes > PreAuthGuard.MAX_REPLY_BYTES) {
-            PreAuthGuard.logLongPipeline(channel);
-            stopped = true;
-          }
-        }
+        Outcome outcome =
+            isPending ? admission.execute(dispatcher, i) : dispatcher.execute(session, i);
         if (outcome != Outcome.HELD) { // done, or replied to later
           at = dispatcher.end(i);
           ran++;
@@ -684,7 +649,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event == PreAuthGuard.EVICTING) {
-      updateGuard(); // the password may have been removed
+      admission.update(); // the password may have been removed
     } else if (event instanceof ChannelInputShutdownEvent) {
       durableReplies.flush();
       autoReadControl.end();

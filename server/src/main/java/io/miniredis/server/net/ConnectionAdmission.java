@@ -1,0 +1,106 @@
+package io.miniredis.server.net;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.CommandDispatcher;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.Outcome;
+import io.miniredis.server.net.preauth.PreAuthGuard;
+import io.netty.channel.Channel;
+
+/**
+ * Moves a connection between the {@link PreAuthGuard} and a slot of {@code maxclients}, following
+ * AUTH, RESET and changes of the password. If a client is trusted now but there is no slot for it,
+ * the connection is stopped. Runs on the connection's event loop.
+ */
+final class ConnectionAdmission {
+  private final Engine engine;
+  private final Connection connection;
+  private final ConnectionInput input;
+  private final ClientBufferUsage account;
+  private boolean guarded;
+  private long replyBytes; // to the current input, before authentication
+
+  ConnectionAdmission(
+      Engine engine, Connection connection, ConnectionInput input, ClientBufferUsage account) {
+    this.engine = engine;
+    this.connection = connection;
+    this.input = input;
+    this.account = account;
+  }
+
+  /** Registers the session of a channel that has either a guard or a slot. */
+  void open() {
+    guarded = PreAuthGuard.of(connection.channel) != null;
+    account.exempt = guarded;
+    if (guarded) {
+      engine.sessionRegistry().openedWithoutSlot(connection.session);
+    } else {
+      engine.sessionRegistry().opened(connection.session);
+    }
+  }
+
+  boolean isGuarded() {
+    return guarded;
+  }
+
+  /** Whether the next command may authenticate the client. Its batch then has no other command. */
+  boolean isPending() {
+    return guarded || !connection.session.authenticated();
+  }
+
+  /** Installs or removes the guard as needed; returns false if the connection is stopped for it. */
+  boolean update() {
+    if (guarded != input.isTrusted()) {
+      return true;
+    }
+    Channel channel = connection.channel;
+    if (!guarded) {
+      PreAuthGuard.install(channel, engine.preAuthBudget());
+    } else if (!connection.isStopped()
+        && AdmissionControl.acquireSlot(engine, connection.session)) {
+      PreAuthGuard.release(channel);
+      account.exempt = false;
+    } else {
+      connection.stop();
+      return false;
+    }
+    guarded = !guarded;
+    return true;
+  }
+
+  /** As {@link #update()}, before the next command; a refusal is the last reply. */
+  boolean update(ReplyWriter reply) {
+    return update(reply, reply.mark());
+  }
+
+  /** A refusal replaces the reply after the mark. */
+  private boolean update(ReplyWriter reply, long mark) {
+    boolean admitted = update();
+    if (!admitted) {
+      reply.rewind(mark);
+      reply.error(AdmissionControl.TOO_MANY.substring(1));
+    }
+    return admitted;
+  }
+
+  /** Starts to count the replies to new input. */
+  void beginInput() {
+    replyBytes = 0;
+  }
+
+  /** Executes a command while the admission {@linkplain #isPending is pending}. */
+  Outcome execute(CommandDispatcher dispatcher, int index) {
+    long mark = dispatcher.state().reply().mark();
+    Outcome outcome = dispatcher.execute(connection.session, index);
+    if (guarded) {
+      ReplyWriter reply = dispatcher.state().reply();
+      update(reply, mark);
+      replyBytes += reply.sizeSince(mark);
+      if (guarded && replyBytes > PreAuthGuard.MAX_REPLY_BYTES) {
+        PreAuthGuard.logLongPipeline(connection.channel);
+        connection.stop();
+      }
+    }
+    return outcome;
+  }
+}
