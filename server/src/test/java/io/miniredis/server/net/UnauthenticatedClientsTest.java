@@ -173,6 +173,7 @@ class UnauthenticatedClientsTest {
     login().send("CONFIG", "SET", "maxclients", "301");
     List<TestClient> pool = Stream.generate(server::client).limit(300).toList();
     awaitUnauthenticated(300);
+    server.network().awaitQuiescence(); // a connection gets its guard before its session
     assertThat(engine.sessionRegistry().count()).isEqualTo(301);
 
     pool.forEach(client -> assertThat(client.send("AUTH", "secret")).isEqualTo("+OK"));
