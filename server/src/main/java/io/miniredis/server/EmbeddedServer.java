@@ -46,6 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,7 @@ final class EmbeddedServer implements MiniRedis {
         cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
     time = cluster == null ? new AdjustableClock(builder.environment.clock()) : cluster.time;
     journal = cluster == null ? CommandJournal.of(config) : cluster.journal;
+    Control control = new Control(cluster == null);
     engine =
         new Engine(
             config,
@@ -107,7 +109,7 @@ final class EmbeddedServer implements MiniRedis {
             loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
             config.integer(Settings.DATABASES),
             heap,
-            new Control(cluster == null));
+            control);
     if (!config.get(Settings.EMULATED_VERSION).isEmpty()) {
       engine.version().emulate(new EmulatedVersion(config, engine.commands()));
     }
@@ -118,7 +120,7 @@ final class EmbeddedServer implements MiniRedis {
         builder.master == null
             ? null
             : new ReplicationLag(parts.replication(), of(builder.master).parts.replication());
-    AllCommands.define(parts);
+    AllCommands.define(parts, control);
     if (builder.hasWholeConfig) {
       engine.commands().buildAll(); // a server for production lets no client wait for classes
     }
@@ -578,8 +580,8 @@ final class EmbeddedServer implements MiniRedis {
     return SelfSignedCertificate.ofThisJvm();
   }
 
-  /** The engine's access to the whole server. */
-  private final class Control implements ServerControl {
+  /** The access of the engine and of TEST.* to the whole server. */
+  private final class Control implements ServerControl, Supplier<TestControls> {
     private final boolean hasOwnClock;
     private final AtomicReference<@Nullable TestControls> controls = new AtomicReference<>();
 
@@ -588,7 +590,7 @@ final class EmbeddedServer implements MiniRedis {
     }
 
     @Override
-    public TestControls testControls() {
+    public TestControls get() {
       if (!ready) {
         throw new IllegalStateException("the server is still starting");
       }

@@ -2,7 +2,6 @@ package io.miniredis.server.engine;
 
 import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.clock.AdjustableClock;
-import io.miniredis.server.testserver.TestControls;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -60,10 +59,5 @@ public interface ServerControl {
   /** The clock that tests move; null for an engine without one. */
   default @Nullable AdjustableClock adjustableClock() {
     return null;
-  }
-
-  /** The controls for tests, which an engine without a network lacks. */
-  default TestControls testControls() {
-    throw new IllegalStateException("this engine has no network");
   }
 }

@@ -14,21 +14,24 @@ import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.queue.command.QueueCommands;
+import io.miniredis.server.testserver.TestControls;
 import io.miniredis.server.testserver.command.TestingCommands;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Adds the commands of the packages that the core does not know to those of the core. */
 public final class AllCommands {
   /** A switch, since a method reference for each package would load its class at the start. */
-  private record Source(String name, List<String> prefixes, ServerParts server)
+  private record Source(
+      String name, List<String> prefixes, ServerParts server, Supplier<TestControls> testControls)
       implements CommandSource {
     @Override
     public List<CommandDefinition> commands() {
       return switch (name) {
         case "cluster" -> ClusterCommands.all(server);
         case "queue" -> QueueCommands.all(server);
-        case "testserver" -> TestingCommands.all(server);
+        case "testserver" -> TestingCommands.all(server, testControls);
         default -> throw new IllegalStateException("no commands in " + name);
       };
     }
@@ -41,13 +44,22 @@ public final class AllCommands {
    *
    * @throws IllegalArgumentException if {@code rename-command} is invalid
    */
-  public static void define(ServerParts server) {
+  public static void define(ServerParts server, Supplier<TestControls> testControls) {
     Commands.define(
         server,
         List.of(
-            new Source("cluster", List.of(), server),
-            new Source("queue", List.of("q."), server),
-            new Source("testserver", List.of("test."), server)));
+            new Source("cluster", List.of(), server, testControls),
+            new Source("queue", List.of("q."), server, testControls),
+            new Source("testserver", List.of("test."), server, testControls)));
+  }
+
+  /** Gives a server without a network all its commands. {@code TEST.*} fails there. */
+  public static void define(ServerParts server) {
+    define(
+        server,
+        () -> {
+          throw new IllegalStateException("this engine has no network");
+        });
   }
 
   /** The table of a server that never starts, for tools that need names and specifications. */

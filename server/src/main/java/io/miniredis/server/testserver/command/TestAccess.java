@@ -5,7 +5,6 @@ import io.miniredis.server.command.shared.ProtectedCommand;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -13,9 +12,10 @@ import io.miniredis.server.testserver.TestControls;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Gives the clients that {@code enable-test-commands} permits the {@link TestControls}. */
-record TestAccess(Config config, ServerControl server) {
+record TestAccess(Config config, Supplier<TestControls> testControls) {
   /** Such a command waits for the event loops, which a transaction or a script must not. */
   static CommandSpec.Builder spec(String name, int arity, String usage) {
     return CommandSpec.server(name, arity, usage).admin().flags(CommandFlag.NO_MULTI).testCommand();
@@ -42,7 +42,7 @@ record TestAccess(Config config, ServerControl server) {
     return call.offload(
         () -> {
           try {
-            return work.apply(server.testControls());
+            return work.apply(testControls.get());
           } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
             throw error("ERR", e);
           } catch (AssertionError e) {

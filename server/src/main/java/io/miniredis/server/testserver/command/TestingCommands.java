@@ -9,15 +9,17 @@ import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.testserver.TestControls;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The list of the commands for tests. */
 public final class TestingCommands {
   private TestingCommands() {}
 
-  public static List<CommandDefinition> all(ServerParts server) {
+  public static List<CommandDefinition> all(ServerParts server, Supplier<TestControls> controls) {
     Engine engine = server.engine();
-    TestAccess access = new TestAccess(engine.config(), engine.serverControl());
+    TestAccess access = new TestAccess(engine.config(), controls);
     TestClock clock = new TestClock(access, engine.clock());
     TestFault fault = new TestFault(access);
     TestJournal journal = new TestJournal(access);
