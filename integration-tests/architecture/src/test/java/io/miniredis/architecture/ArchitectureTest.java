@@ -1,6 +1,7 @@
 package io.miniredis.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -139,6 +140,20 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.netty..")
             .because("the rest of the server must not know what moves its bytes"));
+  }
+
+  @Test
+  void threeClassesKnowTheInternalsOfNetty() {
+    String internal = "io[.]netty[.](.*[.]internal[.].*|.*[$]\\w*Unsafe|channel[.]unix[.]Socket)";
+    check(
+        noClasses()
+            .that(
+                not(
+                    fullyQualifiedNames(
+                        ".*[.](NettyInternals|ConsoleChannel|IoUringHandler)\\b.*")))
+            .should()
+            .dependOnClassesThat(fullyQualifiedNames(internal))
+            .because("an update of Netty has one place to check"));
   }
 
   @Test

@@ -89,7 +89,7 @@ final class AutoReadControl {
 
   /** Stops reading from a stalled peer whose buffered input is too much for the heap. */
   void limitStalledInput(int bytes) {
-    if (stalled && (bytes > memory.heapLimit() / 32 || memory.isTight())) {
+    if (stalled && !memory.mayBufferStalledInput(bytes)) {
       stalled = false;
       update();
     }

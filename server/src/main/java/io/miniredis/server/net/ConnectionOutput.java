@@ -39,17 +39,9 @@ final class ConnectionOutput {
   private static final int SMALL_PIECE = 16 * 1024;
   private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;
-  private static final long DIRECT_MEMORY = NettyInternals.maxDirectMemory();
 
   /** The objects of a write that waits: Netty's entry in the queue, and the handles of a buffer. */
   private static final int WRITE_OVERHEAD = 400;
-
-  /**
-   * The limit for the unread output of all clients. The rest of the direct memory is for buffers
-   * that are larger than their content, and for the 4 MiB that even an idle pool keeps.
-   */
-  static final long MAX_UNREAD =
-      Math.max(DIRECT_MEMORY / 2, DIRECT_MEMORY - Math.max(8 << 20, DIRECT_MEMORY / 4));
 
   private final Channel channel;
   private final boolean secure;
@@ -271,7 +263,7 @@ final class ConnectionOutput {
   }
 
   private boolean isDirectMemoryShort(long more) {
-    return memory.unread() + more > MAX_UNREAD / 4;
+    return memory.unread() + more > OutputLimit.COPIED.bytes;
   }
 
   /** Writes a reply that is not in a {@link ReplyWriter} any more. */
@@ -315,7 +307,7 @@ final class ConnectionOutput {
 
   /** Writes bytes that other connections of the loop send too. */
   void writeShared(byte[] frame) {
-    if (frame.length > MAX_UNREAD / 4) {
+    if (frame.length > OutputLimit.COPIED.bytes) {
       write(DetachedReply.of(frame));
       return;
     }

@@ -24,7 +24,6 @@ final class EventLoopContext {
       QueryBuffer.MAX_READ + 16 * 1024; // and an incomplete command
   private static final int MIN_UNFLUSHED_MESSAGES = 2048;
   private static final int UNFLUSHED_MESSAGE_BYTES = 128; // its objects in Netty
-  private static final long MAX_UNFLUSHED_BYTES = ConnectionOutput.MAX_UNREAD / 32;
 
   final CommandDispatcher dispatcher;
   final CloseQueue closeQueue;
@@ -227,7 +226,7 @@ final class EventLoopContext {
    */
   void countMessage() {
     if ((++unflushedMessages > MIN_UNFLUSHED_MESSAGES && messagesExceedShare())
-        || unflushedBytes > MAX_UNFLUSHED_BYTES) {
+        || unflushedBytes > OutputLimit.UNFLUSHED.bytes) {
       flushEarly();
     }
   }
@@ -240,7 +239,7 @@ final class EventLoopContext {
   /** Counts the replies of a batch. Those of one turn may exceed the direct memory. */
   void countReplies(long bytes) {
     unflushedBytes += bytes;
-    if (unflushedBytes > MAX_UNFLUSHED_BYTES) {
+    if (unflushedBytes > OutputLimit.UNFLUSHED.bytes) {
       flushEarly();
     }
   }

@@ -217,11 +217,6 @@ public final class NetworkServer implements AutoCloseable {
     return pooled + UnpooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
   }
 
-  /** The direct memory that replies may hold while their clients do not read, in bytes. */
-  public static long maxUnread() {
-    return ConnectionOutput.MAX_UNREAD;
-  }
-
   /** The channel of a client. Its last handler runs the commands. */
   public static Channel channelOf(Session session) {
     return ((Connection) session.clientConnection()).channel;

@@ -373,7 +373,7 @@ public final class BackupScheduler {
     backup.verifyChecksums();
     backup.settings();
     SnapshotDecoding decoding =
-        new SnapshotDecoding(bytes -> bytes <= engine.memory().room() / 2, ended::isDone);
+        new SnapshotDecoding(engine.memory()::hasRoomInBackground, ended::isDone);
     if (!decoding.run(backup)) {
       LOG.warn(
           "The heap has no room to decode a large value of the new backup, so only the checksums"

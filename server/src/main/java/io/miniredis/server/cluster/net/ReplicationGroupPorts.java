@@ -9,6 +9,7 @@ import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.net.AdmissionControl;
 import io.miniredis.server.net.KeepAlive;
 import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.net.OutputLimit;
 import io.miniredis.server.net.RejectionLog;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.miniredis.server.tls.TlsContext;
@@ -46,7 +47,7 @@ public final class ReplicationGroupPorts {
     this.engine = engine;
     this.config = engine.config();
     this.relayBuffers =
-        new RelayBuffers(engine.memory(), engine.stats(), NetworkServer.maxUnread() / 2);
+        new RelayBuffers(engine.memory(), engine.stats(), OutputLimit.RELAYED.bytes);
     this.node = node;
     this.network = network;
     this.rejections = network.rejectionLog();

@@ -435,6 +435,16 @@ public final class MemoryBudget {
     return Math.min(room(), heapLimit() - stored()) < used();
   }
 
+  /** Whether a client that reads no replies may have so much input buffered. */
+  public boolean mayBufferStalledInput(long bytes) {
+    return bytes <= heapLimit() / 32 && !isTight();
+  }
+
+  /** Whether optional work may allocate so much without a reservation: half of the room. */
+  public boolean hasRoomInBackground(long bytes) {
+    return bytes <= room() / 2;
+  }
+
   /** Whether the heap has room for an allocation; small ones always fit. */
   public boolean hasRoom(long bytes) {
     return bytes < LARGE || makeRoom(bytes);

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.net.OutputLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The page on the memory policy has the numbers of the code. */
 class MemoryPageTest {
   @Test
-  void listsEveryShareAndWatermark() throws IOException {
+  void listsEveryShareWatermarkAndLimit() throws IOException {
     String page = Files.readString(Path.of("../../docs/internals/memory.md")).replace("`", "");
 
     for (MemoryShare share : MemoryShare.values()) {
@@ -21,6 +22,9 @@ class MemoryPageTest {
     }
     for (Watermark mark : Watermark.values()) {
       assertThat(page).contains("| " + mark + " | " + mark.parts + " |");
+    }
+    for (OutputLimit limit : OutputLimit.values()) {
+      assertThat(page).contains("| " + limit + " | " + limit.parts + " |");
     }
   }
 }

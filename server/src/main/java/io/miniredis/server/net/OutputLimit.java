@@ -1,0 +1,26 @@
+package io.miniredis.server.net;
+
+/**
+ * The amounts of output in direct memory at which the server changes its behavior, in 32nds of the
+ * direct memory that is for output. docs/internals/memory.md repeats this table. {@link
+ * NetworkBuffers} decides when clients are disconnected, since that depends on Netty's pool.
+ */
+public enum OutputLimit {
+  /** Of one turn of an event loop. Beyond it, the loop flushes early. */
+  UNFLUSHED(1),
+  /** Of all clients. Beyond it, replies are copied in pieces, as fast as their clients read. */
+  COPIED(8),
+  /** Of all connections that a member relays to its leader. */
+  RELAYED(16);
+
+  public final int parts;
+  public final long bytes;
+
+  OutputLimit(int parts) {
+    // The rest is for buffers that are larger than their content, and the 4 MiB of an idle pool.
+    long direct = NettyInternals.maxDirectMemory();
+    long forOutput = Math.max(direct / 2, direct - Math.max(8 << 20, direct / 4));
+    this.parts = parts;
+    bytes = forOutput / 32 * parts;
+  }
+}
