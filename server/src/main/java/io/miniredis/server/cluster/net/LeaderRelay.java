@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.net.AdmissionControl;
+import io.miniredis.server.net.NettyInternals;
 import io.miniredis.server.net.NettyLoop;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.net.preauth.PreAuthGuard;
