@@ -40,6 +40,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for dependencies between packages. A failure names the class that breaks a rule. */
 @Tag("slow")
@@ -47,13 +49,13 @@ class ArchitectureTest {
   private static final String PROTOCOL = "io.miniredis.protocol..";
   private static final String BACKPORT = "io.miniredis.backport";
   private static final String SERVER = "io.miniredis.server";
-  private static final String NET = SERVER + ".net..";
+  private static final String NET = SERVER + "..net..";
   private static final String ENGINE = SERVER + ".engine..";
-  private static final String COMMAND = SERVER + ".command..";
+  private static final String COMMAND = SERVER + "..command..";
   private static final String LUA = "io.miniredis.lua..";
   private static final String STACK = "io.miniredis.stack..";
   private static final String[] VALUES = {
-    SERVER + ".value..",
+    SERVER + "..value..",
     "io.miniredis.stack.*.value",
     "io.miniredis.stack.json.path",
     "io.miniredis.stack.vector"
@@ -106,6 +108,26 @@ class ArchitectureTest {
         .check(ALL_MODULES);
   }
 
+  /**
+   * The root package and {@code wiring} assemble a server; the other two are the console's glue.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"queue", "cluster", "testserver"})
+  void onlyTheWiringKnowsAFeature(String feature) {
+    String inside = SERVER + "." + feature + "..";
+    noClasses()
+        .that()
+        .resideInAPackage(SERVER + "..")
+        .and()
+        .resideOutsideOfPackages(
+            inside, SERVER, SERVER + ".wiring", SERVER + ".admin", SERVER + ".console")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(inside)
+        .because("one can read the core, and each of the three, without the others")
+        .check(PRODUCT);
+  }
+
   @Test
   void luaKnowsNoServer() {
     check(
@@ -143,14 +165,14 @@ class ArchitectureTest {
   }
 
   @Test
-  void threeClassesKnowTheInternalsOfNetty() {
+  void fewClassesKnowTheInternalsOfNetty() {
     String internal = "io[.]netty[.](.*[.]internal[.].*|.*[$]\\w*Unsafe|channel[.]unix[.]Socket)";
     check(
         noClasses()
             .that(
                 not(
                     fullyQualifiedNames(
-                        ".*[.](NettyInternals|ConsoleChannel|IoUringHandler)\\b.*")))
+                        ".*[.](NettyInternals|ConsoleChannel|IoUringHandler|UnixDatagrams)\\b.*")))
             .should()
             .dependOnClassesThat(fullyQualifiedNames(internal))
             .because("an update of Netty has one place to check"));

@@ -657,6 +657,17 @@ public final class Engine {
     return identity;
   }
 
+  /** Runs a change with all shards locked, and then serves the clients blocked on changed keys. */
+  public void changeExclusively(Runnable change) {
+    BlockedClientRunner blocked = newDispatcher().blockedClientRunner();
+    shards.lock(shards.all());
+    try {
+      change.run();
+    } finally {
+      blocked.serveAndUnlock(shards.all());
+    }
+  }
+
   /** Clients in MONITOR mode. */
   public MonitorClients monitorClients() {
     return monitorClients;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's calls of what Netty does not promise to keep. When Netty is updated, check these,
- * and the two classes that implement its internal interfaces: {@link ConsoleChannel} and {@link
- * IoUringHandler}. {@code ArchitectureTest} allows no others.
+ * and the three classes that are built on its internal types: {@link ConsoleChannel}, {@link
+ * IoUringHandler} and {@link UnixDatagrams}. {@code ArchitectureTest} allows no others.
  */
 public final class NettyInternals {
   private NettyInternals() {}

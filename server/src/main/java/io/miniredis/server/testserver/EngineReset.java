@@ -1,6 +1,5 @@
 package io.miniredis.server.testserver;
 
-import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.EndlessWait;
 import io.miniredis.server.engine.changelog.Effects;
@@ -77,15 +76,11 @@ public final class EngineReset {
    * @throws IllegalStateException if a script has been running for long
    */
   public <T> T readState(Supplier<T> reader) {
-    long all = engine.shards().all();
-    if (!engine.shards().lockUnless(engine.busy(), all)) {
+    T state = engine.shards().exclusivelyUnless(engine.busy(), reader);
+    if (state == null) {
       throw new IllegalStateException("a script is running: wait for it to finish, or kill it");
     }
-    try {
-      return reader.get();
-    } finally {
-      engine.shards().unlock(all);
-    }
+    return state;
   }
 
   /** The waits of clients that are blocked without a timeout. All shards are locked. */
@@ -102,26 +97,22 @@ public final class EngineReset {
    * @param kept the waits that continue; other blocked clients get the replies of their timeouts
    */
   public void replaceState(Set<EndlessWait> kept, Runnable change) {
-    CommandDispatcher dispatcher = engine.newDispatcher();
-    long all = engine.shards().all();
-    engine.shards().lock(all);
-    try {
-      for (Session session : engine.sessionRegistry().all()) {
-        EndlessWait wait = EndlessWait.of(session);
-        if (wait == null || !kept.contains(wait)) {
-          engine.blockedClients().unblock(session, false);
-        }
-      }
-      // The first deliveries of the next test must not get the numbers of earlier ones.
-      engine.monotonicMillis().skipTo(engine.monotonicMillis().nextUnstamped());
-      engine.downtime().forget();
-      engine.monotonicMillis().forgetAdvances();
-      change.run();
-      engine.serverCron().activeExpiry().enable(true);
-      engine.serverCron().pause(false);
-    } finally {
-      dispatcher.blockedClientRunner().serveAndUnlock(all);
-    }
+    engine.changeExclusively(
+        () -> {
+          for (Session session : engine.sessionRegistry().all()) {
+            EndlessWait wait = EndlessWait.of(session);
+            if (wait == null || !kept.contains(wait)) {
+              engine.blockedClients().unblock(session, false);
+            }
+          }
+          // The first deliveries of the next test must not get the numbers of earlier ones.
+          engine.monotonicMillis().skipTo(engine.monotonicMillis().nextUnstamped());
+          engine.downtime().forget();
+          engine.monotonicMillis().forgetAdvances();
+          change.run();
+          engine.serverCron().activeExpiry().enable(true);
+          engine.serverCron().pause(false);
+        });
   }
 
   /**

@@ -4,6 +4,8 @@ import io.miniredis.server.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All shards, by the hashes of keys, and their locks. A set of shards is the bits of a long; it is
@@ -122,6 +124,18 @@ public final class Shards {
     lock(all);
     try {
       work.run();
+    } finally {
+      unlock(all);
+    }
+  }
+
+  /** As {@link #exclusively}, but returns null instead of waiting for a long script. */
+  public <T> @Nullable T exclusivelyUnless(BusyScript busy, Supplier<T> work) {
+    if (!lockUnless(busy, all)) {
+      return null;
+    }
+    try {
+      return work.get();
     } finally {
       unlock(all);
     }
