@@ -51,6 +51,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyLuceneIsNewerThanJava17AndOnlyJava21SeesIt() throws IOException {
     List<String> newer = new ArrayList<>();
     try (JarFile jar = new JarFile(JAR.toFile())) {
@@ -74,6 +75,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void theModuleHasTheServicesOfTheClassPath() throws IOException {
     Map<String, List<String>> files = new HashMap<>();
     try (JarFile jar = new JarFile(JAR.toFile())) {
@@ -150,6 +152,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void anotherTransportIsRefusedWithAReason() throws Exception {
     assertThat(run(Program.class, "transport", "epoll"))
         .contains("transport epoll is not available on this machine: it is not on the class path");

@@ -306,6 +306,7 @@ class BackupRestoreTest {
   }
 
   @Test
+  @Tag("slow")
   void aGroupThatHasLostItsLogNeitherDeletesNorHidesItsOldBackups() throws IOException {
     Server member = new Server();
     member.memberOf(member.address).settings.put("backup-keep", "1");
@@ -324,6 +325,7 @@ class BackupRestoreTest {
   }
 
   @Test
+  @Tag("slow")
   void theBackupOfAGroupIsSplitAmongTheShardsOfACluster() throws IOException {
     Server group = new Server();
     group.memberOf(group.address).start();

@@ -69,6 +69,7 @@ class BusGuardTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"no", "yes"})
+  @Tag("slow")
   void noCommandLeavesAPasswordBesideAnOpenBus(String hasSlots) throws IOException {
     MiniRedis.Builder builder = node(self, "aclfile users.acl", "cluster-enabled " + hasSlots);
     Path aclFile = Files.writeString(directory.resolve(self.id()).resolve("users.acl"), "");

@@ -72,6 +72,7 @@ class HostileClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void aConnectionStormIsSurvived() {
     for (int i = 0; i < SOME; i++) {
       TestClient client = stranger();

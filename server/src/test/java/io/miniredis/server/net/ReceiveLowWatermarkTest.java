@@ -103,6 +103,7 @@ class ReceiveLowWatermarkTest {
   }
 
   @Test
+  @Tag("slow")
   void tlsIsReadAsItArrives(@TempDir Path directory) {
     assumeTrue(Epoll.isAvailable());
     TestCertificates authority = new TestCertificates(directory);

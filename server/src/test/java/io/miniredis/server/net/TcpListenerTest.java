@@ -52,6 +52,7 @@ class TcpListenerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"io-threads 1", "io-threads 2", "transport nio"})
+  @Tag("slow")
   void movesToAnOverlappingAddressOnAnyAcceptingThread(String setting) {
     try (TestServer moving = new TestServer("bind 127.0.0.1", setting).start()) {
       TestClient client = moving.client();

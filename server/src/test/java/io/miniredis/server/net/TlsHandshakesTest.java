@@ -132,6 +132,7 @@ class TlsHandshakesTest {
   }
 
   @Test
+  @Tag("slow")
   void onesThatAreThereWhenTheServerEndsEnd() throws IOException {
     TestServer server = server();
     leaveHalfOpen(server, 20, true);

@@ -119,6 +119,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("slow")
   void messagesReachManySubscribers() {
     try (TestServer server = server()) {
       List<TestClient> subscribers = new ArrayList<>();
@@ -264,6 +265,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("slow")
   void theSettingsChooseProtocolsAndCiphers() throws IOException {
     own = authority.issue("server", new CertificateBuilder().rsa2048());
     try (TestServer server =

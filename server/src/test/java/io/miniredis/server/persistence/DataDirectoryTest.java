@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,7 @@ class DataDirectoryTest {
           raft log, snapshot          | !raft         | !raft          | rdb           | rdb
           raft never admitted         | -             | -              | -             | -
           """)
+  @Tag("slow")
   void matrix(String onDisk, String no, String yes, String founderNo, String founderYes)
       throws IOException {
     prepare(onDisk);

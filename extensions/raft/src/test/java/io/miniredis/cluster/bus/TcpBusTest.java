@@ -111,6 +111,7 @@ class TcpBusTest {
 
   @ParameterizedTest
   @CsvSource({"old, old, 0", "old, old, 1", "'', none, 0", "'', none, 1"})
+  @Tag("slow")
   void aRotationKeepsTheConnectionsOfNodesAndClosesTheOthers(String old, String previous, int first)
       throws IOException {
     TcpBus acceptor = echo(address, secret(old));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.search.SearchTestBase;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ class QueryPlannerTest extends SearchTestBase {
     "@other:afi*, last",
     "%%zzgi%% -@id:[0 500], last"
   })
+  @Tag("slow")
   void aPatternFindsAllItsTerms(String query, String key) {
     assertThat(found(query)).isEqualTo(key);
   }

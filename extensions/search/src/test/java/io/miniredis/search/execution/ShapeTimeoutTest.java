@@ -8,6 +8,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,7 @@ class ShapeTimeoutTest extends SearchTestBase {
         "FT.AGGREGATE idx @plane:[DISJOINT~$p] DIALECT 3",
         "FT.HYBRID idx SEARCH @plane:[INTERSECTS~$p] VSIM @v $q"
       })
+  @Tag("slow")
   void validationEndsAtTheTimeout(String command) {
     assertThat(query(command, zigzag(3001, 0), 3000)).doesNotStartWith("-");
 
@@ -78,6 +80,7 @@ class ShapeTimeoutTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void cuttingAtTheAntimeridianEndsAtTheTimeout() {
     String command = SEARCH.replace("plane", "sphere");
     String teeth =
@@ -91,6 +94,7 @@ class ShapeTimeoutTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void theComparisonWithOneLargeShapeEndsAtTheTimeout() {
     String command = SEARCH.replace("WITHIN", "CONTAINS");
     String holes = joined(200, i -> "(" + i + "1 -5," + i + "2 -5," + i + "2 -4)");

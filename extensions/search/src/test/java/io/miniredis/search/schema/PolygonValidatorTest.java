@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
@@ -20,6 +21,7 @@ class PolygonValidatorTest {
 
   /** On a small grid, rings often touch, overlap and cross at their corners. */
   @Test
+  @Tag("slow")
   void agreesWithJts() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);

@@ -67,6 +67,7 @@ class JsonWorkingMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void aDocumentStopsGrowingWhileItCanStillBeSaved() {
     // The elements share one string, so the document is long and yet takes little heap.
     long longest = local.engine.memory().heapLimit() / 4;

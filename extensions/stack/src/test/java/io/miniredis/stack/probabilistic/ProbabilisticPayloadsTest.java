@@ -6,6 +6,7 @@ import io.miniredis.server.persistence.rdb.DumpPayload;
 import io.miniredis.server.testing.LineTest;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -69,6 +70,7 @@ class ProbabilisticPayloadsTest extends LineTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aDamagedPayloadIsRefusedOrUsable(Sample sample) {
     Slice intact = DumpPayload.withoutChecksum(Slice.of(HexFormat.of().parseHex(sample.hex)));
     for (int at = 0; at < intact.length() - FOOTER_BYTES; at++) {

@@ -9,6 +9,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimeSeriesCommandsTest extends TranscriptTest {
@@ -174,6 +175,7 @@ class TimeSeriesCommandsTest extends TranscriptTest {
   }
 
   @Test
+  @Tag("slow")
   void aDamagedPayloadIsRefusedOrUsable() {
     send("TS.ADD k 1 1 LABELS a b");
     send("TS.MADD k 50 2.5 k 900 3");

@@ -256,6 +256,7 @@ class TimeSeriesExchangeTest {
   }
 
   @Test
+  @Tag("slow")
   void aDamagedPayloadIsRefusedOrUsable() {
     Slice intact = DumpPayload.withoutChecksum(Slice.of(HexFormat.of().parseHex(PAYLOAD)));
     try (TestServer server = start()) {

@@ -73,6 +73,7 @@ class HnswIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void manyEqualVectorsMakeNoHubAndHideNoOthers() {
     double[] repeated = clustered(random);
     for (int i = 0; i < 2000; i++) {
@@ -88,6 +89,7 @@ class HnswIndexTest {
   }
 
   @Test
+  @Tag("slow")
   void longVectorsAreNearToAllByInnerProductButKeepFewLinks() {
     HnswIndex products =
         VectorIndex.hnsw(VectorStore.float32(DIMENSIONS, DistanceMetric.IP), 8, 60);

@@ -79,6 +79,7 @@ class FlattenerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSnapshotHasTheValuesOfItsMomentWhileTheyAreInflatedAndFlattened() throws IOException {
     sendRandomCommands(10_000);
     Snapshot<Images> expected =

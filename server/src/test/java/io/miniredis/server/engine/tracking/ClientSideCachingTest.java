@@ -7,6 +7,7 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,7 @@ class ClientSideCachingTest {
   }
 
   @Test
+  @Tag("slow")
   void everyChangeReachesEveryReaderWithSeveralEventLoops() {
     try (TestServer many = new TestServer("io-threads 4").start()) {
       TestClient one = many.client().resp3();

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +96,7 @@ class LongDoubleTest {
   }
 
   @Test
+  @Tag("slow")
   void computesWhatExactArithmeticRoundsTo() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);

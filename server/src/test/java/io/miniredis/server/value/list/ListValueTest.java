@@ -9,6 +9,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListValueTest {
@@ -241,6 +242,7 @@ class ListValueTest {
   }
 
   @Test
+  @Tag("slow")
   void aListIsLoadedNodeByNode() {
     ListValue pushed = new ListValue(new ValueLimits());
     for (int i = 0; i < 3000; i += 7) {

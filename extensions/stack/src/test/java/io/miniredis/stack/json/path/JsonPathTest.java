@@ -110,6 +110,7 @@ class JsonPathTest {
   }
 
   @Test
+  @Tag("slow")
   void theNumberOfMatchesIsBounded() {
     JsonPath path = JsonPath.parse("$" + ("[" + "0,".repeat(200) + "0]").repeat(4));
     assertThatThrownBy(() -> path.values(parse("[[[[1]]]]"), unlimited()))

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ class JsonUpdatesTest {
   }
 
   @Test
+  @Tag("slow")
   void anArrayBehavesAsAList() {
     JsonNode array = JsonNodes.EMPTY_ARRAY;
     for (int step = 0; step < 1000; step++) {
@@ -64,6 +66,7 @@ class JsonUpdatesTest {
   }
 
   @Test
+  @Tag("slow")
   void anObjectFindsItsMembersAndMovesTheLastIntoAGap() {
     JsonNode object = JsonNodes.EMPTY_OBJECT;
     for (int step = 0; step < 900; step++) {
@@ -95,6 +98,7 @@ class JsonUpdatesTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0, 0.5, 1})
+  @Tag("slow")
   void anArrayStaysCompactWhereverItGrows(double place) {
     JsonNode array = JsonNodes.EMPTY_ARRAY;
     for (int i = 0; i < 3000; i++) {
