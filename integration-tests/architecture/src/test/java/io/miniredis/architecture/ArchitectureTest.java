@@ -258,7 +258,6 @@ class ArchitectureTest {
     mayUse("client", "clock", "keyspace", "spec");
     mayUse("blocking", "client", "clock", "keyspace", "spec");
     mayUse("stats", "client", "clock", "keyspace", "spec");
-    mayUse("journal", "client", "keyspace", "spec");
     mayUse("tracking", "client", "keyspace", "spec");
     mayUse("cron", "client", "clock", "keyspace", "memory", "stats", "tracking");
     mayUse("memory", "changelog", "client", "clock", "keyspace", "spec", "stats");
