@@ -5,7 +5,7 @@ import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.group.GroupMember;
-import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
@@ -19,11 +19,11 @@ record MemberRole(ClusterView view, GroupMember member, ReadIndex readIndex, Hea
   /** See {@link ClusterNode#isCaughtUp}. */
   boolean isCaughtUp() {
     NodeStatus status = view.status();
-    MemberStatus own = status.member();
+    GroupStatus own = status.member();
     return readIndex.isCaughtUp()
         && status.usersAreKnown()
         && (own.serving() != null
-            || (own.alarms().allowServing() && !own.is(MemberStatus.Flag.CHECKS_PENDING)));
+            || (own.alarms().allowServing() && !own.is(GroupStatus.Flag.CHECKS_PENDING)));
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.miniredis.server.cluster.gossip;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.topology.Topology;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
  * The only place of the facts in a {@link NodeStatus}. Each part of a node replaces its own facts,
  * from any thread and without a lock, and then reports the change to those that wait.
  */
-public final class CurrentStatus implements MemberStatus.Holder {
+public final class CurrentStatus implements GroupStatus.Holder {
   private final AtomicReference<NodeStatus> status;
 
   public CurrentStatus(NodeStatus initial) {
@@ -38,12 +38,12 @@ public final class CurrentStatus implements MemberStatus.Holder {
   }
 
   @Override
-  public MemberStatus member() {
+  public GroupStatus member() {
     return get().member();
   }
 
   @Override
-  public MemberStatus changeMember(UnaryOperator<MemberStatus> change) {
+  public GroupStatus changeMember(UnaryOperator<GroupStatus> change) {
     return change(last -> last.with(change.apply(last.member()))).member();
   }
 }

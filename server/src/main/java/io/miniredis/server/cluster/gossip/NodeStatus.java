@@ -1,6 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
-import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ConfigVersion;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param overdue what has taken so long that commands no longer wait for it
  */
 public record NodeStatus(
-    MemberStatus member,
+    GroupStatus member,
     Topology topology,
     @Nullable String exclusion,
     ConfigVersion users,
@@ -40,7 +40,7 @@ public record NodeStatus(
   /** The status of a node that has just started. */
   public static NodeStatus initial(NodeAddress self, List<NodeAddress> seeds, GroupState state) {
     return new NodeStatus(
-        MemberStatus.INITIAL,
+        GroupStatus.INITIAL,
         new Topology(self, seeds, state, ClusterMetadata.EMPTY, null, Set.of()),
         null,
         ConfigVersion.NONE,
@@ -78,7 +78,7 @@ public record NodeStatus(
     return overdue.contains(wait);
   }
 
-  public NodeStatus with(MemberStatus next) {
+  public NodeStatus with(GroupStatus next) {
     return new NodeStatus(next, topology.withLeader(next.leader()), exclusion, users, overdue);
   }
 

@@ -12,7 +12,7 @@ import io.miniredis.server.cluster.group.GroupRole.Leading;
 import io.miniredis.server.cluster.group.GroupRole.Preparing;
 import io.miniredis.server.cluster.group.GroupRole.Serving;
 import io.miniredis.server.cluster.group.GroupRole.Starting;
-import io.miniredis.server.cluster.group.MemberStatus.Flag;
+import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
@@ -71,7 +71,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final long LOG_TIMEOUT_MILLIS = 60_000;
 
   private final NodeAddress self;
-  private final MemberStatus.Holder status;
+  private final GroupStatus.Holder status;
   private final GroupLog log;
   private final ReplicatedData data;
   private final ControlLoop loop;
@@ -97,7 +97,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   public GroupMember(
       NodeAddress self,
-      MemberStatus.Holder status,
+      GroupStatus.Holder status,
       GroupLog log,
       ReplicatedData data,
       ControlLoop loop,
@@ -180,7 +180,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return (own == null ? 0 : own.heapBytes()) + log.heapBytes() + data.partBytes();
   }
 
-  public MemberStatus status() {
+  public GroupStatus status() {
     return status.member();
   }
 
@@ -397,7 +397,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   public void prepareImport(InitialData files, Runnable check) throws IOException {
     synchronized (data) {
-      MemberStatus now = status();
+      GroupStatus now = status();
       if (!(now.role() instanceof Following) && !now.is(Flag.DIRTY)) {
         data.importKeys(files, check);
       }

@@ -1,7 +1,7 @@
 package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.cluster.control.ControlLoop;
-import io.miniredis.server.cluster.group.MemberStatus.Flag;
+import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.spec.CommandError;
@@ -213,7 +213,7 @@ public final class ReadIndex {
   /** Asks a new leader, repeats a failed question, and keeps {@link #isCaughtUp} current. */
   public void tick() {
     loop.assertInLoop();
-    MemberStatus status = member.status();
+    GroupStatus status = member.status();
     boolean follows = status.otherLeader() != null;
     boolean changed;
     synchronized (this) {

@@ -4,7 +4,7 @@ import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
-import io.miniredis.server.cluster.group.MemberStatus;
+import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.state.GroupStateEditor;
@@ -47,7 +47,7 @@ public final class StartupCheck {
 
   /** Whether this member may serve as the leader. */
   public boolean allowsLeading() {
-    return !member.status().is(MemberStatus.Flag.CHECKS_PENDING)
+    return !member.status().is(GroupStatus.Flag.CHECKS_PENDING)
         && (asked || view.state().isBootstrapped());
   }
 

@@ -7,8 +7,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
 import io.miniredis.server.cluster.group.Alarms;
-import io.miniredis.server.cluster.group.MemberStatus;
-import io.miniredis.server.cluster.group.MemberStatus.Flag;
+import io.miniredis.server.cluster.group.GroupStatus;
+import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.Topology;
@@ -61,7 +61,7 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
   }
 
   private @Nullable String refusalInOwnGroup(NodeStatus status, int slot, Access access) {
-    MemberStatus member = status.member();
+    GroupStatus member = status.member();
     boolean served = status.state().serves(slot);
     NodeAddress leader = member.otherLeader();
     String alarm = refusalByAlarm(status, access);
@@ -81,7 +81,7 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
   }
 
   private @Nullable String refusalWithoutKeys(NodeStatus status, Access access) {
-    MemberStatus member = status.member();
+    GroupStatus member = status.member();
     String alarm = refusalByAlarm(status, access);
     if (alarm != null) {
       return alarm;
@@ -104,7 +104,7 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
 
   /** Writes are redirected as usual, and reads wait for an election: a handover causes no error. */
   private static @Nullable String refusalByAlarm(NodeStatus status, Access access) {
-    MemberStatus member = status.member();
+    GroupStatus member = status.member();
     Alarms alarms = member.alarms();
     if (alarms.allowServing()) {
       return access == Access.STALE_READ
@@ -122,13 +122,13 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
     return member.otherLeader() == null && !status.lacksMajority() ? WAIT : alarms.refusal();
   }
 
-  private boolean allowsStaleReads(MemberStatus member) {
+  private boolean allowsStaleReads(GroupStatus member) {
     return config.isOn(Settings.CLUSTER_STALE_READS) && !member.isStarting();
   }
 
   /** See {@link ClusterRouting#needsReadIndex}. */
   boolean needsReadIndex(NodeStatus status) {
-    MemberStatus member = status.member();
+    GroupStatus member = status.member();
     return member.serving() == null
         && !allowsStaleReads(member)
         && !(status.hasSlots() && member.leader() == null && isAllowedWhenDown(Access.READ));

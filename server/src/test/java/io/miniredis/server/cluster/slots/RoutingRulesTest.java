@@ -8,10 +8,10 @@ import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupRole;
+import io.miniredis.server.cluster.group.GroupStatus;
+import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.group.Leaderships;
-import io.miniredis.server.cluster.group.MemberStatus;
-import io.miniredis.server.cluster.group.MemberStatus.Flag;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ConfigVersion;
@@ -238,7 +238,7 @@ class RoutingRulesTest {
     return status;
   }
 
-  private MemberStatus with(MemberStatus member, String fact) {
+  private GroupStatus with(GroupStatus member, String fact) {
     Leadership leadership = Leaderships.idle(new ManualLog(), loop);
     String constant = fact.toUpperCase(Locale.ROOT).replace('-', '_');
     return switch (fact) {

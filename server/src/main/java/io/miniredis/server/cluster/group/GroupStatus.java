@@ -8,9 +8,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a node's status that concerns its own group. Immutable. */
-public record MemberStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
-  public static final MemberStatus INITIAL =
-      new MemberStatus(GroupRole.LEADERLESS, Alarms.NONE, Set.of());
+public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
+  public static final GroupStatus INITIAL =
+      new GroupStatus(GroupRole.LEADERLESS, Alarms.NONE, Set.of());
 
   /** A fact that may hold in any role. */
   public enum Flag {
@@ -28,10 +28,10 @@ public record MemberStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
 
   /** Keeps the current value. Thread-safe; no method blocks. */
   public interface Holder {
-    MemberStatus member();
+    GroupStatus member();
 
     /** Applies a change atomically, which may run more than once. Returns the previous value. */
-    MemberStatus changeMember(UnaryOperator<MemberStatus> change);
+    GroupStatus changeMember(UnaryOperator<GroupStatus> change);
   }
 
   public boolean is(Flag flag) {
@@ -67,17 +67,17 @@ public record MemberStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
     return is(Flag.RELOAD_WANTED) && !alarms.isActive(Alarm.INSUFFICIENT_MEMORY);
   }
 
-  public MemberStatus with(GroupRole next) {
-    return new MemberStatus(next, alarms, flags);
+  public GroupStatus with(GroupRole next) {
+    return new GroupStatus(next, alarms, flags);
   }
 
-  public MemberStatus with(Alarms next) {
-    return new MemberStatus(role, next, flags);
+  public GroupStatus with(Alarms next) {
+    return new GroupStatus(role, next, flags);
   }
 
-  public MemberStatus with(Flag flag, boolean isOn) {
+  public GroupStatus with(Flag flag, boolean isOn) {
     Set<Flag> next = EnumSet.allOf(Flag.class);
     next.removeIf(each -> each == flag ? !isOn : !is(each));
-    return new MemberStatus(role, alarms, Collections.unmodifiableSet(next));
+    return new GroupStatus(role, alarms, Collections.unmodifiableSet(next));
   }
 }
