@@ -31,6 +31,7 @@ open module io.miniredis.server {
   provides io.miniredis.server.config.table.SettingSource with
       io.miniredis.server.engine.Extensions$InstalledSettings;
   provides io.miniredis.server.engine.Extension with
+      io.miniredis.server.queue.QueueExtension,
       io.miniredis.stack.json.JsonExtension,
       io.miniredis.stack.probabilistic.ProbabilisticExtension,
       io.miniredis.stack.timeseries.TimeSeriesExtension,

@@ -20,6 +20,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.console.ConsoleNodes;
 import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.queue.QueueExtension;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -181,7 +182,7 @@ public record ConsoleDeployment(
   }
 
   private static List<String> ownQueues(ServerParts server, int database) {
-    return server.engine().queueMetrics().stream()
+    return QueueExtension.metrics(server.engine()).stream()
         .filter(queue -> queue.database() == database)
         .map(queue -> new String(queue.key(), ISO_8859_1))
         .toList();

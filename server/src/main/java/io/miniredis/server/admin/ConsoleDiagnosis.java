@@ -16,6 +16,7 @@ import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.BackupScheduler;
 import io.miniredis.server.persistence.PersistenceInfo;
+import io.miniredis.server.queue.QueueExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -124,7 +125,8 @@ final class ConsoleDiagnosis {
     MaxmemoryPolicy policy = engine.config().get(Settings.MAXMEMORY_POLICY);
     List<DatabaseStats> databases = engine.keyCounts();
     if (policy.name().startsWith("ALLKEYS")) {
-      return databases.stream().mapToLong(DatabaseStats::keys).sum() > engine.queueMetrics().size();
+      return databases.stream().mapToLong(DatabaseStats::keys).sum()
+          > engine.pinnedMetrics().size();
     }
     return policy != MaxmemoryPolicy.NOEVICTION
         && databases.stream().anyMatch(database -> database.expiring() > 0);
@@ -232,7 +234,7 @@ final class ConsoleDiagnosis {
             ? server.persistence().isAppending() || engine.writeRefusal().followsMaster()
             : node.hasLogOnDisk();
     if (isSafe
-        || engine.queueMetrics().stream()
+        || QueueExtension.metrics(engine).stream()
             .allMatch(q -> q.waiting() + q.delayed() + q.leased() + q.dead() == 0)) {
       return;
     }

@@ -163,7 +163,7 @@ public final class CommandChecks {
       admission.evictForScript(call.bytes());
     }
     String noWrites = writeRefusal.line();
-    if (noWrites == null && spec.writesToQueue()) {
+    if (noWrites == null && spec.writesOnlyOnMaster()) {
       noWrites = writeRefusal.lineOfRole(true);
     }
     if (noWrites != null
@@ -311,7 +311,7 @@ public final class CommandChecks {
       return null;
     }
     String readOnly =
-        spec.writes && !call.isNested() ? writeRefusal.lineOfRole(spec.writesToQueue()) : null;
+        spec.writes && !call.isNested() ? writeRefusal.lineOfRole(spec.writesOnlyOnMaster()) : null;
     if (readOnly != null) {
       return readOnly;
     }

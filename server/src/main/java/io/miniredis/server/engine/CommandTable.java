@@ -364,8 +364,13 @@ public final class CommandTable {
     return row.subcommands == null ? null : row.subcommands.find(fullName.substring(bar + 1));
   }
 
-  /** The first command that passes a test, even if it was removed. Builds no later group. */
+  /** A command that passes a test, even if it was removed. Builds groups only until it has one. */
   @Nullable Row findFirst(Predicate<Row> test) {
+    for (Row row : originals.values()) {
+      if (test.test(row)) {
+        return row;
+      }
+    }
     for (Group group : groups) {
       for (Row row : build(group).values()) {
         if (test.test(row)) {

@@ -39,7 +39,6 @@ import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.LocalWrites;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
-import io.miniredis.server.engine.keyspace.QueueMetrics;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.ShardTimer;
@@ -74,6 +73,7 @@ import io.miniredis.server.engine.tracking.KeyspaceNotifications;
 import io.miniredis.server.metrics.LatencyHistogram;
 import io.miniredis.server.pubsub.Mailbox;
 import io.miniredis.server.pubsub.PubSub;
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,6 +146,7 @@ public final class Engine {
   private final List<CommandDispatcher> dispatchers = new ArrayList<>();
   private final List<CommandDispatcher> counted = new CopyOnWriteArrayList<>(); // in statistics
   private final List<Runnable> atEnd = new CopyOnWriteArrayList<>();
+  private @Nullable Supplier<String> crashLoss; // set before any command runs
   private final MemoryBudget memory;
   private final PreAuthBudget preAuthBudget;
   private final SnapshotLimiter snapshotLimiter;
@@ -652,6 +653,19 @@ public final class Engine {
     atEnd.forEach(Runnable::run);
   }
 
+  /**
+   * What a crash would lose: {@code everything}, {@code since-snapshot}, {@code since-fsync} or
+   * {@code nothing}.
+   */
+  public String crashLoss() {
+    return crashLoss == null ? "everything" : crashLoss.get();
+  }
+
+  /** Sets the source of {@link #crashLoss()}, since the engine knows no files. */
+  public void crashLoss(Supplier<String> source) {
+    crashLoss = source;
+  }
+
   /** The run id and start time. */
   public ServerIdentity identity() {
     return identity;
@@ -774,9 +788,9 @@ public final class Engine {
     return databases.counts();
   }
 
-  /** The metrics of all queues. Read without waiting for locks, so perhaps outdated. */
-  public List<QueueMetrics> queueMetrics() {
-    return shards.queueMetrics(monotonicMillis.now());
+  /** The metrics of all pinned values. Read without waiting for locks, so perhaps outdated. */
+  public List<PinnedValue.Metrics> pinnedMetrics() {
+    return shards.pinnedMetrics(monotonicMillis.now());
   }
 
   /** Whether keys may be evicted: not while a script runs long, data is loaded or writes pause. */

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feature in a jar of its own: commands, with their types, settings and state. {@link
+ * A feature that the core does not know: commands, with their types, settings and state. {@link
  * java.util.ServiceLoader} finds the implementations. One instance serves all servers of a JVM.
  */
 public interface Extension {
@@ -47,6 +48,15 @@ public interface Extension {
   /** Its rows for redis.conf and CONFIG. Every call must return the same objects. */
   default List<Setting<?>> settings() {
     return List.of();
+  }
+
+  /**
+   * The lines of the INFO section that has its {@link #name}. No shard need be locked.
+   *
+   * @param isVisible whether the reader may learn the name of a key
+   */
+  default Map<String, String> infoSection(Engine engine, Predicate<byte[]> isVisible) {
+    return Map.of();
   }
 
   /** RENAME is about to give the module value of argument 1 the name of argument 2. */

@@ -243,8 +243,8 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
-  public void queueAdded(int database, byte[] key) {
-    changeLog.queueAdded(database, key);
+  public void pinned(int database, byte[] key, String type) {
+    changeLog.pinned(database, key, type);
   }
 
   @Override

@@ -103,7 +103,7 @@ final class MasterConnection implements AutoCloseable {
     if (!config.get(Settings.REPLICA_ANNOUNCE_IP).isEmpty()) {
       call("REPLCONF", "ip-address", config.get(Settings.REPLICA_ANNOUNCE_IP));
     }
-    call("REPLCONF", "capa", "eof", "capa", "psync2", "capa", Replication.QUEUES);
+    call("REPLCONF", "capa", "eof", "capa", "psync2", "capa", Replication.PINNED_VALUES);
     call("REPLCONF", "version", VALKEY_VERSION);
   }
 

@@ -8,7 +8,6 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.OutputBufferLimiter;
 import io.miniredis.server.engine.client.ReplicaOptions;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.keyspace.QueueMetrics;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -19,6 +18,7 @@ import io.miniredis.server.engine.stats.ServerIdentity;
 import io.miniredis.server.outbound.RespConnection;
 import io.miniredis.server.persistence.SyncSnapshots;
 import io.miniredis.server.persistence.rdb.KeyFormatter;
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +62,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   private volatile boolean follows; // changes with all shards locked
   private volatile long lastReplicaNanos;
   private volatile String lastRefusal = "";
-  private volatile long queueOffset = -1; // the stream may have a queue after this offset
+  private volatile long pinnedOffset = -1; // the stream may have a pinned value after this offset
 
   // guarded by the lock of the change log
   private long writtenOffset; // after the last write; pings and requests follow it
@@ -123,7 +123,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   void beginHistory(String id, long offset) {
     closeAll();
     changeLog.betweenUnits(() -> backlog.begin(id, offset));
-    queueOffset = -1;
+    pinnedOffset = -1;
   }
 
   /** Ends the history: the data has changed in a way that the stream lacks. */
@@ -227,7 +227,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
    */
   void attach(Session session, @Nullable String id, long offset) {
     ReplicaOptions options = session.replicaOptions();
-    if (!options.snapshotOnly && !options.holdsQueues) {
+    if (!options.snapshotOnly && !options.holdsPinnedValues) {
       refuseIfDataIsBeyondRedis(session);
     }
     ReplicaFeed feed =
@@ -254,7 +254,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     if (id != null
         && !options.snapshotOnly
         && backlog.continues(id, offset)
-        && (options.holdsQueues || offset > queueOffset)) {
+        && (options.holdsPinnedValues || offset > pinnedOffset)) {
       feed.resume(backlog.id(), backlog.cursorAt(offset));
       engine.stats().partialSyncs.increment();
       LOG.info(
@@ -297,9 +297,10 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
 
   /** Names a key that Redis 8.8 cannot hold, or returns null. A Redis does not send its version. */
   private @Nullable String dataBeyondRedis() {
-    List<QueueMetrics> queues = engine.queueMetrics();
-    if (!queues.isEmpty()) {
-      return cannotHold(queues.get(0).database(), queues.get(0).key());
+    List<PinnedValue.Metrics> pinned = engine.pinnedMetrics();
+    if (!pinned.isEmpty()) {
+      PinnedValue.Metrics first = pinned.get(0);
+      return cannotHold(first.database(), first.key(), first.type());
     }
     for (int database = 0; database < engine.databases().used(); database++) {
       byte[] key = engine.databases().anySetWithExpiries(database);
@@ -314,20 +315,23 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     return null;
   }
 
-  private String cannotHold(int database, byte[] key) {
+  private String cannotHold(int database, byte[] key, String type) {
     return String.format(
         Locale.ROOT,
-        "the key %s in database %d is a queue, which only a Mini-Redis replica can hold",
+        "the key %s in database %d is a %s, which only a Mini-Redis replica can hold",
         config.loggable(KeyFormatter.of(Slice.of(key))),
-        database);
+        database,
+        type);
   }
 
-  /** Drops the replicas that would skip the writes of a new queue, before these are logged. */
-  void queueAdded(int database, byte[] key) {
-    queueOffset = backlog.offset();
+  /**
+   * Drops the replicas that would skip the writes of a new pinned value, before these are logged.
+   */
+  void pinned(int database, byte[] key, String type) {
+    pinnedOffset = backlog.offset();
     for (ReplicaFeed feed : feeds.get()) {
-      if (!feed.options.holdsQueues && !feed.options.snapshotOnly && feed.close()) {
-        LOG.warn("Dropping replica {}: {}", feed, cannotHold(database, key));
+      if (!feed.options.holdsPinnedValues && !feed.options.snapshotOnly && feed.close()) {
+        LOG.warn("Dropping replica {}: {}", feed, cannotHold(database, key, type));
       }
     }
   }

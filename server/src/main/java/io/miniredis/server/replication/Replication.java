@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * ahead of its log; so their history ends with each leadership.
  */
 public final class Replication implements ReplicationRole {
-  /** The capability ({@code REPLCONF capa}) of a replica that can hold queues. */
-  public static final String QUEUES = "mini-redis-queues";
+  /** The capability ({@code REPLCONF capa}) of a replica that can hold pinned values. */
+  public static final String PINNED_VALUES = "mini-redis-queues";
 
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
 
@@ -52,7 +52,7 @@ public final class Replication implements ReplicationRole {
     engine.memory().includeWorking(() -> feeds.bufferBytes() + feeds.snapshotBytes());
     engine.memory().includeWorking(engine.localWrites()::heapBytes);
     engine.serverCron().alsoAtEachTick(feeds::tick);
-    engine.changeLog().onQueueAdded(feeds::queueAdded);
+    engine.changeLog().onPinned(feeds::pinned);
     engine.role().onChange(this::roleChanged);
     engine.config().onChange(Settings.REPLICAOF, this::replicate);
     engine.atEnd(this::end);

@@ -187,7 +187,7 @@ final class ScriptRunner {
       return null;
     }
     String line = wrote ? null : writeRefusal.line();
-    return line == null && spec.writesToQueue() ? writeRefusal.lineOfRole(true) : line;
+    return line == null && spec.writesOnlyOnMaster() ? writeRefusal.lineOfRole(true) : line;
   }
 
   /** Whether this replica has lost its master, and must not show its data. */

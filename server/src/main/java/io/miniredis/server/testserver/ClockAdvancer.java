@@ -3,7 +3,7 @@ package io.miniredis.server.testserver;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.AdjustableClock;
-import io.miniredis.server.engine.keyspace.QueueMetrics;
+import io.miniredis.server.value.PinnedValue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -70,8 +70,8 @@ public final class ClockAdvancer {
       long last =
           engines.get().stream()
               .filter(engine -> !engine.busy().isOn())
-              .flatMap(engine -> engine.queueMetrics().stream())
-              .mapToLong(QueueMetrics::lastDeliveryToBusyWorker)
+              .flatMap(engine -> engine.pinnedMetrics().stream())
+              .mapToLong(PinnedValue.Metrics::busySince)
               .max()
               .orElse(0);
       if (last == 0 || last == awaitedInVain) {

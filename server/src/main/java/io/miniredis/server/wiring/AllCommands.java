@@ -13,7 +13,6 @@ import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
-import io.miniredis.server.queue.command.QueueCommands;
 import io.miniredis.server.testserver.TestControls;
 import io.miniredis.server.testserver.command.TestingCommands;
 import java.util.Collection;
@@ -30,7 +29,6 @@ public final class AllCommands {
     public List<CommandDefinition> commands() {
       return switch (name) {
         case "cluster" -> ClusterCommands.all(server);
-        case "queue" -> QueueCommands.all(server);
         case "testserver" -> TestingCommands.all(server, testControls);
         default -> throw new IllegalStateException("no commands in " + name);
       };
@@ -49,7 +47,6 @@ public final class AllCommands {
         server,
         List.of(
             new Source("cluster", List.of(), server, testControls),
-            new Source("queue", List.of("q."), server, testControls),
             new Source("testserver", List.of("test."), server, testControls)));
   }
 

@@ -4,8 +4,6 @@ import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.persistence.rdb.ModuleEncoder;
 import io.miniredis.server.persistence.rdb.RdbOutput;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.array.ArrayCursor;
 import io.miniredis.server.value.array.ArrayValue;
@@ -49,7 +47,6 @@ final class DatasetDigest {
   private static final int MODULE = 5;
   private static final int STREAM = 6;
   private static final int ARRAY = 7;
-  private static final int QUEUE = 100;
   private static final byte[] EXPIRES = ascii("!!expire!!");
   private static final byte[] FIELD_EXPIRES = ascii("!!hexpire!!");
   private static final byte[] MEMBER_EXPIRES = ascii("!!sexpire!!");
@@ -61,13 +58,11 @@ final class DatasetDigest {
   private static final long EPOCH = 0;
 
   private final MessageDigest sha1;
-  private final long now;
   private final byte[] digits = new byte[Numbers.MAX_DOUBLE_BYTES];
   private final Slice a = new Slice();
   private final Slice b = new Slice();
 
-  DatasetDigest(long now) {
-    this.now = now;
+  DatasetDigest() {
     try {
       sha1 = MessageDigest.getInstance("SHA-1");
     } catch (NoSuchAlgorithmException e) {
@@ -127,8 +122,6 @@ final class DatasetDigest {
       addStream(sum, stream);
     } else if (value instanceof ArrayValue array) {
       addArray(sum, array);
-    } else if (value instanceof QueueValue queue) {
-      addQueue(sum, queue);
     } else if (value instanceof ModuleValue module) {
       addModule(sum, module);
     } else {
@@ -206,50 +199,12 @@ final class DatasetDigest {
     }
   }
 
-  /** Adds a queue, which only this server has. */
-  private void addQueue(Sum sum, QueueValue queue) {
-    sum.mix(number(QUEUE));
-    sum.mix(Slice.of(ascii(queue.options().toString())));
-    for (JobState state : JobState.values()) {
-      sum.mix(Slice.of(ascii(state.label())));
-      queue.forEach(
-          state,
-          0,
-          Integer.MAX_VALUE,
-          job -> {
-            Sum one = new Sum();
-            one.mix(job.id(a));
-            one.mix(job.payload(a));
-            one.mix(number(job.deliveries()));
-            one.mix(Slice.of(ascii(Long.toString(job.delivery()))));
-            one.mix(job.progress().text());
-            one.mix(Slice.of(ascii(job.attempts().toString())));
-            job.flow().show((name, value) -> one.mix(value));
-            if (state == JobState.READY) {
-              sum.mix(Slice.of(one.bytes));
-            } else {
-              sum.add(Slice.of(one.bytes));
-            }
-          });
-    }
-    queue.forEachFinished(
-        0,
-        Integer.MAX_VALUE,
-        now,
-        job -> {
-          sum.mix(job.id());
-          sum.mix(job.consumer());
-          sum.mix(job.progress().text());
-          sum.mix(Slice.of(ascii(job.outcome() + " " + job.deliveries() + " " + job.attempts())));
-        });
-  }
-
   /** Adds a module value. Its digest differs from that of Redis. */
   private void addModule(Sum sum, ModuleValue value) {
     sum.mix(number(MODULE));
     RdbOutput out = new RdbOutput(false);
     out.overflow((bytes, length) -> sha1.update(bytes, 0, length));
-    value.digest(new ModuleEncoder(out, value.type().name(), 0));
+    value.digest(new ModuleEncoder(out, value.moduleName(), 0));
     sum.mix(Slice.of(sha1.digest(out.toBytes())));
   }
 

@@ -56,11 +56,11 @@ final class DebugKeys {
   }
 
   private static void digest(Call call) {
-    call.reply().simple(new DatasetDigest(call.now()).of(call.databases()));
+    call.reply().simple(new DatasetDigest().of(call.databases()));
   }
 
   private static void digestValues(Call call) {
-    DatasetDigest digest = new DatasetDigest(call.now());
+    DatasetDigest digest = new DatasetDigest();
     call.reply().array(call.argc() - KEY);
     for (int i = KEY; i < call.argc(); i++) {
       Slice text = call.peekString(i);

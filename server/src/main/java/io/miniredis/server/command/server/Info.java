@@ -108,7 +108,8 @@ final class Info implements Command {
       case KEYSIZES -> InfoKeySizes.write(text, call, engine.serverCron().keySizes());
       case HISTORY -> InfoHistory.write(text, engine, withData);
       case QUEUES ->
-          InfoQueues.write(text, engine, key -> call.permissions().mayRead(Slice.of(key)));
+          InfoModules.writeSection(
+              text, "Queues", engine, key -> call.permissions().mayRead(Slice.of(key)));
     }
   }
 }

@@ -76,7 +76,7 @@ final class ReplConf implements Command {
     } else if (call.argIs(at, "CAPA")) {
       options.takesEndMark |= value.is("EOF");
       options.takesNewId |= value.is("PSYNC2");
-      options.holdsQueues |= value.is(Replication.QUEUES.toUpperCase(Locale.ROOT));
+      options.holdsPinnedValues |= value.is(Replication.PINNED_VALUES.toUpperCase(Locale.ROOT));
     } else if (call.argIs(at, "RDB-ONLY")) {
       options.snapshotOnly = call.longArg(at + 1) != 0;
     } else if (call.argIs(at, "RDB-FILTER-ONLY")) {

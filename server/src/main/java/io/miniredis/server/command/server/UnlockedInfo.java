@@ -75,6 +75,6 @@ public final class UnlockedInfo {
         .forEach(
             db ->
                 text.put("db" + db.database(), "keys=" + db.keys() + ",expires=" + db.expiring()));
-    InfoQueues.write(text, engine, key -> true);
+    InfoModules.writeSection(text, "Queues", engine, key -> true);
   }
 }

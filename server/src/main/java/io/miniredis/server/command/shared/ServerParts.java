@@ -1,5 +1,8 @@
 package io.miniredis.server.command.shared;
 
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.persistence.Persistence;
@@ -28,7 +31,24 @@ public record ServerParts(
     engine.atEnd(outbound::close);
     Persistence persistence = new Persistence(engine, disk, scripting);
     Replication replication = new Replication(engine, persistence, scripting);
-    return new ServerParts(
-        engine, persistence, scripting, new CurrentMode(replication), replication, outbound);
+    ServerParts parts =
+        new ServerParts(
+            engine, persistence, scripting, new CurrentMode(replication), replication, outbound);
+    engine.crashLoss(parts::crashLoss);
+    return parts;
+  }
+
+  private String crashLoss() {
+    if (cluster.hasLog()) {
+      return cluster.hasLogOnDisk() ? "nothing" : "everything";
+    }
+    Config config = engine.config();
+    if (persistence.hasWholeAppendOnlyFile()) {
+      boolean syncs =
+          config.get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
+              && !config.get(Settings.NO_APPENDFSYNC_ON_REWRITE);
+      return syncs ? "nothing" : "since-fsync";
+    }
+    return config.get(Settings.SAVE).isEmpty() ? "everything" : "since-snapshot";
   }
 }

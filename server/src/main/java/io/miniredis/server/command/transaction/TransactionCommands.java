@@ -125,7 +125,7 @@ public final class TransactionCommands {
   private void refuseWritesOfReplica(Transaction transaction) {
     for (int i = 0; i < transaction.size(); i++) {
       CommandSpec spec = transaction.command(i).spec();
-      String line = spec.writes ? writeRefusal.lineOfRole(spec.writesToQueue()) : null;
+      String line = spec.writes ? writeRefusal.lineOfRole(spec.writesOnlyOnMaster()) : null;
       if (line != null) {
         throw CommandError.of("EXECABORT Transaction discarded because of: " + line);
       }

@@ -11,6 +11,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +56,9 @@ public final class ChangeLog {
     }
   }
 
-  /** Learns of a new queue before its first write is logged. The queue's shard is locked. */
-  public interface QueueListener {
-    void added(int database, byte[] key);
+  /** Learns of a new pinned value before its first write is logged. Its shard is locked. */
+  public interface PinListener {
+    void pinned(int database, byte[] key, String type);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
@@ -72,7 +73,7 @@ public final class ChangeLog {
 
   private volatile List<Follower> followers = List.of(); // replaced while all shards are locked
   private volatile boolean on;
-  private QueueListener queueListener = (database, key) -> {}; // set before any command runs
+  private @Nullable PinListener pinListener; // set before any command runs
   private int selected = NONE;
 
   private Reference<Effects> newUnit() {
@@ -148,14 +149,16 @@ public final class ChangeLog {
     unit().begin(database, command).add(key, 0, key.length).add(element).end();
   }
 
-  /** Sets the listener for new queues, whose writes Redis cannot replay. */
-  public void onQueueAdded(QueueListener listener) {
-    queueListener = listener;
+  /** Sets the listener for new pinned values, whose writes Redis cannot replay. */
+  public void onPinned(PinListener listener) {
+    pinListener = listener;
   }
 
-  /** Reports that a key has become a queue. */
-  public void queueAdded(int database, byte[] key) {
-    queueListener.added(database, key);
+  /** Reports that a key has got a pinned value. */
+  public void pinned(int database, byte[] key, String type) {
+    if (pinListener != null) {
+      pinListener.pinned(database, key, type);
+    }
   }
 
   /** Hands over this thread's unit. To be called before it unlocks its shards. */

@@ -14,8 +14,8 @@ public final class ReplicaOptions {
   /** Whether it takes a snapshot that ends with a mark, in place of a length before it. */
   public boolean takesEndMark;
 
-  /** Whether it can hold queues, as only this server can. */
-  public boolean holdsQueues;
+  /** Whether it can hold pinned values, such as queues, as only this server can. */
+  public boolean holdsPinnedValues;
 
   /** Whether it wants a snapshot without the later writes, as a backup does. */
   public boolean snapshotOnly;

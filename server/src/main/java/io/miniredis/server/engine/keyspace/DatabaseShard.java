@@ -2,6 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import static io.miniredis.server.value.table.PackedRecord.NO_EXPIRY;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
@@ -34,7 +35,7 @@ public final class DatabaseShard {
   public final ValueTimerIndex elementExpiries;
   public final ValueTimerIndex dues;
   public final Flattener flattener;
-  private final QueueIndex queues = new QueueIndex();
+  private final PinnedKeys pinnedKeys = new PinnedKeys();
   final LabelIndex labels = new LabelIndex();
   final ProtectedKeys protectedKeys;
   private final Arena.MoveListener onMove = new Relocation();
@@ -178,7 +179,7 @@ public final class DatabaseShard {
     return expiries.heapBytes()
         + elementExpiries.heapBytes()
         + dues.heapBytes()
-        + queues.heapBytes()
+        + pinnedKeys.heapBytes()
         + protectedKeys.heapBytes();
   }
 
@@ -366,9 +367,9 @@ public final class DatabaseShard {
     if (entry == null) {
       bytes += records.heapBytes(address);
     } else {
-      queues.add(entry, records.expires(address));
-      if (QueueIndex.isQueue(entry.value)) {
-        listener.queueAdded(database, entry.key());
+      pinnedKeys.add(entry, records.expires(address));
+      if (entry.value instanceof PinnedValue) {
+        listener.pinned(database, entry.key(), entry.value.type().name());
       }
       KeptValue kept = kept(entry.value);
       if (kept != null) {
@@ -387,7 +388,7 @@ public final class DatabaseShard {
     protectedKeys.remove(address);
     KeyEntry entry = records.entry(address);
     if (entry != null) {
-      queues.remove(entry, records.expires(address));
+      pinnedKeys.remove(entry, records.expires(address));
       dues.forget(entry);
       elementExpiries.forget(entry);
       link(entry, 0);
@@ -470,7 +471,7 @@ public final class DatabaseShard {
     expiries.clear();
     elementExpiries.clear();
     dues.clear();
-    queues.clear();
+    pinnedKeys.clear();
     labels.clear();
     protectedKeys.clear();
     shard.unlink(linked);
@@ -628,11 +629,11 @@ public final class DatabaseShard {
     return Math.min(expiries.firstTime(), elementExpiries.firstTime());
   }
 
-  // ---- queues
+  // ---- pinned values
 
-  void readQueueMetrics(long now, List<QueueMetrics> into) {
-    for (KeyEntry queue : queues.all()) {
-      into.add(QueueMetrics.of(database, queue, now));
+  void readPinnedMetrics(long now, List<PinnedValue.Metrics> into) {
+    for (KeyEntry entry : pinnedKeys.all()) {
+      into.add(((PinnedValue) entry.value).metrics(database, entry.key(), now));
     }
   }
 
@@ -654,12 +655,12 @@ public final class DatabaseShard {
   /** The number of keys that may be evicted, or of those of them that have an expiry. */
   public int evictable(boolean expiringOnly) {
     return (expiringOnly ? expiries.size() : table.size())
-        - queues.size(expiringOnly)
+        - pinnedKeys.size(expiringOnly)
         - protectedKeys.saved(expiringOnly);
   }
 
   private boolean isEvictable(int address) {
-    return !QueueIndex.isQueue(records.objectValue(address)) && !isProtected(address);
+    return !(records.objectValue(address) instanceof PinnedValue) && !isProtected(address);
   }
 
   /** Evicts a key. */

@@ -37,8 +37,8 @@ public interface KeyspaceListener {
   /** A key was created that no command names. */
   void added(int database, byte[] key);
 
-  /** A key has become a queue. */
-  void queueAdded(int database, byte[] key);
+  /** A key has got a value that is never evicted, of the type with this name. */
+  void pinned(int database, byte[] key, String type);
 
   /** A database is about to lose all its keys. */
   void emptying(int database, long now);

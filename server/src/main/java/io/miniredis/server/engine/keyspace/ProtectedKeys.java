@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.HashSet;
 import java.util.List;
@@ -11,7 +12,7 @@ final class ProtectedKeys {
 
   private final KeyRecords records;
   private final Set<Integer> addresses = new HashSet<>();
-  private int evictable; // without queues, which are never evicted
+  private int evictable; // without pinned values, which are never evicted
   private int expiring;
 
   ProtectedKeys(KeyRecords records) {
@@ -33,7 +34,7 @@ final class ProtectedKeys {
   }
 
   private void count(int address, int difference) {
-    if (!QueueIndex.isQueue(records.objectValue(address))) {
+    if (!(records.objectValue(address) instanceof PinnedValue)) {
       evictable += difference;
       expiring += records.expires(address) ? difference : 0;
     }

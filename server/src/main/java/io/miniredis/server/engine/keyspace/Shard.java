@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class Shard {
   public long changes;
 
   private final @Nullable DatabaseShard[] databases;
-  private volatile List<QueueMetrics> queueMetrics = List.of();
+  private volatile List<PinnedValue.Metrics> pinnedMetrics = List.of();
   private int used; // databases from this number on were never used
   private long counted;
   long largeValueChanges;
@@ -146,23 +147,23 @@ public final class Shard {
   }
 
   /**
-   * Updates {@link #queueMetrics}, unless the shard stays locked.
+   * Updates {@link #pinnedMetrics}, unless the shard stays locked.
    *
    * @param patient whether to wait for the lock
    */
-  boolean readQueueMetrics(long now, boolean patient) {
+  boolean readPinnedMetrics(long now, boolean patient) {
     if (!tryLock() && !(patient && tryLockFor(STATISTICS_MILLIS))) {
       return false;
     }
     try {
-      List<QueueMetrics> all = new ArrayList<>();
+      List<PinnedValue.Metrics> all = new ArrayList<>();
       for (int i = 0; i < used; i++) {
         DatabaseShard k = databases[i];
         if (k != null) {
-          k.readQueueMetrics(now, all);
+          k.readPinnedMetrics(now, all);
         }
       }
-      queueMetrics = all;
+      pinnedMetrics = all;
       return true;
     } finally {
       unlock();
@@ -178,9 +179,9 @@ public final class Shard {
     }
   }
 
-  /** The metrics of the queues when they were last read; may be asked without the lock. */
-  List<QueueMetrics> queueMetrics() {
-    return queueMetrics;
+  /** The metrics of the pinned values when they were last read; may be asked without the lock. */
+  List<PinnedValue.Metrics> pinnedMetrics() {
+    return pinnedMetrics;
   }
 
   /** The index of the shard that has the keys of this hash. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,17 +180,17 @@ public final class Shards {
   }
 
   /**
-   * The metrics of all queues. Needs no lock: those of a shard that stays locked are the last known
-   * ones.
+   * The metrics of all pinned values. Needs no lock: those of a shard that stays locked are the
+   * last known ones.
    *
    * @param now the tick
    */
-  public List<QueueMetrics> queueMetrics(long now) {
-    List<QueueMetrics> all = new ArrayList<>();
+  public List<PinnedValue.Metrics> pinnedMetrics(long now) {
+    List<PinnedValue.Metrics> all = new ArrayList<>();
     boolean patient = true; // waits for one shard at most
     for (Shard shard : shards) {
-      patient &= shard.readQueueMetrics(now, patient);
-      all.addAll(shard.queueMetrics());
+      patient &= shard.readPinnedMetrics(now, patient);
+      all.addAll(shard.pinnedMetrics());
     }
     return all;
   }

@@ -12,7 +12,7 @@ public final class WriteRefusal {
   public static final String NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
 
   public static final String READ_ONLY = "READONLY You can't write against a read only replica.";
-  private static final String NO_QUEUES =
+  private static final String NO_TIMERS =
       "READONLY You can't write to a queue on a replica: only a master runs its timers.";
 
   private static final String LOG_FULL =
@@ -96,16 +96,16 @@ public final class WriteRefusal {
   /**
    * The error line for a write that this server refuses as the replica of a master, or null.
    *
-   * @param toQueue whether it is a command of the job queue, which a writable replica refuses too
+   * @param onlyOnMaster whether a writable replica refuses the command too
    */
-  public @Nullable String lineOfRole(boolean toQueue) {
+  public @Nullable String lineOfRole(boolean onlyOnMaster) {
     if (!followsMaster()) {
       return null;
     }
     if (config.isOn(Settings.REPLICA_READ_ONLY)) {
       return READ_ONLY;
     }
-    return toQueue ? NO_QUEUES : null;
+    return onlyOnMaster ? NO_TIMERS : null;
   }
 
   /** Whether the disk is the reason, which health checks are to notice too. */

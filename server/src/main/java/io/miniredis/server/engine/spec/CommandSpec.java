@@ -290,8 +290,8 @@ public final class CommandSpec {
     return group;
   }
 
-  /** Whether it changes a job queue. */
-  public boolean writesToQueue() {
+  /** Whether it changes a value with timers, which no replica runs. */
+  public boolean writesOnlyOnMaster() {
     return writes && group == CommandGroup.QUEUE;
   }
 

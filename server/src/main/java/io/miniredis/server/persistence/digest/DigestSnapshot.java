@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Snapshot;
 import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.Hasher;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.miniredis.server.persistence.digest;
 
 import io.miniredis.server.engine.keyspace.SavedKey;
-import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.array.ArrayCursor;
 import io.miniredis.server.value.array.ArrayValue;
@@ -10,6 +9,8 @@ import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.module.Hasher;
+import io.miniredis.server.value.module.IncrementalValue;
 import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
@@ -74,11 +75,8 @@ final class KeyHasher {
       addStream(seed, stream);
     } else if (value instanceof ArrayValue array) {
       addArray(seed, array);
-    } else if (value instanceof QueueValue queue) {
-      queue.show(new QueueHasher(out, seed));
     } else if (value instanceof ModuleValue module) {
-      module.digest(out.begin(seed));
-      out.end();
+      module.hash(out, seed);
     } else {
       throw new IllegalArgumentException("no digest of a " + value.type().name());
     }
@@ -96,8 +94,8 @@ final class KeyHasher {
       walk = sortedSet.walk((member, score) -> addScored(seed, member, score));
     } else if (key.value instanceof HashValue hash) {
       walk = hash.walk((field, content, expiry) -> addField(seed, field, content, expiry));
-    } else if (key.value instanceof QueueValue queue) {
-      walk = queue.walk(new QueueHasher(out, seed));
+    } else if (key.value instanceof IncrementalValue module) {
+      walk = module.hashInSteps(out, seed);
     }
     return Objects.requireNonNull(walk, "a value without a table");
   }

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.keyspace.SavedKey;
 import io.miniredis.server.engine.keyspace.Snapshot;
 import io.miniredis.server.persistence.rdb.ValueWriter;
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.module.Hasher;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.util.HashMap;
 import java.util.Map;

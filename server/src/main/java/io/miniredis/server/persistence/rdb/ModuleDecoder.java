@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.ModuleInput;
 import java.io.IOException;
 
@@ -62,6 +63,12 @@ public final class ModuleDecoder implements ModuleInput {
   public byte[] readString() throws IOException {
     expect(ModuleData.STRING);
     return in.readStringToKeep();
+  }
+
+  @Override
+  public Slice readString(Slice into) throws IOException {
+    expect(ModuleData.STRING);
+    return in.readString(into);
   }
 
   @Override

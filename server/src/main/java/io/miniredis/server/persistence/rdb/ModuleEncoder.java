@@ -2,8 +2,10 @@ package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.ByteSource;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.IncrementalValue;
 import io.miniredis.server.value.module.ModuleOutput;
 import io.miniredis.server.value.module.ModuleValue;
+import io.miniredis.server.value.table.SnapshotIterator;
 
 /** Encodes {@linkplain ModuleData data of a module}. */
 public final class ModuleEncoder implements ModuleOutput {
@@ -17,10 +19,16 @@ public final class ModuleEncoder implements ModuleOutput {
   }
 
   static void write(ModuleValue value, Slice key, RdbOutput out) {
-    ModuleEncoder encoder = new ModuleEncoder(out, value.type().name(), value.encodingVersion());
+    ModuleEncoder encoder = new ModuleEncoder(out, value.moduleName(), value.encodingVersion());
     encoder.key = key;
     value.write(encoder);
     encoder.end();
+  }
+
+  /** Begins to write an {@link IncrementalValue} in steps. */
+  static SnapshotIterator walk(ModuleValue value, RdbOutput out) {
+    ModuleEncoder encoder = new ModuleEncoder(out, value.moduleName(), value.encodingVersion());
+    return ((IncrementalValue) value).writeInSteps(encoder, encoder::end);
   }
 
   @Override
@@ -56,6 +64,13 @@ public final class ModuleEncoder implements ModuleOutput {
   public void writeString(ByteSource bytes) {
     out.writeLength(ModuleData.STRING);
     out.writeString(bytes);
+  }
+
+  @Override
+  public void writeUncompressed(Slice bytes) {
+    out.writeLength(ModuleData.STRING);
+    out.writeLength(bytes.length());
+    out.writeBytes(bytes.array(), bytes.offset(), bytes.length());
   }
 
   /** Writes the end opcode. */

@@ -120,11 +120,7 @@ public final class ValueReader {
   }
 
   private static Value readModule(RdbInput in) throws IOException {
-    long id = in.readLength();
-    if (id == QueueFormat.ID) {
-      return QueueDecoder.read(in);
-    }
-    ModuleDecoder decoder = new ModuleDecoder(in, id);
+    ModuleDecoder decoder = new ModuleDecoder(in, in.readLength());
     ModuleType type = Extensions.type(decoder.name());
     if (type == null) {
       throw decoder.unsupported();

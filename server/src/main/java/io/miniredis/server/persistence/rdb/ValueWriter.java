@@ -1,7 +1,6 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.protocol.Numbers;
-import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.ExpiringCollection;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.array.ArrayValue;
@@ -10,6 +9,7 @@ import io.miniredis.server.value.bytes.ByteSink;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.module.IncrementalValue;
 import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
@@ -69,8 +69,6 @@ public final class ValueWriter {
       return StreamEncoder.needsNewFormat(stream) ? RdbType.STREAM_5 : RdbType.STREAM_2;
     } else if (value instanceof ArrayValue) {
       return RdbType.ARRAY;
-    } else if (value instanceof QueueValue) {
-      return RdbType.MODULE;
     } else if (value instanceof ModuleValue) {
       return RdbType.MODULE;
     }
@@ -112,8 +110,6 @@ public final class ValueWriter {
       streams.write(stream, out);
     } else if (value instanceof ArrayValue array) {
       ArrayCodec.write(array, a, out);
-    } else if (value instanceof QueueValue queue) {
-      QueueEncoder.write(queue, out);
     } else if (value instanceof ModuleValue module) {
       ModuleEncoder.write(module, new Slice(), out);
     } else {
@@ -123,7 +119,7 @@ public final class ValueWriter {
 
   /** Whether {@link RdbWriter#beginKey} supports a value. */
   public static boolean canWalk(Value value) {
-    return value instanceof QueueValue
+    return value instanceof IncrementalValue
         || (value.elementTable() != null
             && (value instanceof HashValue
                 || value instanceof SetValue
@@ -143,8 +139,8 @@ public final class ValueWriter {
       walk = sortedSet.walk((member, score) -> writeScored(member, score, out));
     } else if (value instanceof HashValue hash) {
       walk = walk(hash, out);
-    } else if (value instanceof QueueValue queue) {
-      walk = QueueEncoder.walk(queue, out);
+    } else if (value instanceof ModuleValue module) {
+      walk = ModuleEncoder.walk(module, out);
     } else {
       walk = null;
     }

@@ -1,16 +1,12 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ReplyMap;
-import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.function.Supplier;
 
 /**
  * Replies with a map of a queue's options, the number of jobs in each state, counters since its
@@ -22,14 +18,10 @@ import io.miniredis.server.value.bytes.Slice;
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
  */
 final class QInfo implements Command {
-  private final Config config;
-  private final ClusterMode cluster;
-  private final Persistence persistence;
+  private final Supplier<String> crashLoss;
 
-  QInfo(Config config, ClusterMode cluster, Persistence persistence) {
-    this.config = config;
-    this.cluster = cluster;
-    this.persistence = persistence;
+  QInfo(Supplier<String> crashLoss) {
+    this.crashLoss = crashLoss;
   }
 
   static final CommandSpec Q_INFO =
@@ -59,21 +51,8 @@ final class QInfo implements Command {
     if (queue.pauseEnd() != 0) {
       reply.put("resumes-in", Math.max(0, queue.pauseEnd() - call.monotonicMillis().now()));
     }
-    reply.put("crash-loses", crashLoses());
+    reply.put("crash-loses", crashLoss.get());
     QueueInfoReply.groups(reply, queue);
     reply.end();
-  }
-
-  private String crashLoses() {
-    if (cluster.hasLog()) {
-      return cluster.hasLogOnDisk() ? "nothing" : "everything";
-    }
-    if (persistence.hasWholeAppendOnlyFile()) {
-      boolean syncs =
-          config.get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
-              && !config.get(Settings.NO_APPENDFSYNC_ON_REWRITE);
-      return syncs ? "nothing" : "since-fsync";
-    }
-    return config.get(Settings.SAVE).isEmpty() ? "everything" : "since-snapshot";
   }
 }

@@ -2,7 +2,6 @@ package io.miniredis.server.queue.command;
 
 import static io.miniredis.server.engine.CommandDefinition.command;
 
-import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import java.util.List;
@@ -11,8 +10,7 @@ import java.util.List;
 public final class QueueCommands {
   private QueueCommands() {}
 
-  public static List<CommandDefinition> all(ServerParts server) {
-    Engine engine = server.engine();
+  public static List<CommandDefinition> all(Engine engine) {
     PersistenceWarning warning = new PersistenceWarning(engine.config());
     return List.of(
         command(QAlter.Q_ALTER, new QAlter()),
@@ -28,7 +26,7 @@ public final class QueueCommands {
         command(QGather.Q_GATHER, new QGather(warning)),
         command(QGet.Q_GET, new QGet(engine.clock(), engine.downtime())),
         command(QGroups.Q_GROUPS, new QGroups()),
-        command(QInfo.Q_INFO, new QInfo(engine.config(), server.cluster(), server.persistence())),
+        command(QInfo.Q_INFO, new QInfo(engine::crashLoss)),
         command(QJob.Q_JOB, new QJob()),
         command(QJoin.Q_JOIN, new QJoin()),
         command(QLen.Q_LEN, new QLen()),

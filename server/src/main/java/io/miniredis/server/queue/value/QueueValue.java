@@ -1,10 +1,16 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.Hasher;
+import io.miniredis.server.value.module.IncrementalValue;
+import io.miniredis.server.value.module.ModuleOutput;
+import io.miniredis.server.value.module.ModuleType;
+import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Times are in ticks: milliseconds since the epoch of a monotonic clock.
  */
-public final class QueueValue extends Value {
+public final class QueueValue extends ModuleValue implements IncrementalValue, PinnedValue {
   /** The kinds of blocked clients, for {@link Value#serves}. */
   public static final int GET = 0;
 
@@ -33,6 +39,9 @@ public final class QueueValue extends Value {
           "queue",
           QueueValue.class,
           limits -> new QueueValue(QueueOptions.DEFAULT, new QueueStats(), true));
+
+  public static final ModuleType MODULE_TYPE =
+      new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
   private static final int OBJECT_BYTES = 488; // including options and counters
 
@@ -263,7 +272,7 @@ public final class QueueValue extends Value {
   }
 
   /** The tick of the last delivery to a worker that renews its leases and holds some; else 0. */
-  public long lastDeliveryToBusyWorker() {
+  long lastDeliveryToBusyWorker() {
     long[] last = {0};
     jobs.forEachConsumer(
         each -> last[0] = each.renews && each.leased > 0 ? Math.max(last[0], each.due) : last[0]);
@@ -639,9 +648,14 @@ public final class QueueValue extends Value {
     jobs.payload(job, payload);
   }
 
-  /** The last number used as an id. */
+  @Override
   public long lastId() {
     return lastId;
+  }
+
+  @Override
+  public void continueIdsAfter(long id) {
+    lastId = Math.max(lastId, id);
   }
 
   /** Sets the last number used as an id. */
@@ -1097,6 +1111,46 @@ public final class QueueValue extends Value {
   @Override
   public boolean isEmpty() {
     return implicit && totals.put == 0 && repeats.isEmpty();
+  }
+
+  @Override
+  public QueueMetrics metrics(int database, byte[] key, long now) {
+    return QueueMetrics.of(database, key, this, now);
+  }
+
+  @Override
+  public String moduleName() {
+    return QueueFormat.MODULE;
+  }
+
+  @Override
+  public int encodingVersion() {
+    return QueueFormat.VERSION;
+  }
+
+  @Override
+  public void write(ModuleOutput out) {
+    show(new QueueEncoder(out, () -> {}));
+  }
+
+  @Override
+  public SnapshotIterator writeInSteps(ModuleOutput out, Runnable atEnd) {
+    return walk(new QueueEncoder(out, atEnd));
+  }
+
+  @Override
+  public void digest(ModuleOutput out) {
+    out.writeUnsigned(QueueHasher.ofWhole(this));
+  }
+
+  @Override
+  public void hash(Hasher out, long seed) {
+    show(new QueueHasher(out, seed));
+  }
+
+  @Override
+  public SnapshotIterator hashInSteps(Hasher out, long seed) {
+    return walk(new QueueHasher(out, seed));
   }
 
   private int flags() {

@@ -1,5 +1,6 @@
 package io.miniredis.server.value.module;
 
+import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 
 /**
@@ -35,6 +36,9 @@ public interface ModuleInput {
 
   /** Reads a string into a new array. */
   byte[] readString() throws IOException;
+
+  /** Points {@code into} at a string, which is valid until the next read. */
+  Slice readString(Slice into) throws IOException;
 
   /** Reads a field of any kind: a Long, Float, Double or byte[]. */
   Object readAny() throws IOException;

@@ -32,4 +32,9 @@ public interface ModuleOutput {
   default void writeString(String text) {
     writeString(Slice.of(text));
   }
+
+  /** Writes a string without an attempt to compress it. */
+  default void writeUncompressed(Slice bytes) {
+    writeString(bytes);
+  }
 }

@@ -5,10 +5,7 @@ import io.miniredis.server.value.ValueType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A value of a module type. The name of its {@linkplain #type type} identifies it in RDB data: nine
- * letters, digits, hyphens or underscores, such as {@code ReJSON-RL}.
- */
+/** A value of a module type. */
 public abstract class ModuleValue extends Value {
   /** Returns a type that has no empty value, since its values need parameters. */
   protected static <T extends ModuleValue> ValueType<T> typeOf(String name, Class<T> valueClass) {
@@ -20,6 +17,14 @@ public abstract class ModuleValue extends Value {
         });
   }
 
+  /**
+   * The name that identifies the type in RDB data: nine letters, digits, hyphens or underscores,
+   * such as {@code ReJSON-RL}.
+   */
+  public String moduleName() {
+    return type().name();
+  }
+
   /** The version of the layout that {@link #write} uses, from 0 to 1023. */
   public abstract int encodingVersion();
 
@@ -29,6 +34,12 @@ public abstract class ModuleValue extends Value {
   /** Writes the content for DEBUG DIGEST. Values with equal content must write the same. */
   public void digest(ModuleOutput out) {
     write(out);
+  }
+
+  /** Adds the content for CLUSTER VERIFY, as records that begin with a seed. */
+  public void hash(Hasher out, long seed) {
+    digest(out.begin(seed));
+    out.end();
   }
 
   /** The value that DUMP serializes: this one, or a copy without its links to other keys. */

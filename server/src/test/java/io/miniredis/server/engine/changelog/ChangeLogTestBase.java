@@ -17,10 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
  * Base class for tests of the change log. After each test, a replay of the log must restore the
  * same data.
  */
-abstract class ChangeLogTestBase {
-  final LocalEngine local = new LocalEngine();
-  final LocalEngine.Client client = local.client();
-  final ByteArrayOutputStream log = new ByteArrayOutputStream();
+public abstract class ChangeLogTestBase {
+  protected final LocalEngine local = new LocalEngine();
+  protected final LocalEngine.Client client = local.client();
+  protected final ByteArrayOutputStream log = new ByteArrayOutputStream();
   int missed;
 
   @BeforeEach
@@ -45,7 +45,7 @@ abstract class ChangeLogTestBase {
     local.close();
   }
 
-  void assertThatAReplayHasTheSameData() throws Exception {
+  protected void assertThatAReplayHasTheSameData() throws Exception {
     String digest = client.send("DEBUG DIGEST");
     assertThat(digest).matches("\\+[0-9a-f]{40}");
     LocalEngine again = new LocalEngine();
@@ -55,7 +55,7 @@ abstract class ChangeLogTestBase {
     again.close();
   }
 
-  static void replay(LocalEngine into, byte[] bytes) throws Exception {
+  public static void replay(LocalEngine into, byte[] bytes) throws Exception {
     CommandReplay replay = new CommandReplay(into.engine);
     CommandDecoder decoder = new CommandDecoder();
     List<String> errors = new ArrayList<>();
@@ -86,7 +86,7 @@ abstract class ChangeLogTestBase {
   }
 
   /** The log so far, one command a line. */
-  List<String> commands() throws Exception {
+  protected List<String> commands() throws Exception {
     byte[] bytes = log.toByteArray();
     CommandDecoder decoder = new CommandDecoder();
     List<String> commands = new ArrayList<>();
@@ -105,7 +105,7 @@ abstract class ChangeLogTestBase {
   }
 
   /** Runs commands, and returns the commands that they append to the log. */
-  List<String> logged(String... sent) throws Exception {
+  protected List<String> logged(String... sent) throws Exception {
     int before = commands().size();
     for (String command : sent) {
       assertThat(client.send(command)).as(command).doesNotStartWith("-");

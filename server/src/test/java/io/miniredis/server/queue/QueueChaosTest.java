@@ -1,7 +1,8 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.LocalEngine.Client;
 import java.time.Duration;
 import java.util.ArrayList;

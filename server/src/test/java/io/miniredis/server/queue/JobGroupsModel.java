@@ -1,4 +1,4 @@
-package io.miniredis.server.engine.changelog;
+package io.miniredis.server.queue;
 
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueOrder;

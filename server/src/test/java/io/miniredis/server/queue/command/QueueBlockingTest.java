@@ -1,4 +1,4 @@
-package io.miniredis.server.engine.blocking;
+package io.miniredis.server.queue.command;
 
 import static io.miniredis.testkit.ReplyText.delivery;
 import static io.miniredis.testkit.ReplyText.jobs;

@@ -1,9 +1,10 @@
-package io.miniredis.server.engine.changelog;
+package io.miniredis.server.queue;
 
 import static io.miniredis.testkit.ReplyText.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.changelog.ChangeLogTestBase;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

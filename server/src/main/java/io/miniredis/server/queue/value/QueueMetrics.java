@@ -1,14 +1,13 @@
-package io.miniredis.server.engine.keyspace;
+package io.miniredis.server.queue.value;
 
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueStats;
-import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.PinnedValue;
 
 /**
  * The metrics of a queue for monitoring: jobs by state, and counters since its creation.
  *
  * @param oldestMillis how long the first of the waiting jobs could have been taken, or 0
- * @param lastDeliveryToBusyWorker see {@link QueueValue#lastDeliveryToBusyWorker}
+ * @param busySince the tick of the last delivery to a worker that renews its leases and holds some,
+ *     or 0
  */
 public record QueueMetrics(
     int database,
@@ -25,13 +24,13 @@ public record QueueMetrics(
     long expired,
     long died,
     long stale,
-    long lastDeliveryToBusyWorker) {
-  static QueueMetrics of(int database, KeyEntry entry, long now) {
-    QueueValue queue = (QueueValue) entry.value;
+    long busySince)
+    implements PinnedValue.Metrics {
+  static QueueMetrics of(int database, byte[] key, QueueValue queue, long now) {
     QueueStats totals = queue.totals();
     return new QueueMetrics(
         database,
-        entry.key(),
+        key,
         queue.count(JobState.READY),
         Math.max(0, now - queue.readySince()),
         queue.count(JobState.DELAYED),
@@ -45,6 +44,11 @@ public record QueueMetrics(
         totals.dead(),
         totals.stale(),
         queue.lastDeliveryToBusyWorker());
+  }
+
+  @Override
+  public String type() {
+    return QueueValue.TYPE.name();
   }
 
   /** The sums of two queues, with the database and key of this one. */
@@ -64,6 +68,6 @@ public record QueueMetrics(
         expired + other.expired,
         died + other.died,
         stale + other.stale,
-        Math.max(lastDeliveryToBusyWorker, other.lastDeliveryToBusyWorker));
+        Math.max(busySince, other.busySince));
   }
 }

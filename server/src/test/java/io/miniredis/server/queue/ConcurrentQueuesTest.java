@@ -1,4 +1,4 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,16 +1,8 @@
-package io.miniredis.server.persistence.rdb;
+package io.miniredis.server.queue.value;
 
 import io.miniredis.backport.MoreMath;
-import io.miniredis.server.queue.value.JobAttribute;
-import io.miniredis.server.queue.value.QueueEntry;
-import io.miniredis.server.queue.value.QueueJob;
-import io.miniredis.server.queue.value.QueueOption;
-import io.miniredis.server.queue.value.QueueOptions;
-import io.miniredis.server.queue.value.QueueValue;
-import io.miniredis.server.queue.value.QueueVisitor;
-import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.SnapshotIterator;
+import io.miniredis.server.value.module.ModuleOutput;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes queues. */
@@ -20,22 +12,13 @@ final class QueueEncoder implements QueueVisitor {
    */
   private static final int MIN_LENGTH_TO_COMPRESS = 256;
 
-  private final RdbOutput out;
+  private final ModuleOutput out;
+  private final Runnable atEnd;
   private final Slice text = new Slice();
 
-  private QueueEncoder(RdbOutput out) {
+  QueueEncoder(ModuleOutput out, Runnable atEnd) {
     this.out = out;
-  }
-
-  static void write(QueueValue queue, RdbOutput out) {
-    out.writeLength(QueueFormat.ID);
-    queue.show(new QueueEncoder(out));
-  }
-
-  /** Begins to write a queue in steps. */
-  static SnapshotIterator walk(QueueValue queue, RdbOutput out) {
-    out.writeLength(QueueFormat.ID);
-    return queue.walk(new QueueEncoder(out));
+    this.atEnd = atEnd;
   }
 
   @Override
@@ -128,12 +111,11 @@ final class QueueEncoder implements QueueVisitor {
 
   @Override
   public void end() {
-    out.writeLength(QueueFormat.END);
+    atEnd.run();
   }
 
   private void number(long n) {
-    out.writeLength(QueueFormat.UNSIGNED);
-    out.writeLength(n);
+    out.writeUnsigned(n);
   }
 
   /** A time next to a restored extreme one may have left the range that the decoder accepts. */
@@ -142,18 +124,15 @@ final class QueueEncoder implements QueueVisitor {
   }
 
   private void string(Slice text) {
-    out.writeLength(QueueFormat.STRING);
     out.writeString(text);
   }
 
   private void payload(Slice payload) {
     if (payload.length() >= MIN_LENGTH_TO_COMPRESS) {
       string(payload);
-      return;
+    } else {
+      out.writeUncompressed(payload);
     }
-    out.writeLength(QueueFormat.STRING);
-    out.writeLength(payload.length());
-    out.writeBytes(payload.array(), payload.offset(), payload.length());
   }
 
   private void text(String latin1) {

@@ -1,16 +1,13 @@
-package io.miniredis.server.persistence.rdb;
+package io.miniredis.server.queue.value;
 
 /**
  * The encoding of a queue. Redis has no queues, so they are values of a module type: a Redis server
- * rejects them with the module's name. Every number and string in a module value has an opcode in
- * front; here each item of a queue begins with a number that identifies its kind.
+ * rejects them with the module's name. Each item of a queue begins with a number that identifies
+ * its kind.
  */
 final class QueueFormat {
-  static final long ID = ModuleData.id("miniqueue", 1);
-
-  static final int UNSIGNED = 2;
-  static final int STRING = 5;
-  static final int END = 0;
+  static final String MODULE = "miniqueue";
+  static final int VERSION = 1;
 
   /** The kinds of items. */
   static final int QUEUE = 1;

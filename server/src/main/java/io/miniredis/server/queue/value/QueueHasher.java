@@ -1,12 +1,7 @@
-package io.miniredis.server.persistence.digest;
+package io.miniredis.server.queue.value;
 
-import io.miniredis.server.queue.value.JobAttribute;
-import io.miniredis.server.queue.value.QueueEntry;
-import io.miniredis.server.queue.value.QueueJob;
-import io.miniredis.server.queue.value.QueueOptions;
-import io.miniredis.server.queue.value.QueueVisitor;
-import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.Hasher;
 
 /**
  * Hashes the options, jobs, paused groups and repeating jobs of a queue. It leaves out what a
@@ -27,6 +22,18 @@ final class QueueHasher implements QueueVisitor {
   QueueHasher(Hasher out, long seed) {
     this.out = out;
     this.seed = seed;
+  }
+
+  /** The hash for DEBUG DIGEST, which adds the order of the ready and the dead jobs. */
+  static long ofWhole(QueueValue queue) {
+    Hasher out = new Hasher(false);
+    queue.show(new QueueHasher(out, 0));
+    Slice id = new Slice();
+    out.begin(0);
+    queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, job -> out.add(job.id(id)));
+    queue.forEach(JobState.DEAD, 0, Integer.MAX_VALUE, job -> out.add(job.id(id)));
+    out.end();
+    return out.takeSum();
   }
 
   @Override

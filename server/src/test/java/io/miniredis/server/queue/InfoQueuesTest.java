@@ -1,8 +1,9 @@
-package io.miniredis.server.command.server;
+package io.miniredis.server.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.miniredis.server.command.server.UnlockedInfo;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;

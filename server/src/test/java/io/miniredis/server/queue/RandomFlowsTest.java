@@ -1,7 +1,8 @@
-package io.miniredis.server.engine.changelog;
+package io.miniredis.server.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.changelog.ChangeLogTestBase;
 import io.miniredis.server.testing.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;

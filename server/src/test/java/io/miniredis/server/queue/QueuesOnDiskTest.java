@@ -1,4 +1,4 @@
-package io.miniredis.server.persistence;
+package io.miniredis.server.queue;
 
 import static io.miniredis.testkit.ReplyText.delivery;
 import static io.miniredis.testkit.ReplyText.jobs;

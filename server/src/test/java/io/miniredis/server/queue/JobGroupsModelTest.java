@@ -1,9 +1,11 @@
-package io.miniredis.server.engine.changelog;
+package io.miniredis.server.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.engine.changelog.JobGroupsModel.Job;
+import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.changelog.ChangeLogTestBase;
+import io.miniredis.server.queue.JobGroupsModel.Job;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.testing.SeededRandom;

@@ -1,54 +1,46 @@
-package io.miniredis.server.persistence.rdb;
+package io.miniredis.server.queue.value;
 
-import io.miniredis.server.queue.value.CronExpression;
-import io.miniredis.server.queue.value.JobAttribute;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueBuilder;
-import io.miniredis.server.queue.value.QueueEntry;
-import io.miniredis.server.queue.value.QueueOption;
-import io.miniredis.server.queue.value.QueueOptions;
-import io.miniredis.server.queue.value.QueueStats;
-import io.miniredis.server.queue.value.QueueValue;
-import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.ModuleInput;
 import java.io.IOException;
 
 /** Decodes queues. */
 final class QueueDecoder {
 
-  private final RdbInput in;
+  private static final int END = 0;
+
+  private final ModuleInput in;
 
   private final Slice text = new Slice();
 
-  private QueueDecoder(RdbInput in) {
+  private QueueDecoder(ModuleInput in) {
     this.in = in;
   }
 
-  /** Decodes a queue, after its module id. */
-  static QueueValue read(RdbInput in) throws IOException {
+  /** Decodes a queue. */
+  static QueueValue read(ModuleInput in) throws IOException {
+    in.requireVersion(QueueFormat.VERSION, QueueFormat.VERSION);
     QueueBuilder queue = new QueueBuilder();
     QueueDecoder decoder = new QueueDecoder(in);
-    long offset = in.offset();
     try {
       int item = decoder.readQueue(queue);
-      while (item != QueueFormat.END) {
+      while (item != END) {
         decoder.readItem(queue, item);
         item = decoder.nextItem();
       }
     } catch (IllegalArgumentException e) {
-      throw in.corrupt("a queue from offset " + offset + " on in which " + e.getMessage());
+      throw in.corrupt("a queue in which " + e.getMessage());
     }
     return queue.build();
   }
 
-  /** Reads the kind of the next item; {@link QueueFormat#END} if there is none. */
+  /** Reads the kind of the next item; {@link #END} if there is none. */
   private int nextItem() throws IOException {
-    long code = in.readLength();
-    if (code == QueueFormat.END) {
-      return QueueFormat.END;
+    if (!in.hasMore()) {
+      return END;
     }
-    long item = code == QueueFormat.UNSIGNED ? in.readLength() : 0;
-    if (item <= QueueFormat.END || item > Byte.MAX_VALUE) {
+    long item = number();
+    if (item <= END || item > Byte.MAX_VALUE) {
       throw in.corrupt("an unknown item of a queue");
     }
     return (int) item;
@@ -127,10 +119,7 @@ final class QueueDecoder {
   }
 
   private long number() throws IOException {
-    if (in.readLength() != QueueFormat.UNSIGNED) {
-      throw in.corrupt("a queue with a missing number");
-    }
-    return in.readLength();
+    return in.readUnsigned();
   }
 
   private long within(long most) throws IOException {
@@ -147,19 +136,11 @@ final class QueueDecoder {
 
   /** Reads a string, valid until the next one is read. */
   private Slice string() throws IOException {
-    expectString();
     return in.readString(text);
   }
 
   private Slice copy() throws IOException {
-    expectString();
     text.clear();
-    return Slice.of(in.readStringToKeep());
-  }
-
-  private void expectString() throws IOException {
-    if (in.readLength() != QueueFormat.STRING) {
-      throw in.corrupt("a queue with a missing string");
-    }
+    return Slice.of(in.readString());
   }
 }

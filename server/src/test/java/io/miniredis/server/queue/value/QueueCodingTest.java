@@ -1,11 +1,14 @@
-package io.miniredis.server.persistence.rdb;
+package io.miniredis.server.queue.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.queue.value.QueueSamples;
-import io.miniredis.server.queue.value.QueueText;
-import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.persistence.rdb.ModuleDecoder;
+import io.miniredis.server.persistence.rdb.RdbException;
+import io.miniredis.server.persistence.rdb.RdbInput;
+import io.miniredis.server.persistence.rdb.RdbOutput;
+import io.miniredis.server.persistence.rdb.ValueReader;
+import io.miniredis.server.persistence.rdb.ValueWriter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
@@ -17,11 +20,13 @@ import org.junit.jupiter.api.Test;
 
 /** Decoding restores encoded queues. */
 class QueueCodingTest {
+  private static final int MODULE = 7;
+
   private final RdbOutput out = new RdbOutput(true);
 
   private static @Nullable Value read(byte[] bytes, int length) throws IOException {
     return new ValueReader(new ValueLimits())
-        .read(RdbType.MODULE, new RdbInput(bytes, 0, length), new Slice());
+        .read(MODULE, new RdbInput(bytes, 0, length), new Slice());
   }
 
   private byte[] write(QueueValue queue) {
@@ -47,11 +52,11 @@ class QueueCodingTest {
   }
 
   @Test
-  void theModuleIdContainsTheName() {
-    assertThat(ModuleData.name(QueueFormat.ID)).isEqualTo("miniqueue");
-    assertThat(
-            ValueWriter.type(new QueueValue(io.miniredis.server.queue.value.QueueOptions.DEFAULT)))
-        .isEqualTo(7);
+  void theModuleIdContainsTheName() throws IOException {
+    byte[] bytes = write(new QueueValue(QueueOptions.DEFAULT));
+    RdbInput in = new RdbInput(bytes, 0, bytes.length);
+    assertThat(new ModuleDecoder(in, in.readLength()).name()).isEqualTo("miniqueue");
+    assertThat(ValueWriter.type(new QueueValue(QueueOptions.DEFAULT))).isEqualTo(MODULE);
   }
 
   @Test

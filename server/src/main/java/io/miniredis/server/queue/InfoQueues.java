@@ -1,12 +1,13 @@
-package io.miniredis.server.command.server;
+package io.miniredis.server.queue;
 
-import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.keyspace.QueueMetrics;
+import io.miniredis.server.queue.value.QueueMetrics;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -19,21 +20,21 @@ final class InfoQueues {
   private InfoQueues() {}
 
   /**
-   * Writes the section. Safe for use by any thread.
+   * The lines of the section.
    *
    * @param isVisible whether a key may be named; other queues count in the last line only
    */
-  static void write(InfoText text, Engine engine, Predicate<byte[]> isVisible) {
-    List<QueueMetrics> queues = engine.queueMetrics();
+  static Map<String, String> lines(List<QueueMetrics> queues, Predicate<byte[]> isVisible) {
     queues.sort(
         Comparator.comparingInt(QueueMetrics::database)
             .thenComparing(QueueMetrics::key, Arrays::compareUnsigned));
-    text.section("Queues").put("queues", queues.size());
+    Map<String, String> lines = new LinkedHashMap<>();
+    lines.put("queues", Integer.toString(queues.size()));
     int listed = 0;
     QueueMetrics rest = null;
     for (QueueMetrics queue : queues) {
       if (listed < MAX_LISTED && isVisible.test(queue.key())) {
-        text.put(
+        lines.put(
             "queue" + listed++,
             "db=" + queue.database() + line(queue) + ",key=" + name(queue.key()));
       } else {
@@ -41,8 +42,9 @@ final class InfoQueues {
       }
     }
     if (rest != null) {
-      text.put("queue_others", "db=*" + line(rest) + ",key=*");
+      lines.put("queue_others", "db=*" + line(rest) + ",key=*");
     }
+    return lines;
   }
 
   private static String line(QueueMetrics queue) {

@@ -1,9 +1,8 @@
-package io.miniredis.server.persistence.digest;
+package io.miniredis.server.value.module;
 
 import io.miniredis.server.value.bytes.ByteSource;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.bytes.Xxh3;
-import io.miniredis.server.value.module.ModuleOutput;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +10,7 @@ import java.util.List;
  * Sums the hashes of records. The fields of a record count in their order, the records in any. The
  * result is the same in every process. Not thread-safe.
  */
-final class Hasher implements ModuleOutput {
+public final class Hasher implements ModuleOutput {
   private static final int BLOCK_BYTES = 1024;
 
   /** A long string whose hash is still to be added. */
@@ -31,12 +30,12 @@ final class Hasher implements ModuleOutput {
    * @param defers whether long strings are immutable, so that {@link #takeSum} can hash them later,
    *     without a lock
    */
-  Hasher(boolean defers) {
+  public Hasher(boolean defers) {
     this.defers = defers;
   }
 
   /** A bijection in each argument, with the finalizer of SplitMix64. */
-  static long mix(long state, long word) {
+  public static long mix(long state, long word) {
     long z = (state ^ word) + 0x9e37_79b9_7f4a_7c15L;
     z = (z ^ z >>> 30) * 0xbf58_476d_1ce4_e5b9L;
     z = (z ^ z >>> 27) * 0x94d0_49bb_1331_11ebL;
@@ -44,19 +43,19 @@ final class Hasher implements ModuleOutput {
   }
 
   /** Begins a record that belongs to another one, whose {@link #end} has returned the seed. */
-  Hasher begin(long seed) {
+  public Hasher begin(long seed) {
     state = seed;
     return this;
   }
 
-  Hasher add(long number) {
+  public Hasher add(long number) {
     state = mix(state, number);
     work += Long.BYTES;
     return this;
   }
 
   /** A long string is a summand of its own, which is the same whenever it is hashed. */
-  Hasher add(Slice bytes) {
+  public Hasher add(Slice bytes) {
     if (bytes.length() < Slice.LARGE) {
       work += bytes.length();
       return add(Xxh3.hash(bytes));
@@ -74,23 +73,23 @@ final class Hasher implements ModuleOutput {
   }
 
   /** Ends a record, and returns its hash. */
-  long end() {
+  public long end() {
     sum += state;
     return state;
   }
 
   /** The bytes that were added since {@link #takeSum}, about. */
-  long work() {
+  public long work() {
     return work;
   }
 
   /** The bytes of long strings that this object refers to. Any thread may ask. */
-  long deferredBytes() {
+  public long deferredBytes() {
     return deferredBytes;
   }
 
   /** Moves the result so far to a hasher that has none. An open record stays open. */
-  void transferTo(Hasher other) {
+  public void transferTo(Hasher other) {
     other.sum = sum;
     other.deferred.addAll(deferred);
     other.deferredBytes = deferredBytes;
@@ -98,7 +97,7 @@ final class Hasher implements ModuleOutput {
   }
 
   /** Returns the sum of the records since the last call. */
-  long takeSum() {
+  public long takeSum() {
     long all = sum;
     for (int i = 0; i < deferred.size(); i++) {
       all += mix(deferred.get(i).state, Xxh3.hash(deferred.get(i).bytes));

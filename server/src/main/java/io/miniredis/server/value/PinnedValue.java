@@ -1,0 +1,31 @@
+package io.miniredis.server.value;
+
+/**
+ * A {@link Value} that is never evicted. The keyspace keeps an index of these, so that monitoring
+ * finds them without a scan. Redis has no such type, so only a Mini-Redis replica can hold one.
+ */
+public interface PinnedValue {
+  /** The figures of one value at one moment. Immutable, and read without a lock. */
+  interface Metrics {
+    int database();
+
+    byte[] key();
+
+    /** The name of the value's type. */
+    String type();
+
+    /** The last tick at which the value has handed work to a client that is still busy; else 0. */
+    long busySince();
+  }
+
+  /**
+   * @param now the tick
+   */
+  Metrics metrics(int database, byte[] key, long now);
+
+  /** The last id that the value has generated. */
+  long lastId();
+
+  /** Makes the ids that the value generates from now on higher than this one. */
+  void continueIdsAfter(long id);
+}
