@@ -164,11 +164,17 @@ class QueueChangeLogTest extends ChangeLogTestBase {
     List<String> commands =
         List.of(
             "Q.CREATE q MAXDELIVERIES 1",
-            "Q.PAUSE q",
-            "Q.RESUME q",
+            "Q.ALTER q LEASE 5",
             "Q.SHUTDOWN q",
             "Q.SHUTDOWN q IMMEDIATE");
     assertThat(logged(commands.toArray(String[]::new))).contains(commands.toArray(String[]::new));
+  }
+
+  @Test
+  void pausesAreOperations() throws Exception {
+    logged("Q.CREATE q");
+    assertThat(logged("Q.PAUSE q", "Q.RESUME q"))
+        .containsExactly("Q.APPLY q PAUSE 0", "Q.APPLY q RESUME 1700000000000");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.QueueConsumer;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
@@ -13,7 +14,7 @@ import io.miniredis.server.value.bytes.Slice;
  * {@code client-} with the id of CLIENT LIST. An object reuses its buffer.
  */
 final class ConsumerName {
-  static final int MAX_LENGTH = 512;
+  private static final int MAX_LENGTH = QueueConsumer.MAX_NAME_LENGTH;
   private static final String UNNAMED = "client-";
 
   private final byte[] bytes = new byte[MAX_LENGTH];

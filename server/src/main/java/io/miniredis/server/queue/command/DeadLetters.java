@@ -3,11 +3,15 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +30,6 @@ final class DeadLetters {
    * @param leaseEnded whether the last delivery failed because its lease ended
    */
   static void deadLetter(Call call, QueueValue queue, QueueJob job, boolean leaseEnded) {
-    queue.fail(job, leaseEnded);
     byte[] key = queue.deadLetterKey();
     if (key.length > 0
         && !queue.holdsGroupIfDead(job)
@@ -34,51 +37,37 @@ final class DeadLetters {
       Call other = call.linked(key);
       QueueValue target = target(other);
       if (target != null && target != queue) {
-        Slice id = job.id(new Slice());
-        QueueJob letter = copy(other, target, job, id, job.payload(new Slice()), job.priority());
-        boolean keepsId = letter.id(new Slice()).contentEquals(id);
-        JobOrigin origin =
-            new JobOrigin(
-                call.arg(1).toString(),
-                job.deliveries(),
-                job.priority(),
-                keepsId ? "" : id.toString());
-        propagateLetter(other, letter, keepsId);
-        QPutOptions.setAttribute(
-            other, target, letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
+        putLetter(other, target, job, call.arg(1).toString());
         History.finish(call, 1, queue, job, JobOutcome.MOVED);
-        queue.removeDead(job);
-        QueueOperations.MOVE.write(call, job, leaseEnded);
-        JobReply.notifyResultWaiters(call, job);
+        QueueOperations.MOVE.apply(call, queue, job, leaseEnded);
+        ResultWaiters.wake(call, job);
         other.changed(1, QueueEvents.PUT);
         return;
       }
     }
-    queue.bury(job, call.monotonicMillis().now());
-    QueueOperations.DIE.write(call, job, leaseEnded);
-    JobReply.notifyResultWaiters(call, job);
+    QueueOperations.DIE.apply(call, queue, job, leaseEnded);
+    ResultWaiters.wake(call, job);
   }
 
-  private static void propagateLetter(Call call, QueueJob letter, boolean keepsId) {
-    (keepsId ? QueueOperations.PUTID : QueueOperations.PUT).write(call, letter, 0);
-    byte[] error = letter.error();
+  /** Copies a job to another queue: with its id, or if that has such a job, with a new one. */
+  private static void putLetter(Call call, QueueValue target, QueueJob job, String from) {
+    Slice id = job.id(new Slice());
+    boolean keepsId = target.find(id) == null;
+    Slice payload = job.payload(new Slice());
+    long now = call.monotonicMillis().now();
+    QueueJob letter =
+        QueueOperations.PUT.apply(
+            call, target, keepsId ? id : null, payload, job.putAt(), 0, job.priority(), now);
+    byte[] error = job.error();
     if (error != null) {
-      QueueOperations.ERROR.write(call, letter, Slice.of(error));
+      QueueOperations.ERROR.apply(call, target, letter, Slice.of(error));
     }
-    Slice group = letter.group(new Slice());
-    if (group != null) {
-      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.GROUP, group);
-    }
-    byte[] headers = letter.headers();
-    if (headers != null) {
-      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.HEADERS, Slice.of(headers));
-    }
-    if (!letter.limits().isEmpty()) {
-      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.LIMITS, letter.limits().text());
-    }
-    letter
-        .flow()
-        .show((name, value) -> QueueOperations.ATTRIBUTE.write(call, 1, letter, name, value));
+    job.showPortable(
+        (name, value) -> QueueOperations.ATTRIBUTE.apply(call, 1, target, letter, name, value));
+    JobOrigin origin =
+        new JobOrigin(from, job.countedDeliveries(), job.priority(), keepsId ? "" : id.toString());
+    QueueOperations.ATTRIBUTE.apply(
+        call, 1, target, letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
   }
 
   /**
@@ -137,8 +126,7 @@ final class DeadLetters {
     int n = 0;
     for (QueueJob job = queue.surplus(now); job != null && n < max; job = queue.surplus(now)) {
       History.finish(call, 1, queue, job, JobOutcome.DISCARDED);
-      queue.discard(job);
-      QueueOperations.DISCARD.write(call, 1, job);
+      QueueOperations.DISCARD.apply(call, 1, queue, job);
       call.changed(1, QueueEvents.DISCARD);
       n++;
     }
@@ -150,48 +138,18 @@ final class DeadLetters {
    * that queue is shut down, or its key has another type.
    */
   static boolean sendBack(
-      Call call, QueueValue letters, QueueJob letter, JobOrigin origin, Slice payload) {
+      Call call, QueueValue letters, QueueJob letter, JobOrigin origin, @Nullable Slice payload) {
     Call other = call.linked(origin.key());
     QueueValue target = target(other);
     if (target == null || target == letters) {
       return false;
     }
-    Slice id = origin.idOf(letter);
-    if (target.find(id) != null) {
-      QueueOperations.LASTID.write(other, target.lastId());
-    }
-    QueueJob job = copy(other, target, letter, id, payload, origin.priority());
-    if (job.hasFlow()) {
-      target.flows().retry(job);
-      target.flows().report(job);
+    if (CommandOperations.sendBack(call, letters, letter, other, target, payload).hasFlow()) {
       Flows.reportOnly(other, target);
     }
     other.changed(1, QueueEvents.PUT);
-    letters.sendBack(letter);
-    JobReply.notifyResultWaiters(call, letter);
+    ResultWaiters.wake(call, letter);
     return true;
-  }
-
-  /** Copies a job to another queue: with an id, or if that has such a job, with a new one. */
-  private static QueueJob copy(
-      Call other, QueueValue target, QueueJob job, Slice id, Slice payload, long priority) {
-    boolean free = target.find(id) == null;
-    long now = other.monotonicMillis().now();
-    QueueJob copy = target.put(free ? id : null, payload, priority, 0, now, job.putAt());
-    target.error(copy, job.error());
-    Slice group = job.group(new Slice());
-    if (group != null) {
-      target.attribute(copy, JobAttribute.GROUP, group);
-    }
-    byte[] headers = job.headers();
-    if (headers != null) {
-      target.attribute(copy, JobAttribute.HEADERS, Slice.of(headers));
-    }
-    if (!job.limits().isEmpty()) {
-      target.attribute(copy, JobAttribute.LIMITS, job.limits().text());
-    }
-    job.flow().show((name, value) -> target.attribute(copy, name, value));
-    return copy;
   }
 
   private static @Nullable QueueValue target(Call other) {

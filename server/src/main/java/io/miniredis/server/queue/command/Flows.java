@@ -1,7 +1,6 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.ChildOutcome;
 import io.miniredis.server.queue.value.JobChildren;
@@ -9,8 +8,10 @@ import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueFlows;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
@@ -55,18 +56,11 @@ final class Flows {
   }
 
   /**
-   * As {@link #settle}, for a command that has removed any number of jobs and logs no effects.
-   * Reports that the timer cannot deliver before a crash make their children {@code lost}.
+   * As {@link #settle}, for a command that has removed any number of jobs. Reports that the timer
+   * cannot deliver before a crash make their children {@code lost}.
    */
   static void settleAfterPurge(Call call, QueueValue queue) {
     if (queue.hasFlowWork()) {
-      if (call.propagation().isPropagated()) {
-        Effects itself = call.propagation().effect(call.spec().name());
-        for (int i = 1; i < call.argc(); i++) {
-          itself.add(call.arg(i)); // before a parent of this queue becomes ready
-        }
-        itself.end();
-      }
       work(call, 1, queue, AT_ONCE, AT_ONCE);
     }
   }
@@ -87,7 +81,7 @@ final class Flows {
       return 0;
     }
     int n = report(call, key, queue.flows(), maxReports);
-    return n + cancelOrphans(call, key, queue.flows(), maxOrphans);
+    return n + cancelOrphans(call, key, queue, maxOrphans);
   }
 
   // ---- from children to parents
@@ -178,15 +172,14 @@ final class Flows {
       int index,
       ChildOutcome outcome,
       byte @Nullable [] value) {
-    boolean wakes =
-        queue.flows().settle(parent, index, outcome, value, call.monotonicMillis().now());
-    QueueOperations.CHILD.write(call, parent, index, outcome, value);
+    boolean wakes = QueueOperations.CHILD.apply(call, queue, parent, index, outcome, value);
     call.changed(1, wakes ? QueueEvents.READY : QueueEvents.STEP);
   }
 
   // ---- from parents to children
 
-  private static int cancelOrphans(Call call, int key, QueueFlows flows, int max) {
+  private static int cancelOrphans(Call call, int key, QueueValue queue, int max) {
+    QueueFlows flows = queue.flows();
     int[] left = {max};
     QueueFlows.Orphans next = flows.nextOrphans();
     while (next != null && left[0] > 0 && call.hasLocked(next.children().queue())) {
@@ -196,8 +189,7 @@ final class Flows {
           orphans.children().queue(), other -> left[0] = cancel(other, from, orphans, left[0]));
       if (left[0] > 0) {
         left[0]--;
-        flows.forgetOrphans(orphans.children().token());
-        QueueOperations.DISOWN.write(call, key, orphans.children().token());
+        QueueOperations.DISOWN.apply(call, key, queue, orphans.children().token());
         call.changed(key, QueueEvents.STEP);
       }
       next = flows.nextOrphans();
@@ -236,8 +228,7 @@ final class Flows {
     long now = call.monotonicMillis().now();
     JobChildren children = job.flow().open();
     if (children == null || children.unfinished() == 0) {
-      queue.retry(job, now);
-      QueueOperations.WAKE.write(call, 1, job);
+      QueueOperations.WAKE.apply(call, 1, queue, job);
       call.changed(1, QueueEvents.READY);
       return 0;
     }
@@ -292,19 +283,6 @@ final class Flows {
 
   // ---- commands for steps
 
-  /**
-   * The job at argument 2 whose delivery is named at an argument, after the word DELIVERY.
-   *
-   * @throws CommandError NOTLEASED if its consumer cannot end that delivery
-   */
-  static QueueJob held(Call call, QueueValue queue, int delivery) {
-    QueueJob job = QueueArguments.find(call, queue, 2, delivery);
-    if (job == null) {
-      throw QueueArguments.notLeased(call.arg(2).toString());
-    }
-    return job;
-  }
-
   /** Checks that an argument is a number after the word DELIVERY. */
   static void checkDelivery(Call call, int delivery) {
     if (!call.argIs(delivery - 1, "DELIVERY")) {
@@ -329,7 +307,6 @@ final class Flows {
   static boolean releaseIfObsolete(Call call, QueueValue queue, QueueJob job) {
     boolean isObsolete = job.successor() != null || queue.isEmptied();
     if (isObsolete) {
-      QueueArguments.resume(call, queue, job);
       QFail.release(call, queue, job, 0);
     }
     return isObsolete;

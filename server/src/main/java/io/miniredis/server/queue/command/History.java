@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.queue.value.JobHistory;
 import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 
@@ -47,6 +48,16 @@ final class History {
     return affordable(call, new Slice().wrap(text.array(), text.offset(), length));
   }
 
+  /** Removes about {@code max} expired entries at most. Returns the work done. */
+  static int sweep(Call call, QueueValue queue, long now, int max) {
+    JobHistory history = queue.history();
+    int before = history.size();
+    if (history.hasExpired(now)) {
+      QueueOperations.SWEEP.apply(call, queue, history.sweepTime(now, max));
+    }
+    return Math.min(max, before - history.size());
+  }
+
   /**
    * Evicts a part of the history if the server is nearly full.
    *
@@ -79,8 +90,7 @@ final class History {
     if (!history.hasDispensableResults() || !call.memory().isNearLimit()) {
       return false;
     }
-    history.evictResults(addedBytes + STEP_BYTES);
-    QueueOperations.KEEPRESULTS.write(call, history.results());
+    QueueOperations.KEEPRESULTS.apply(call, queue, history.resultsWithout(addedBytes + STEP_BYTES));
     return true;
   }
 
@@ -96,8 +106,8 @@ final class History {
     if (history.dispensableTokens() == 0 || !call.memory().isNearLimit()) {
       return false;
     }
-    history.keepTokens(history.tokens() - Math.min(STEP_TOKENS, history.dispensableTokens()));
-    QueueOperations.KEEPTOKENS.write(call, history.tokens());
+    int evicted = Math.min(STEP_TOKENS, history.dispensableTokens());
+    QueueOperations.KEEPTOKENS.apply(call, queue, history.tokens() - evicted);
     return true;
   }
 
@@ -109,8 +119,7 @@ final class History {
   static void finish(Call call, int key, QueueValue queue, QueueJob job, JobOutcome outcome) {
     if (isKept(call, queue) && queue.find(job.id(new Slice())) == job) {
       long now = call.monotonicMillis().now();
-      queue.finish(job, outcome, now);
-      QueueOperations.FINISH.write(call, key, job, now, outcome);
+      QueueOperations.FINISH.apply(call, key, queue, job, now, outcome);
     }
   }
 
@@ -118,8 +127,7 @@ final class History {
   static void failedAttempt(Call call, QueueValue queue, QueueJob job, Slice error) {
     if (isKept(call, queue)) {
       long now = call.monotonicMillis().now();
-      queue.failedAttempt(job, now, error);
-      QueueOperations.ATTEMPT.write(call, job, now, error);
+      QueueOperations.ATTEMPT.apply(call, queue, job, now, error);
     }
   }
 
@@ -127,8 +135,7 @@ final class History {
   static void evictFinished(Call call, QueueValue queue, int count) {
     Slice id = queue.oldestFinished();
     for (int i = 0; i < count && id != null; i++, id = queue.oldestFinished()) {
-      QueueOperations.FORGET.write(call, id);
-      queue.forgetFinished(id);
+      QueueOperations.FORGET.apply(call, queue, id);
     }
   }
 }

@@ -25,24 +25,6 @@ final class JobReply {
   private JobReply() {}
 
   /**
-   * Wakes the clients that wait for this job, which has made progress or is done, dead or removed.
-   */
-  static void notifyResultWaiters(Call call, QueueJob job) {
-    notifyResultWaiters(call, 1, job);
-  }
-
-  /** As {@link #notifyResultWaiters(Call, QueueJob)}, for the queue at an argument. */
-  static void notifyResultWaiters(Call call, int key, QueueJob job) {
-    if (hasResultWaiters(call, key)) {
-      call.block().changedPart(key, job.id(call.scratch()).toBytes());
-    }
-  }
-
-  static boolean hasResultWaiters(Call call, int key) {
-    return call.block().partsAreWaitedFor(key, QueueValue.TYPE);
-  }
-
-  /**
    * Writes a job as a map: id, state, payload, deliveries, priority, when it was put (milliseconds
    * since the epoch), in how many milliseconds it becomes ready or its lease ends (-1 if neither),
    * and the last error or nil. A job of a group also has group; if it is ready, the waits-for and

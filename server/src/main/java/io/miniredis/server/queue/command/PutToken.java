@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
@@ -136,13 +137,12 @@ final class PutToken {
     receipt.putLong(id).putInt(1);
   }
 
-  /** Keeps and propagates the receipt. */
+  /** Keeps the receipt. */
   void keep(Call call, QueueValue queue, long now) {
     if (arg != 0) {
       int offset = receipt.arrayOffset();
       text.wrap(receipt.array(), offset, receipt.position());
-      queue.history().token(call.arg(arg), text, now + KEPT_MILLIS);
-      QueueOperations.TOKEN.write(call, call.arg(arg), text, now + KEPT_MILLIS);
+      QueueOperations.TOKEN.apply(call, queue, call.arg(arg), text, now + KEPT_MILLIS);
       History.afterToken(call, queue);
     }
     text.clear();

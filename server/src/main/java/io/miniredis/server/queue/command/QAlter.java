@@ -5,6 +5,8 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueOptions;
 import io.miniredis.server.queue.value.QueueValue;
 
@@ -30,7 +32,7 @@ final class QAlter implements Command {
   public void execute(Call call) {
     QueueValue queue = QueueArguments.existing(call);
     QueueOptions wanted = QueueArguments.options(call, call.argc(), queue.options());
-    queue.options(QueueArguments.permitted(call, queue.options(), wanted));
+    CommandOperations.alter(call, queue, QueueArguments.permitted(call, queue.options(), wanted));
     call.reply().simple("OK");
     call.changed(1, QueueEvents.ALTER);
   }

@@ -6,6 +6,9 @@ import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.OperationReader;
+import io.miniredis.server.queue.value.QueueOperation;
+import io.miniredis.server.queue.value.QueueOperations;
 
 /**
  * Replays a change of a queue, and replies OK: for the append-only file and replicas, not for
@@ -31,7 +34,7 @@ final class QApply implements Command {
     QueueOperation operation = QueueOperations.named(call.arg(2));
     if (operation == null) {
       throw CommandError.of(
-          "ERR Q.APPLY has no operation " + QueueArguments.shortened(call.arg(2)));
+          "ERR Q.APPLY has no operation " + OperationReader.shortened(call.arg(2)));
     }
     call.reusable(OperationReader.class, OperationReader::new).replay(call, operation);
     call.reply().simple("OK");

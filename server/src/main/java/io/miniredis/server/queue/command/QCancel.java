@@ -4,8 +4,11 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 
 /**
  * Removes jobs in any state, and replies with their number. Their ids are free again, also in a
@@ -43,8 +46,7 @@ final class QCancel implements Command {
   /** Cancels a job of the queue at argument 1. The caller announces the change. */
   static void cancel(Call call, QueueValue queue, QueueJob job) {
     History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
-    queue.cancel(job);
-    QueueOperations.CANCEL.write(call, 1, job);
-    JobReply.notifyResultWaiters(call, job);
+    QueueOperations.CANCEL.apply(call, 1, queue, job);
+    ResultWaiters.wake(call, job);
   }
 }

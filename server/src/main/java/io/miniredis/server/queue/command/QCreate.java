@@ -6,6 +6,8 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueOption;
 import io.miniredis.server.queue.value.QueueOptions;
 import io.miniredis.server.queue.value.QueueValue;
@@ -61,13 +63,14 @@ final class QCreate implements Command {
       QueueArguments.checkNotClosed(queue);
     }
     if (queue == null) {
-      call.put(1, new QueueValue(QueueArguments.permitted(call, QueueOptions.DEFAULT, options)));
+      CommandOperations.create(
+          call, null, QueueArguments.permitted(call, QueueOptions.DEFAULT, options));
       warning.queueCreated(call);
       call.changed(1, QueueEvents.CREATE);
     } else if (queue.isImplicit()) {
       QueueOptions wanted = ifMissing ? queue.options().withDefaultsFrom(options) : options;
-      queue.options(QueueArguments.permitted(call, queue.options(), wanted));
-      queue.create();
+      CommandOperations.create(
+          call, queue, QueueArguments.permitted(call, queue.options(), wanted));
       call.changed(1, QueueEvents.CREATE);
     } else {
       checkEqual(queue.options(), QueueArguments.options(call, end, queue.options()));

@@ -5,10 +5,12 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.FinishedJob;
-import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,21 +103,14 @@ final class QDone implements Command {
    */
   private static void complete(Call call, QueueValue queue, List<QueueJob> jobs, int result) {
     long keptAt = keptAt(call, queue, jobs.size());
-    long resultUntil = result == 0 ? 0 : resultUntil(call, queue);
-    boolean areAwaited = JobReply.hasResultWaiters(call, 1);
-    for (int i = 0; i < jobs.size(); i++) {
-      QueueJob job = jobs.get(i);
-      finish(call, queue, job, keptAt);
-      if (areAwaited) {
-        JobReply.notifyResultWaiters(call, job);
-      }
-      if (result > 0) {
-        queue.result(job.id(call.scratch()), call.arg(result), resultUntil);
+    QueueOperations.DONE.apply(call, queue, keptAt, jobs, result == 0 ? null : call.arg(result));
+    if (ResultWaiters.exist(call, 1)) {
+      for (int i = 0; i < jobs.size(); i++) {
+        ResultWaiters.wake(call, jobs.get(i));
       }
     }
-    (keptAt == 0 ? QueueOperations.DONE : QueueOperations.DONEAT).write(call, keptAt, jobs);
     if (result > 0) {
-      QueueOperations.RESULT.write(call, call.arg(result), resultUntil, jobs);
+      QueueOperations.RESULT.apply(call, queue, call.arg(result), resultUntil(call, queue), jobs);
       History.evictResults(call, queue, (long) jobs.size() * call.length(result));
     }
     jobs.clear();
@@ -151,14 +146,6 @@ final class QDone implements Command {
     }
     History.evictFinished(call, queue, jobs);
     return 0;
-  }
-
-  private static void finish(Call call, QueueValue queue, QueueJob job, long keptAt) {
-    QueueArguments.resume(call, queue, job);
-    if (keptAt != 0) {
-      queue.finish(job, JobOutcome.DONE, keptAt);
-    }
-    queue.done(job);
   }
 
   private static boolean isDone(Call call, QueueValue queue, Slice id, long delivery) {

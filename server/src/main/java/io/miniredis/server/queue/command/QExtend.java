@@ -3,7 +3,9 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 
 /**
@@ -44,13 +46,8 @@ final class QExtend implements Command {
     if (job == null || latest <= now || !queue.hasRoomToLease(job)) {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }
-    queue.resume(job, now);
-    queue.extend(
-        job,
-        Math.min(
-            call.monotonicMillis().endOfAdvance(call.monotonicMillis().after(0)) + millis, latest),
-        now);
-    QueueOperations.EXTEND.write(call, 1, job, job.due());
+    long start = call.monotonicMillis().endOfAdvance(call.monotonicMillis().after(0));
+    QueueOperations.EXTEND.apply(call, 1, queue, job, Math.min(start + millis, latest));
     call.reply().integer(Math.min(millis, latest - now));
     call.changed(1, QueueEvents.EXTEND);
   }

@@ -3,8 +3,11 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
@@ -48,8 +51,7 @@ final class QFail implements Command {
         options.error > 0 ? History.affordableError(call, call.arg(options.error)) : new Slice();
     History.failedAttempt(call, queue, job, error);
     if (options.error > 0) {
-      queue.error(job, error.toBytes());
-      QueueOperations.ERROR.write(call, job, error);
+      QueueOperations.ERROR.apply(call, queue, job, error);
     }
     if (options.dead || queue.isSpent(job)) {
       DeadLetters.deadLetter(call, queue, job, false);
@@ -59,14 +61,12 @@ final class QFail implements Command {
       call.changed(1, QueueEvents.DEAD);
       return;
     }
-    queue.fail(job, false);
     long delay =
         options.delay >= 0
             ? options.delay
-            : queue.options().backoff(job.deliveries(), call.randomness().generator());
-    long now = call.monotonicMillis().now();
-    queue.requeue(job, delay == 0 ? now : call.monotonicMillis().after(delay), now);
-    QueueOperations.FAIL.write(call, 1, job, delay > 0 ? job.due() : 0);
+            : queue.options().backoff(job.countedDeliveries(), call.randomness().generator());
+    long due = delay == 0 ? 0 : call.monotonicMillis().after(delay);
+    QueueOperations.FAIL.apply(call, 1, queue, job, due);
     reply(call, job);
     Flows.settle(call, 1, queue);
     call.changed(1, QueueEvents.FAIL);
@@ -74,12 +74,10 @@ final class QFail implements Command {
 
   /** Undoes the delivery of a leased job, and replies with its state. */
   static void release(Call call, QueueValue queue, QueueJob job, long delay) {
-    queue.release(job);
-    QueueOperations.RELEASE.write(call, 1, job);
+    QueueOperations.RELEASE.apply(call, 1, queue, job);
     if (delay > 0 && !job.hasEnded()) {
       long until = Math.max(call.monotonicMillis().after(delay), job.heldUntil());
-      queue.postpone(job, until, call.monotonicMillis().now());
-      QueueOperations.POSTPONE.write(call, 1, job, until);
+      QueueOperations.POSTPONE.apply(call, 1, queue, job, until);
     }
     reply(call, job);
     Flows.settle(call, 1, queue);
@@ -92,14 +90,14 @@ final class QFail implements Command {
       return;
     }
     QueueJob job = QueueArguments.find(call, queue, 2, options.delivery);
-    if (job != null && !queue.holdsGroupIfDead(job) && (options.dead || queue.isSpentIfHeld(job))) {
+    if (job != null && !queue.holdsGroupIfDead(job) && (options.dead || queue.isSpent(job))) {
       call.permissions().require(Slice.of(queue.deadLetterKey()), false, true);
     }
   }
 
   private static void reply(Call call, QueueJob job) {
     if (job.hasEnded()) {
-      JobReply.notifyResultWaiters(call, job);
+      ResultWaiters.wake(call, job);
       call.reply().simple("dropped");
     } else {
       call.reply().simple(job.state().label());

@@ -9,13 +9,16 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.ChildOutcome;
+import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
@@ -121,7 +124,7 @@ final class QGather implements Command {
     Children wanted = Children.parse(call);
     call.permissions().require(Right.PUT_JOBS, call.arg(INTO));
     QueueValue queue = QueueArguments.existing(call);
-    QueueJob job = Flows.held(call, queue, DELIVERY);
+    QueueJob job = QueueArguments.held(call, queue, 2, DELIVERY);
     JobStep step = job.flow().step(call.arg(NAME));
     long size = step == null ? JobChildren.size(call.length(INTO), wanted.count) : 0;
     Flows.checkStep(call, job, JobStep.Type.GATHER, size);
@@ -141,11 +144,9 @@ final class QGather implements Command {
       JobParent parent = new JobParent(call.arg(1), call.arg(2), token);
       putChildren(call, job, wanted, former, parent, ids);
     }
-    QueueArguments.resume(call, queue, job);
     long check = Flows.nextCheck(call);
-    long now = call.monotonicMillis().now();
-    queue.flows().gather(job, call.arg(NAME), call.arg(INTO), token, ids, check, now);
-    QueueOperations.GATHER.write(call, job, call.arg(NAME), call.arg(INTO), token, ids, check);
+    QueueOperations.GATHER.apply(
+        call, queue, job, call.arg(NAME), call.arg(INTO), token, ids, check);
     call.reply().simple(job.state().label());
     Flows.settle(call, 1, queue);
     call.changed(1, wanted.count > 0 ? QueueEvents.SUSPEND : QueueEvents.STEP);
@@ -215,26 +216,26 @@ final class QGather implements Command {
       }
       QueueJob child = former == null ? null : Flows.child(target, parent.queue(), former, i);
       if (child == null) {
-        child = target.put(null, call.arg(wanted.first + i), priority, 0, now, call.time());
-        QueueOperations.PUT.write(other, child, 0);
+        Slice payload = call.arg(wanted.first + i);
+        child =
+            QueueOperations.PUT.apply(other, target, null, payload, call.time(), 0, priority, now);
         ids[i] = target.lastId();
         if (wanted.group > 0) {
-          QPutOptions.setAttribute(
-              other, target, child, JobAttribute.GROUP, call.arg(wanted.group));
+          QueueOperations.ATTRIBUTE.apply(
+              other, 1, target, child, JobAttribute.GROUP, call.arg(wanted.group));
         }
         if (headers != null) {
-          QPutOptions.setAttribute(other, target, child, JobAttribute.HEADERS, Slice.of(headers));
+          QueueOperations.ATTRIBUTE.apply(
+              other, 1, target, child, JobAttribute.HEADERS, Slice.of(headers));
         }
       } else {
         ids[i] = child.id(call.scratch()).asLong();
         if (child.state() == JobState.DEAD) {
-          target.retry(child, now);
-          QRetry.propagate(other, child, null);
+          CommandOperations.retry(other, target, child, null);
         }
       }
-      target.flows().adopt(child, parent, i);
     }
-    QueueOperations.ADOPT.write(other, parent, ids);
+    QueueOperations.ADOPT.apply(other, target, parent, ids);
     other.changed(1, QueueEvents.PUT);
   }
 
@@ -252,8 +253,7 @@ final class QGather implements Command {
           && QRetry.isIdle(letter)
           && call.arg(1).contentEquals(origin.key())
           && queue.find(origin.idOf(letter)) == null
-          && DeadLetters.sendBack(other, letters, letter, origin, letter.payload(new Slice()))) {
-        QRetry.propagate(other, letter, null);
+          && DeadLetters.sendBack(other, letters, letter, origin, null)) {
         other.changed(1, QueueEvents.RETRY);
       }
     }

@@ -15,13 +15,15 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.queue.value.Delivery;
 import io.miniredis.server.queue.value.JobGroup;
 import io.miniredis.server.queue.value.JobIsolation;
-import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueConsumer;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 
@@ -208,6 +210,7 @@ final class QGet implements Command {
     Slice group = free == 0 ? null : job.group(new Slice());
     if (group != null) {
       QueueOperations.THROTTLE.apply(call, key, queue, group, free);
+      call.changed(key, QueueEvents.THROTTLE);
     }
     return group != null;
   }
@@ -237,16 +240,16 @@ final class QGet implements Command {
     long now = call.monotonicMillis().at(nanos);
     long tick = call.monotonicMillis().after(nanos, 0);
     long until = lease == 0 ? 0 : call.monotonicMillis().endOfAdvance(tick) + lease;
-    QueueConsumer consumer = queue.consumer(options.consumer(call), now);
-    if (options.withLease) {
-      consumer.renews();
-    }
-    boolean kept = lease == 0 && History.isKept(call, queue);
-    OperationWriter logged =
+    Slice consumer = options.consumer(call);
+    Delivery delivery =
         lease == 0
-            ? QueueOperations.TAKEBY.write(call, key, consumer, tick, kept)
-            : QueueOperations.DELIVERTO.write(
-                call, key, consumer, tick, until, queue.nextDelivery(now));
+            ? QueueOperations.TAKEBY.apply(
+                call, key, queue, consumer, tick, History.isKept(call, queue))
+            : QueueOperations.DELIVERTO.apply(
+                call, key, queue, consumer, tick, until, queue.nextDelivery(now), now);
+    if (options.withLease) {
+      delivery.consumerRenews();
+    }
     int n = 0;
     QueueJob exhausting = null;
     for (long checked = call.reply().size();
@@ -259,16 +262,9 @@ final class QGet implements Command {
         checked = call.reply().size();
       }
       QueueJob job = queue.next();
-      logged.id(job);
-      queue.deliver(job, consumer, tick);
-      if (kept) {
-        queue.finish(job, JobOutcome.DONE, tick);
-      }
-      if (lease > 0) {
-        queue.lease(job, until, now);
-      } else {
-        queue.take(job);
-        JobReply.notifyResultWaiters(call, key, job);
+      delivery.add(job);
+      if (lease == 0) {
+        ResultWaiters.wake(call, key, job);
       }
       reply(call, key, job, options, lease);
       if (undo != null) {
@@ -276,8 +272,7 @@ final class QGet implements Command {
       }
       exhausting = exhaustsRate(queue, job, now) ? job : null;
     }
-    call.monotonicMillis().stamp(queue.lastTick());
-    logged.end();
+    delivery.end(call);
     if (exhausting != null) {
       throttle(call, key, queue, exhausting, now); // now, or one get might find a million of them
     }

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
@@ -94,9 +95,7 @@ final class QMPut implements Command {
     Slice id = call.scratch();
     for (int i = 0; i < n; i++) {
       Slice given = options.id == 0 ? null : options.idInBatch(call, i);
-      QueueJob job =
-          target.put(given, call.arg(first + i), options.priority, due, now, call.time());
-      options.finish(call, target, job, due);
+      QueueJob job = options.put(call, target, given, call.arg(first + i), due, now);
       job.id(id);
       call.reply(id);
     }

@@ -4,6 +4,8 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.QueueEvents;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 
@@ -51,15 +53,11 @@ final class QPause {
         call.memory().admitGrowth(group.length());
       }
       QueueOperations.PAUSEGROUP.apply(call, 1, queue, group, until);
-    } else if (until == 0) {
-      queue.pause(true);
-      call.changed(1, QueueEvents.PAUSE);
     } else {
-      queue.pauseUntil(until);
-      QueueOperations.PAUSE.write(call, until);
-      call.changed(1, QueueEvents.PAUSE);
+      QueueOperations.PAUSE.apply(call, queue, until);
     }
     call.reply().simple("OK");
+    call.changed(1, QueueEvents.PAUSE);
   }
 
   static final CommandSpec Q_RESUME =
@@ -76,10 +74,11 @@ final class QPause {
       throw FINAL;
     }
     QueueArguments.checkNotClosed(queue);
+    long now = call.monotonicMillis().now();
     if (group == null) {
-      queue.pause(false);
+      QueueOperations.RESUME.apply(call, queue, now);
     } else {
-      queue.resumeGroup(group);
+      QueueOperations.RESUMEGROUP.apply(call, 1, queue, group, now);
     }
     call.reply().simple("OK");
     call.changed(1, QueueEvents.RESUME);

@@ -7,8 +7,11 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.JobProgress;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
@@ -53,9 +56,8 @@ final class QProgress implements Command {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }
     Slice text = message == 0 ? new Slice() : History.affordable(call, call.arg(message));
-    queue.progress(job, percent, text);
-    QueueOperations.PROGRESS.write(call, job, percent, text);
-    JobReply.notifyResultWaiters(call, job);
+    QueueOperations.PROGRESS.apply(call, queue, job, percent, text);
+    ResultWaiters.wake(call, job);
     call.reply().simple("OK");
     call.changed(1, QueueEvents.PROGRESS);
   }

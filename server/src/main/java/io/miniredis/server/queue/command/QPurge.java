@@ -4,7 +4,9 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 
@@ -43,12 +45,7 @@ final class QPurge implements Command {
       }
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);
-    long n = 0;
-    for (JobState each : JobState.values()) {
-      if (queue != null && (state == null ? each != JobState.LEASED : each == state)) {
-        n += queue.purge(each, group, job -> JobReply.notifyResultWaiters(call, job));
-      }
-    }
+    long n = queue == null ? 0 : CommandOperations.purge(call, queue, state, group);
     call.reply().integer(n);
     if (queue != null && n > 0) {
       Flows.settleAfterPurge(call, queue);

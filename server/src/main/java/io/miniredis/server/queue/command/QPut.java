@@ -6,7 +6,9 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
@@ -102,10 +104,9 @@ final class QPut implements Command {
     QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
     long due = replaced == null ? options.due(call) : options.due(call, replaced);
     Slice keptGroup = replaced == null || options.group > 0 ? null : groupOfSuccessor(replaced);
-    QueueJob job = target.put(id, call.arg(2), options.priority, due, now, call.time());
-    options.finish(call, target, job, due);
+    QueueJob job = options.put(call, target, id, call.arg(2), due, now);
     if (keptGroup != null) {
-      QPutOptions.setAttribute(call, target, job, JobAttribute.GROUP, keptGroup);
+      QueueOperations.ATTRIBUTE.apply(call, 1, target, job, JobAttribute.GROUP, keptGroup);
     }
     options.token.keep(call, target, now);
     call.reply(job.id(call.scratch()));

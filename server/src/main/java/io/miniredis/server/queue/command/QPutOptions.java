@@ -9,6 +9,7 @@ import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobHeaders;
 import io.miniredis.server.queue.value.JobLimits;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
@@ -298,34 +299,30 @@ final class QPutOptions {
     return reset ? due : Math.max(due, replaced.heldUntil());
   }
 
-  /** Propagates a job that was put, and sets its attributes. */
-  void finish(Call call, QueueValue queue, QueueJob job, long due) {
-    (id > 0 ? QueueOperations.PUTID : QueueOperations.PUT).write(call, job, due);
+  /** Puts a job with these options. */
+  QueueJob put(
+      Call call, QueueValue queue, @Nullable Slice jobId, Slice payload, long due, long now) {
+    QueueJob job =
+        QueueOperations.PUT.apply(call, queue, jobId, payload, call.time(), due, priority, now);
     token.add(job);
     if (reset) {
-      setAttribute(call, queue, job, JobAttribute.RESET, new Slice());
+      QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.RESET, new Slice());
     }
     if (group > 0) {
-      setAttribute(call, queue, job, JobAttribute.GROUP, call.arg(group));
+      QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.GROUP, call.arg(group));
     }
     if (headers != null && headers.position() > 0) {
       Slice packed = new Slice().wrap(headers.array(), 0, headers.position());
-      setAttribute(call, queue, job, JobAttribute.HEADERS, packed);
+      QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.HEADERS, packed);
     }
     if (maxDeliveries > 0 || timeLimit > 0) {
-      setAttribute(
-          call, queue, job, JobAttribute.LIMITS, new JobLimits(maxDeliveries, timeLimit).text());
+      QueueOperations.ATTRIBUTE.apply(
+          call, 1, queue, job, JobAttribute.LIMITS, new JobLimits(maxDeliveries, timeLimit).text());
     }
     if (ttl > 0) {
       Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));
-      setAttribute(call, queue, job, JobAttribute.EXPIRY, expiry);
+      QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.EXPIRY, expiry);
     }
-  }
-
-  /** Sets and propagates an attribute of a job of the queue at argument 1. */
-  static void setAttribute(
-      Call call, QueueValue queue, QueueJob job, JobAttribute attribute, Slice value) {
-    queue.attribute(job, attribute, value);
-    QueueOperations.ATTRIBUTE.write(call, 1, job, attribute, value);
+    return job;
   }
 }

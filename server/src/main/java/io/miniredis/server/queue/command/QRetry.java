@@ -3,11 +3,12 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Right;
-import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
@@ -58,7 +59,6 @@ final class QRetry implements Command {
     int n = 0;
     for (QueueJob each : jobs) {
       if (retry(call, queue, each, payload)) {
-        propagate(call, each, payload);
         n++;
       }
     }
@@ -84,18 +84,6 @@ final class QRetry implements Command {
           }
         });
     jobs.addAll(holding);
-  }
-
-  /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */
-  static void propagate(Call call, QueueJob job, @Nullable Slice payload) {
-    if (call.propagation().isPropagated()) {
-      Effects effect =
-          call.propagation()
-              .effect("Q.RETRY")
-              .add(call.arg(1, new Slice()))
-              .add(job.id(new Slice()));
-      (payload == null ? effect : effect.add("PAYLOAD").add(payload)).end();
-    }
   }
 
   private static @Nullable Slice newPayload(Call call) {
@@ -136,16 +124,12 @@ final class QRetry implements Command {
       return false;
     }
     if (origin != null) {
-      return DeadLetters.sendBack(
-          call, queue, job, origin, payload == null ? job.payload(new Slice()) : payload);
+      return DeadLetters.sendBack(call, queue, job, origin, payload);
     }
     if (job.state() == JobState.READY) {
       return false;
     }
-    if (payload != null) {
-      queue.payload(job, payload);
-    }
-    queue.retry(job, call.monotonicMillis().now());
+    CommandOperations.retry(call, queue, job, payload);
     return true;
   }
 }

@@ -4,6 +4,8 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueValue;
 
 /**
@@ -32,7 +34,7 @@ final class QShutdown implements Command {
       throw CommandError.SYNTAX;
     }
     QueueValue queue = QueueArguments.existing(call);
-    queue.shutDown(immediate, job -> JobReply.notifyResultWaiters(call, job));
+    CommandOperations.shutDown(call, queue, immediate);
     call.reply().simple("OK");
     Flows.settleAfterPurge(call, queue);
     call.changed(1, QueueEvents.SHUTDOWN);

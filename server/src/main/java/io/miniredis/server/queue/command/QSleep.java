@@ -5,7 +5,9 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 
 /**
@@ -37,16 +39,14 @@ final class QSleep implements Command {
     long millis = QueueArguments.millis(call, 4, "a sleep", 0);
     Flows.checkDelivery(call, DELIVERY);
     QueueValue queue = QueueArguments.existing(call);
-    QueueJob job = Flows.held(call, queue, DELIVERY);
+    QueueJob job = QueueArguments.held(call, queue, 2, DELIVERY);
     boolean hasSlept = job.flow().step(call.arg(3)) != null;
     Flows.checkStep(call, job, JobStep.Type.SLEEP, hasSlept ? 0 : call.length(4));
     if (hasSlept) {
       call.reply().simple(JobState.LEASED.label());
     } else if (!Flows.releaseIfObsolete(call, queue, job)) {
-      QueueArguments.resume(call, queue, job);
       long until = call.monotonicMillis().after(millis);
-      queue.flows().sleep(job, call.arg(3), millis, until, call.monotonicMillis().now());
-      QueueOperations.SLEEP.write(call, job, call.arg(3), millis, until);
+      QueueOperations.SLEEP.apply(call, queue, job, call.arg(3), millis, until);
       call.reply().simple(JobState.SUSPENDED.label());
       Flows.settle(call, 1, queue);
       call.changed(1, QueueEvents.SUSPEND);

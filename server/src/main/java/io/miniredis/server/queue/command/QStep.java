@@ -4,7 +4,9 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 
 /**
@@ -34,10 +36,9 @@ final class QStep implements Command {
   public void execute(Call call) {
     Flows.checkDelivery(call, DELIVERY);
     QueueValue queue = QueueArguments.existing(call);
-    QueueJob job = Flows.held(call, queue, DELIVERY);
+    QueueJob job = QueueArguments.held(call, queue, 2, DELIVERY);
     Flows.checkStep(call, job, JobStep.Type.VALUE, call.length(VALUE));
-    queue.flows().store(job, call.arg(3), call.arg(VALUE));
-    QueueOperations.STEP.write(call, job, call.arg(3), call.arg(VALUE));
+    QueueOperations.STEP.apply(call, queue, job, call.arg(3), call.arg(VALUE));
     call.reply().simple("OK");
     call.changed(1, QueueEvents.STEP);
   }

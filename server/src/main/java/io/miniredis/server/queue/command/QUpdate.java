@@ -7,7 +7,9 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
@@ -72,15 +74,14 @@ final class QUpdate implements Command {
     if (delay >= 0) {
       due = delay == 0 ? 0 : call.monotonicMillis().after(delay);
     }
-    queue.replace(
-        job,
-        payload == 0 ? job.payload(new Slice()) : call.arg(payload),
-        priority == 0 ? job.priority() : call.longArg(priority),
-        due,
-        call.monotonicMillis().now());
-    (payload == 0 ? QueueOperations.RESCHEDULE : QueueOperations.UPDATE).write(call, job);
+    long newPriority = priority == 0 ? job.priority() : call.longArg(priority);
+    if (payload == 0) {
+      QueueOperations.RESCHEDULE.apply(call, queue, job, due, newPriority);
+    } else {
+      QueueOperations.UPDATE.apply(call, queue, job, call.arg(payload), due, newPriority);
+    }
     if (reset) {
-      QPutOptions.setAttribute(call, queue, job, JobAttribute.RESET, new Slice());
+      QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.RESET, new Slice());
     }
     call.reply().integer(1);
     call.changed(1, QueueEvents.UPDATE);

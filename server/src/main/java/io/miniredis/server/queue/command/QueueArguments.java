@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOption;
 import io.miniredis.server.queue.value.QueueOptions;
@@ -21,7 +22,6 @@ final class QueueArguments {
   private static final int MAX_ID_LENGTH = 512;
 
   private static final int MAX_LIST_LENGTH = 4096;
-  private static final int MAX_WORD_LENGTH = 32;
 
   private QueueArguments() {}
 
@@ -76,14 +76,7 @@ final class QueueArguments {
 
   /** The error for an option that is unknown, lacks its value, or contradicts an earlier one. */
   static CommandError unexpected(Slice word) {
-    return CommandError.of("ERR syntax error at " + shortened(word));
-  }
-
-  /** The start of an argument, for an error message. */
-  static String shortened(Slice word) {
-    return new Slice()
-        .wrap(word.array(), word.offset(), Math.min(word.length(), MAX_WORD_LENGTH))
-        .toString();
+    return CommandError.of("ERR syntax error at " + OperationReader.shortened(word));
   }
 
   /** A number in a range. */
@@ -217,26 +210,18 @@ final class QueueArguments {
     return held ? job : null;
   }
 
-  /** As {@link #find}, but leases the job again if it is late, and throws NOTLEASED for null. */
+  /** As {@link #find}, but throws NOTLEASED for null. */
   static QueueJob held(Call call, QueueValue queue, int id, int delivery) {
     QueueJob job = find(call, queue, id, delivery);
     if (job == null) {
       throw notLeased(call.arg(id).toString());
     }
-    resume(call, queue, job);
     return job;
   }
 
   /** The tick from which the time limit of a job's delivery counts. */
   static long timeLimitStart(Call call, QueueJob job) {
     return call.monotonicMillis().endOfAdvance(job.deliveredAt());
-  }
-
-  /** Leases a job again whose consumer is late. */
-  static void resume(Call call, QueueValue queue, QueueJob job) {
-    if (job.state() != JobState.LEASED) {
-      queue.resume(job, call.monotonicMillis().now());
-    }
   }
 
   static CommandError notLeased(String ids) {

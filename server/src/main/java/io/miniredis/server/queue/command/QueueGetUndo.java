@@ -4,7 +4,9 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.DeliveryUndo;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.Slice;
@@ -67,20 +69,26 @@ final class QueueGetUndo implements DeliveryUndo {
     if (given.delivery == 0) {
       Slice payload = given.payload;
       QueueJob restored =
-          queue.restoreTaken(id, payload, given.before, given.priority, given.put, given.group);
-      QueueOperations.UNTAKE.write(
-          call, given.key, id, payload, given.put, given.before, given.priority, given.group);
+          QueueOperations.UNTAKE.apply(
+              call,
+              given.key,
+              queue,
+              id,
+              payload,
+              given.put,
+              given.before,
+              given.priority,
+              given.group);
       if (restored != null && given.headers != null) {
         Slice headers = Slice.of(given.headers);
-        queue.attribute(restored, JobAttribute.HEADERS, headers);
-        QueueOperations.ATTRIBUTE.write(call, given.key, restored, JobAttribute.HEADERS, headers);
+        QueueOperations.ATTRIBUTE.apply(
+            call, given.key, queue, restored, JobAttribute.HEADERS, headers);
       }
       return;
     }
     QueueJob job = queue.find(id);
     if (job != null && job.state() == JobState.LEASED && job.delivery() == given.delivery) {
-      queue.release(job);
-      QueueOperations.RELEASE.write(call, given.key, job);
+      QueueOperations.RELEASE.apply(call, given.key, queue, job);
     }
   }
 }

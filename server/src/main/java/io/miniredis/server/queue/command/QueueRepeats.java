@@ -4,7 +4,9 @@ import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.CronExpression;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.queue.value.QueueValue;
@@ -72,7 +74,9 @@ final class QueueRepeats {
     if (old == null
         || !old.schedule().equals(schedule)
         || !old.payload(call.scratch()).contentEquals(payload)) {
-      repeat(call, queue, payload, schedule);
+      RepeatScheduler.start(
+          call, queue, name, payload, schedule, old == null ? null : old.pending());
+      call.changed(1, QueueEvents.REPEAT);
     }
     call.reply().simple("OK");
   }
@@ -116,13 +120,6 @@ final class QueueRepeats {
       }
     }
     return new RepeatSchedule(every, cron, runsMissed, group, priority);
-  }
-
-  private static void repeat(Call call, QueueValue queue, Slice payload, RepeatSchedule schedule) {
-    RepeatingJob repeat = queue.repeats().put(call.arg(2), payload, schedule);
-    RepeatScheduler.schedule(call, queue, repeat, RepeatScheduler.next(call, repeat));
-    QueueOperations.REPEAT.write(call, repeat);
-    call.changed(1, QueueEvents.REPEAT);
   }
 
   static final CommandSpec Q_REPEATS =
@@ -209,7 +206,7 @@ final class QueueRepeats {
       call.memory().reserveEffects(bytes);
       job = RepeatScheduler.put(call, queue, repeat);
 
-      QueueOperations.NEXT.write(call, repeat);
+      RepeatScheduler.schedule(call, queue, repeat, repeat.at(), job);
       call.changed(1, QueueEvents.PUT);
     } else if (job.awaitsRetry()) {
       QueueTimedWork.endDelay(call, queue, job);
@@ -239,7 +236,7 @@ final class QueueRepeats {
       call.reply().integer(0);
       return;
     }
-    queue.repeats().end(repeat);
+    CommandOperations.unrepeat(call, queue, repeat);
     call.reply().integer(1);
     call.changed(1, QueueEvents.UNREPEAT);
   }

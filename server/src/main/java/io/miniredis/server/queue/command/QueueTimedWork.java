@@ -9,10 +9,13 @@ import io.miniredis.server.queue.value.GroupHold;
 import io.miniredis.server.queue.value.JobExpiry;
 import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueNode;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.RepeatingJob;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
@@ -55,15 +58,12 @@ final class QueueTimedWork implements TimedWork {
       return 1;
     }
     if (queue.pauseEnd() != 0 && queue.pauseEnd() <= now) {
-      queue.pause(false);
-      QueueOperations.RESUME.write(call, now);
+      QueueOperations.RESUME.apply(call, queue, now);
       call.changed(1, QueueEvents.RESUME);
     }
     relaxLimits(call, queue, now);
-    if (queue.history().hasExpired(now)) {
-      QueueOperations.SWEEP.write(call, now); // a replica has no timers
-    }
-    int n = queue.turn(now, max);
+    int n = History.sweep(call, queue, now, max);
+    n += queue.turn(now, max - n);
     n += DeadLetters.discard(call, queue, max - n);
     n += History.makeRoom(call, queue, now, max - n);
     for (; n < max; n++) {
@@ -103,7 +103,7 @@ final class QueueTimedWork implements TimedWork {
     queue.slideRate(now);
     heldBack |= queue.endSpacing(now);
     if (heldBack && queue.canGet()) {
-      QueueOperations.SLIDE.write(call, now);
+      QueueOperations.SLIDE.apply(call, queue, now);
       call.changed(1, QueueEvents.READY);
     }
   }
@@ -112,9 +112,11 @@ final class QueueTimedWork implements TimedWork {
     Slice name = hold.group().name(new Slice());
     if (hold.isPauseOver(now)) {
       QueueOperations.RESUMEGROUP.apply(call, 1, queue, name, now);
+      call.changed(1, QueueEvents.RESUME);
     }
     if (hold.isThrottleOver(now)) {
       QueueOperations.UNTHROTTLE.apply(call, 1, queue, name, now);
+      call.changed(1, QueueEvents.READY);
     }
   }
 
@@ -133,8 +135,7 @@ final class QueueTimedWork implements TimedWork {
     }
     long earliest = downtime.earliestEnd(job.deliveredAt(), queue.options().lease());
     if (earliest > now) {
-      queue.extend(job, earliest, now);
-      QueueOperations.EXTEND.write(call, 1, job, job.due());
+      QueueOperations.EXTEND.apply(call, 1, queue, job, earliest);
       call.changed(1, QueueEvents.EXTEND);
       return;
     }
@@ -142,8 +143,7 @@ final class QueueTimedWork implements TimedWork {
     Slice reason = exceeded ? TIME_LIMIT : LEASE_EXPIRED;
     History.failedAttempt(call, queue, job, reason);
     if (exceeded || queue.isSpent(job)) {
-      queue.error(job, reason.toBytes());
-      QueueOperations.ERROR.write(call, job, reason);
+      QueueOperations.ERROR.apply(call, queue, job, reason);
     }
     if (queue.isSpent(job)) {
       DeadLetters.deadLetter(call, queue, job, true);
@@ -151,32 +151,29 @@ final class QueueTimedWork implements TimedWork {
       call.changed(1, QueueEvents.DEAD);
       return;
     }
-    queue.fail(job, true);
-    requeue(call, queue, job, now); // without a backoff: the lease was the wait
-    QueueOperations.EXPIRE.write(call, 1, job, 0);
+    QueueOperations.EXPIRE.apply(call, 1, queue, job, 0); // no backoff: the lease was the wait
+    wakeIfDropped(call, job);
     call.changed(1, QueueEvents.EXPIRE);
   }
 
   /** Makes a delayed job ready. */
   static void endDelay(Call call, QueueValue queue, QueueJob job) {
-    requeue(call, queue, job, call.monotonicMillis().now());
-    QueueOperations.READY.write(call, 1, job);
+    QueueOperations.READY.apply(call, 1, queue, job);
+    wakeIfDropped(call, job);
     call.changed(1, QueueEvents.READY);
   }
 
   /** Drops a job whose TTL has expired, from the queue at an argument. */
   static void dropStale(Call call, int key, QueueValue queue, QueueJob job) {
     History.finish(call, key, queue, job, JobOutcome.STALE);
-    queue.dropStale(job);
-    QueueOperations.STALE.write(call, key, job);
-    JobReply.notifyResultWaiters(call, key, job);
+    QueueOperations.STALE.apply(call, key, queue, job);
+    ResultWaiters.wake(call, key, job);
     call.changed(key, QueueEvents.STALE);
   }
 
-  private static void requeue(Call call, QueueValue queue, QueueJob job, long now) {
-    queue.requeue(job, now, now);
+  private static void wakeIfDropped(Call call, QueueJob job) {
     if (job.hasEnded()) {
-      JobReply.notifyResultWaiters(call, job);
+      ResultWaiters.wake(call, job);
     }
   }
 }

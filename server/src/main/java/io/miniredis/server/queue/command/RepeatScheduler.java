@@ -5,11 +5,14 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.queue.value.CronExpression;
 import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.queue.value.RepeatingJob;
 import io.miniredis.server.value.bytes.Slice;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts repeating jobs at their times. Intervals follow the monotonic clock, and cron expressions
@@ -33,9 +36,11 @@ final class RepeatScheduler {
     long now = now(call, repeat);
     long at = repeat.at();
     if (now < at) {
-      schedule(call, queue, repeat, corrected(call, repeat, now));
-      if (repeat.at() != at) {
-        QueueOperations.NEXT.write(call, repeat);
+      long corrected = corrected(call, repeat, now);
+      if (corrected == at) {
+        queue.reschedule(repeat, timer(call, repeat.schedule(), at), call.monotonicMillis().now());
+      } else {
+        schedule(call, queue, repeat, corrected, repeat.pending());
       }
       call.resized(1);
       return;
@@ -46,17 +51,13 @@ final class RepeatScheduler {
     boolean retries = pending != null && pending.awaitsRetry() && !missed;
     long skipped = timesDue(repeat, now) - (put || retries ? 1 : 0);
     if (skipped > 0) {
-      queue.skip(repeat, skipped);
-      QueueOperations.SKIP.write(call, repeat, skipped);
+      QueueOperations.SKIP.apply(call, queue, repeat, skipped);
     }
     if (pending != null && retries) {
       QueueTimedWork.endDelay(call, queue, pending);
     }
-    if (put) {
-      put(call, queue, repeat);
-    }
-    schedule(call, queue, repeat, next(call, repeat));
-    QueueOperations.NEXT.write(call, repeat);
+    QueueJob current = put ? put(call, queue, repeat) : repeat.pending();
+    schedule(call, queue, repeat, next(call, repeat.schedule(), at), current);
     if (put) {
       call.changed(1, QueueEvents.PUT);
     } else {
@@ -83,17 +84,18 @@ final class RepeatScheduler {
         && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()).length());
   }
 
-  /** Puts and propagates the next job of a repeating job. */
+  /** Puts the next job of a repeating job. The caller passes it to {@link #schedule}. */
   static QueueJob put(Call call, QueueValue queue, RepeatingJob repeat) {
     long now = call.monotonicMillis().now();
     RepeatSchedule schedule = repeat.schedule();
+    Slice payload = repeat.payload(new Slice());
     QueueJob job =
-        queue.put(null, repeat.payload(new Slice()), schedule.priority(), 0, now, call.time());
-    QueueOperations.PUT.write(call, job, 0);
+        QueueOperations.PUT.apply(
+            call, queue, null, payload, call.time(), 0, schedule.priority(), now);
     if (!schedule.group().isEmpty()) {
-      QPutOptions.setAttribute(call, queue, job, JobAttribute.GROUP, schedule.groupName());
+      QueueOperations.ATTRIBUTE.apply(
+          call, 1, queue, job, JobAttribute.GROUP, schedule.groupName());
     }
-    queue.repeats().pending(repeat, job);
     return job;
   }
 
@@ -102,15 +104,14 @@ final class RepeatScheduler {
     return repeat.schedule().every() == 0 ? call.time() : call.monotonicMillis().now();
   }
 
-  /** The next time of a repeating job, in milliseconds since the epoch. */
-  static long next(Call call, RepeatingJob repeat) {
-    long every = repeat.schedule().every();
+  /** The time after the last one, which may be 0, in milliseconds since the epoch. */
+  private static long next(Call call, RepeatSchedule schedule, long last) {
+    long every = schedule.every();
     if (every == 0) {
-      CronExpression cron = CronExpression.parse(repeat.schedule().cron());
+      CronExpression cron = CronExpression.parse(schedule.cron());
       return cron == null ? Long.MAX_VALUE : cron.next(call.time());
     }
     long now = call.monotonicMillis().now();
-    long last = repeat.at();
     return last == 0
         ? call.monotonicMillis().after(every)
         : last + (Math.max(0, now - last) / every + 1) * every;
@@ -128,16 +129,34 @@ final class RepeatScheduler {
     return cron == null ? repeat.at() : cron.corrected(repeat.at(), now);
   }
 
-  /** Schedules the timer of a repeating job: at its time, or earlier. */
-  static void schedule(Call call, QueueValue queue, RepeatingJob repeat, long at) {
-    long due = repeat.schedule().every() > 0 ? at : cronTimer(call, at);
+  /** Creates or replaces a repeating job. */
+  static void start(
+      Call call,
+      QueueValue queue,
+      Slice name,
+      Slice payload,
+      RepeatSchedule schedule,
+      @Nullable QueueJob pending) {
+    long at = next(call, schedule, 0);
+    QueueOperations.REPEAT
+        .apply(call, queue, name, payload, schedule, at, pending, timer(call, schedule, at))
+        .foundAt(call.time());
+  }
+
+  /** Sets the next time and the current job of a repeating job. */
+  static void schedule(
+      Call call, QueueValue queue, RepeatingJob repeat, long at, @Nullable QueueJob pending) {
     long foundAt = at == repeat.at() ? repeat.foundAt() : call.time();
-    queue.repeats().next(repeat, at, due, call.monotonicMillis().now());
+    QueueOperations.NEXT.apply(
+        call, queue, repeat, at, pending, timer(call, repeat.schedule(), at));
     repeat.foundAt(foundAt);
   }
 
-  /** The tick of a time of the wall clock, or that of the next check for an adjustment. */
-  private static long cronTimer(Call call, long at) {
+  /** The tick of a time, or that of the next check for an adjustment of the wall clock. */
+  private static long timer(Call call, RepeatSchedule schedule, long at) {
+    if (schedule.every() > 0) {
+      return at;
+    }
     MonotonicMillis ticks = call.monotonicMillis();
     long left = MoreMath.clamp(at - call.time(), 0, Long.MAX_VALUE / 2);
     return Math.min(ticks.after(left), ticks.nextCheck(LOOKED_AFTER));

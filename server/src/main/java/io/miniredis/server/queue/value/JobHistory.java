@@ -4,6 +4,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -86,7 +87,7 @@ public final class JobHistory {
   }
 
   /** Keeps the token of a put until a time, which must not be before those of the others. */
-  public void token(Slice token, Slice receipt, long until) {
+  void token(Slice token, Slice receipt, long until) {
     if (tokens == null) {
       tokens = new RecentIds();
     }
@@ -109,33 +110,27 @@ public final class JobHistory {
   }
 
   /** Evicts the oldest tokens that exceed a count. */
-  public void keepTokens(long count) {
+  void keepTokens(long count) {
     while (tokens != null && tokens.size() > count) {
       tokens.forgetFirst();
     }
-  }
-
-  public int results() {
-    return size(results);
   }
 
   public boolean hasDispensableResults() {
     return size(results) > 1 && entryBytes(results) > MIN_RESULT_BYTES;
   }
 
-  /** Evicts about {@code bytes} of the oldest results, as far as they are dispensable. */
-  public void evictResults(long bytes) {
-    limitResults(Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes));
+  /** The number of results that stay if about {@code bytes} of the dispensable ones are evicted. */
+  public int resultsWithout(long bytes) {
+    return resultsWithin(Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes));
   }
 
-  private void limitResults(long maxBytes) {
-    while (size(results) > 1 && entryBytes(results) > maxBytes) {
-      keepResults(size(results) - 1);
-    }
+  private int resultsWithin(long maxBytes) {
+    return results == null ? 0 : results.newestWithin(maxBytes);
   }
 
   /** Evicts the oldest results that exceed a count. */
-  public void keepResults(long count) {
+  void keepResults(long count) {
     while (results != null && results.size() > count) {
       forget(PackedRecord.key(results.inOrder().after.record, new Slice()));
     }
@@ -144,7 +139,7 @@ public final class JobHistory {
   /** Keeps the facts of a job that is about to leave the queue. */
   void finish(QueueJob job, JobOutcome outcome, long now, long until) {
     RecentIds table = finished();
-    table.expire(now, 2); // no timer does it on a replica
+    table.expire(now, 2);
     long last = table.isEmpty() ? 0 : FinishedJob.order(table.inOrder().before.record);
     long order = Math.max(last + 1, now * QueueJobs.NUMBERS_PER_MILLI);
     table.remember(FinishedJob.pack(job, outcome, now, until, order), until);
@@ -179,7 +174,7 @@ public final class JobHistory {
         entry.due);
   }
 
-  /** A replica has no timer that drops the expired ones, which are the oldest. */
+  /** Leaves out the expired ones that the next sweep drops, which are the oldest. */
   int[] countOutcomes(long now) {
     if (finished == null) {
       return new int[JobOutcome.values().length];
@@ -247,7 +242,7 @@ public final class JobHistory {
     }
     long resultBytes = options.value(QueueOption.RESULTBYTES);
     if (resultBytes > 0) {
-      limitResults(resultBytes);
+      keepResults(resultsWithin(resultBytes));
     }
     long maxBytes = options.value(QueueOption.HISTORYBYTES);
     while (maxBytes > 0
@@ -288,9 +283,26 @@ public final class JobHistory {
     return Math.min(next, Math.min(nextMemoryCheck(), next(finished)));
   }
 
-  /** Whether {@link #expire} would remove an id, a result or a token. */
+  /** The number of ids, results, tokens and finished jobs. */
+  public int size() {
+    return size(ids) + size(results) + size(tokens) + size(finished);
+  }
+
+  /** Whether {@link #expire} would remove anything. */
   public boolean hasExpired(long now) {
-    return hasExpired(ids, now) || hasExpired(results, now) || hasExpired(tokens, now);
+    return hasExpired(ids, now)
+        || hasExpired(results, now)
+        || hasExpired(tokens, now)
+        || hasExpired(finished, now);
+  }
+
+  /** The tick for a sweep that removes about {@code max} entries of each kind at most. */
+  public long sweepTime(long now, int max) {
+    long time = now;
+    for (RecentIds table : Arrays.asList(ids, results, tokens, finished)) {
+      time = table == null ? time : table.expiryOfFirst(max, time);
+    }
+    return time;
   }
 
   private static boolean hasExpired(@Nullable RecentIds table, long now) {
@@ -301,12 +313,9 @@ public final class JobHistory {
     return table == null ? Long.MAX_VALUE : table.next();
   }
 
-  /** Removes expired entries, with a limited amount of work. Returns the work done. */
-  public int expire(long now, int max) {
-    int n = ids == null ? 0 : ids.expire(now, max);
-    n += results == null ? 0 : results.expire(now, max - n);
-    n += tokens == null ? 0 : tokens.expire(now, max - n);
-    return finished == null ? n : n + finished.expire(now, max - n);
+  /** Removes the expired entries. */
+  void expire(long now) {
+    forEachOf(table -> table.expire(now, Integer.MAX_VALUE), ids, results, tokens, finished);
   }
 
   void show(QueueVisitor image) {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a queue from the output of {@link QueueValue#show}. */
-public final class QueueBuilder implements QueueVisitor {
+final class QueueBuilder implements QueueVisitor {
   private static final long NOW = 0; // before any time in the input
 
   private static final Comparator<QueueJob> BY_TIME =
@@ -24,7 +24,7 @@ public final class QueueBuilder implements QueueVisitor {
   private boolean unordered;
   private final int expected;
 
-  public QueueBuilder() {
+  QueueBuilder() {
     this(0);
   }
 
@@ -42,7 +42,7 @@ public final class QueueBuilder implements QueueVisitor {
   }
 
   /** Returns the queue. The builder must not be used afterwards. */
-  public QueueValue build() {
+  QueueValue build() {
     queue.sort();
     if (unordered) {
       timed.sort(BY_TIME);
@@ -83,7 +83,7 @@ public final class QueueBuilder implements QueueVisitor {
    * @throws IllegalArgumentException if the id is a duplicate, and not that of a leased job without
    *     a successor
    */
-  public void job(
+  void job(
       Slice id,
       Slice payload,
       JobState state,
@@ -182,7 +182,7 @@ public final class QueueBuilder implements QueueVisitor {
   public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
     RepeatingJobRegistry repeats = queue.repeats();
     RepeatingJob repeat = repeats.put(name, payload, schedule);
+    repeats.next(repeat, at, null, NOW, NOW); // the wall clock may have been adjusted meanwhile
     repeat.lastId(pending);
-    repeats.next(repeat, at, NOW, NOW); // the wall clock may have been adjusted meanwhile
   }
 }

@@ -5,11 +5,13 @@ import io.miniredis.server.value.table.PackedRecord;
 
 /** A named consumer of a queue. Its record contains the name. */
 public final class QueueConsumer extends QueueNode {
+  public static final int MAX_NAME_LENGTH = 512;
+
   private static final int OBJECT_BYTES = 40 + 40; // with the slice
 
   private final Slice name;
   int leased;
-  boolean renews; // not saved
+  boolean renews; // a worker that renews its leases while it lives; not saved
   boolean listed = true; // a job may outlast its consumer's entry in the table
 
   QueueConsumer(Slice name) {
@@ -30,11 +32,6 @@ public final class QueueConsumer extends QueueNode {
   /** The tick of its last delivery. */
   public long lastDelivery() {
     return due;
-  }
-
-  /** Notes that it is a worker that renews its leases while it lives. */
-  public void renews() {
-    renews = true;
   }
 
   long bytes() {

@@ -112,12 +112,12 @@ public final class QueueFlows {
   // ---- steps
 
   /** Stores the value of a step, which {@link JobFlow#check} has accepted. */
-  public void store(QueueJob job, Slice name, Slice value) {
+  void store(QueueJob job, Slice name, Slice value) {
     put(job, new JobStep(name, JobStep.Type.VALUE, value, null));
   }
 
   /** Stores a sleep, and suspends its leased job until a tick. */
-  public void sleep(QueueJob job, Slice name, long millis, long until, long now) {
+  void sleep(QueueJob job, Slice name, long millis, long until, long now) {
     put(job, new JobStep(name, JobStep.Type.SLEEP, new Slice().number(millis), null));
     jobs.suspend(job, until, now);
   }
@@ -128,8 +128,7 @@ public final class QueueFlows {
    * @param ids of the children to wait for; 0 for those that are done already
    * @param check the tick at which the job first checks that they exist
    */
-  public void gather(
-      QueueJob job, Slice name, Slice queue, long token, long[] ids, long check, long now) {
+  void gather(QueueJob job, Slice name, Slice queue, long token, long[] ids, long check, long now) {
     if (job.flow().step(name) == null) {
       JobChildren children = new JobChildren(queue, ids.length);
       put(job, new JobStep(name, JobStep.Type.GATHER, new Slice(), children));
@@ -148,7 +147,7 @@ public final class QueueFlows {
   }
 
   /** Stores the outcome of a child. Returns whether that has made the parent ready. */
-  public boolean settle(
+  boolean settle(
       QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value, long now) {
     changeOpen(parent, children -> children.set(index, outcome, value));
     boolean wakes = parent.state == JobState.SUSPENDED && !parent.flow().awaitsChildren();
@@ -160,7 +159,7 @@ public final class QueueFlows {
   }
 
   /** Lets the next gather of a job that was dead repeat the children that have failed. */
-  public void retry(QueueJob job) {
+  void retry(QueueJob job) {
     if (job.flow().open() != null) {
       changeOpen(job, JobChildren::retry);
     }
@@ -220,7 +219,7 @@ public final class QueueFlows {
   // ---- children
 
   /** Makes a job the child of another. */
-  public void adopt(QueueJob child, JobParent parent, int index) {
+  void adopt(QueueJob child, JobParent parent, int index) {
     JobFlow flow = flowOf(jobs.beginChange(child));
     flow.parent = parent;
     flow.index = index;
@@ -251,7 +250,7 @@ public final class QueueFlows {
   }
 
   /** Notes a job that has died, or is no longer dead. */
-  public void report(QueueJob job) {
+  void report(QueueJob job) {
     report(job, null);
   }
 
@@ -262,9 +261,9 @@ public final class QueueFlows {
   }
 
   /** Adds the result to the report of the job that has just ended, if that is a child. */
-  void result(Slice id, Slice result) {
+  void result(QueueJob job, Slice result) {
     Report last = reports.peekLast();
-    if (last != null && last.child.id(new Slice()).contentEquals(id)) {
+    if (last != null && last.child == job) {
       last.result = result.toBytes();
     }
   }
@@ -309,7 +308,7 @@ public final class QueueFlows {
   }
 
   /** Notes that the orphans of a token are cancelled. */
-  public void forgetOrphans(long token) {
+  void forgetOrphans(long token) {
     Orphans cancelled = orphans.remove(token);
     orphansBytes -= cancelled == null ? 0 : cancelled.children.bytes();
   }

@@ -4,30 +4,45 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.Hasher;
 
 /**
- * Hashes the options, jobs, paused groups and repeating jobs of a queue. It leaves out what a
- * member keeps or drops by its own clock, and the counters for the next id and delivery, which a
- * replay only has to keep ahead of those in use.
+ * The digest of a queue: a sum over all that a {@link QueueVisitor} receives, so new state counts
+ * without a change here. It reads no clock.
+ *
+ * <p>It leaves out what each server keeps for itself, and a replay does not restore: the last
+ * automatic id, the windows of rate limits, the times at which jobs became ready or died, and the
+ * time at which a parent next checks its children.
  */
 final class QueueHasher implements QueueVisitor {
   private static final int QUEUE = 0;
   private static final int JOB = 1;
   private static final int REPEAT = 2;
-  private static final int GROUP_PAUSE = 3;
+  private static final int ID = 3;
+  private static final int RESULT = 4;
+  private static final int ENTRY = 5;
 
   private final Hasher out;
   private final long seed;
   private final Slice text = new Slice();
+  private final boolean hasHistory;
   private long lastJob;
 
+  /**
+   * Hashes for CLUSTER VERIFY, also in steps. That leaves out the history: a snapshot does not keep
+   * the order of entries that expire together, so members may evict different ones.
+   */
   QueueHasher(Hasher out, long seed) {
-    this.out = out;
-    this.seed = seed;
+    this(out, seed, false);
   }
 
-  /** The hash for DEBUG DIGEST, which adds the order of the ready and the dead jobs. */
+  private QueueHasher(Hasher out, long seed, boolean hasHistory) {
+    this.out = out;
+    this.seed = seed;
+    this.hasHistory = hasHistory;
+  }
+
+  /** The hash for DEBUG DIGEST. It adds the history, and the order of ready and dead jobs. */
   static long ofWhole(QueueValue queue) {
     Hasher out = new Hasher(false);
-    queue.show(new QueueHasher(out, 0));
+    queue.show(new QueueHasher(out, 0, true));
     Slice id = new Slice();
     out.begin(0);
     queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, job -> out.add(job.id(id)));
@@ -40,6 +55,7 @@ final class QueueHasher implements QueueVisitor {
   public void queue(
       QueueOptions options, long lastId, long lastDelivery, int flags, long[] totals) {
     out.begin(seed).add(QUEUE).add(Slice.of(options.toString())).add(flags & ~UNORDERED);
+    out.add(lastDelivery);
     for (long total : totals) {
       out.add(total);
     }
@@ -64,26 +80,40 @@ final class QueueHasher implements QueueVisitor {
 
   @Override
   public void attribute(JobAttribute attribute, Slice value) {
-    out.begin(lastJob).add(attribute.ordinal()).add(value).end();
+    lastJob = out.begin(lastJob).add(attribute.ordinal()).add(value).end();
   }
 
   @Override
   public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
-    out.begin(seed).add(REPEAT).add(name).add(payload).add(at);
+    out.begin(seed).add(REPEAT).add(name).add(payload).add(at).add(pending);
     out.add(schedule.every()).add(Slice.of(schedule.cron())).add(schedule.runsMissed() ? 1 : 0);
     out.add(schedule.groupName()).add(schedule.priority()).end();
   }
 
   @Override
-  public void remembered(Slice id, long until) {}
+  public void remembered(Slice id, long until) {
+    if (hasHistory) {
+      out.begin(seed).add(ID).add(id).add(until).end();
+    }
+  }
 
   @Override
-  public void result(Slice id, Slice result, long until) {}
+  public void result(Slice id, Slice result, long until) {
+    if (hasHistory) {
+      out.begin(seed).add(RESULT).add(id).add(result).add(until).end();
+    }
+  }
 
   @Override
   public void entry(QueueEntry kind, Slice key, Slice value, long time) {
-    if (kind == QueueEntry.GROUP_PAUSE) {
-      out.begin(seed).add(GROUP_PAUSE).add(key).add(time).end();
+    boolean counts =
+        switch (kind) {
+          case RATE, GROUP_RATE -> false;
+          case FINISHED, TOKEN -> hasHistory;
+          default -> true;
+        };
+    if (counts) {
+      out.begin(seed).add(ENTRY).add(kind.ordinal()).add(key).add(value).add(time).end();
     }
   }
 }

@@ -6,6 +6,7 @@ import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +119,11 @@ public class QueueJob extends QueueNode {
   /** The number of deliveries, including the current one. */
   public final int deliveries() {
     return deliveries;
+  }
+
+  /** As {@link #deliveries}, for a held job: a late consumer's counts, also after Q.RETRY. */
+  public final int countedDeliveries() {
+    return state == JobState.LEASED ? deliveries : Math.max(1, deliveries);
   }
 
   /**
@@ -240,6 +246,22 @@ public class QueueJob extends QueueNode {
   public final @Nullable Slice group(Slice into) {
     JobGroup group = group();
     return group == null ? null : group.name(into);
+  }
+
+  /** Visits the attributes that go with the job into a dead-letter queue, and back. */
+  public final void showPortable(BiConsumer<JobAttribute, Slice> visitor) {
+    Slice group = group(new Slice());
+    if (group != null) {
+      visitor.accept(JobAttribute.GROUP, group);
+    }
+    byte[] headers = headers();
+    if (headers != null) {
+      visitor.accept(JobAttribute.HEADERS, Slice.of(headers));
+    }
+    if (!limits().isEmpty()) {
+      visitor.accept(JobAttribute.LIMITS, limits().text());
+    }
+    flow().show(visitor);
   }
 
   /** The queue that it comes from, if it is a dead letter, or null. */

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Putting, taking and ending a job take constant time, or O(log n) in priority queues.
  *
  * <p>Times are in ticks: milliseconds since the epoch of a monotonic clock.
+ *
+ * <p>The methods that change a queue are not public: commands go through {@link QueueOperations},
+ * which log each change. Only what a server keeps for itself, such as its timers, is changed
+ * directly.
  */
 public final class QueueValue extends ModuleValue implements IncrementalValue, PinnedValue {
   /** The kinds of blocked clients, for {@link Value#serves}. */
@@ -65,7 +69,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   private final Slice text = new Slice();
 
   /** Creates a queue that exists even while it is empty. */
-  public QueueValue(QueueOptions options) {
+  QueueValue(QueueOptions options) {
     this(options, new QueueStats(), false);
   }
 
@@ -108,7 +112,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * Changes the options. Another order takes time in proportion to the number of jobs, and other
    * rules for groups to the number of groups.
    */
-  public void options(QueueOptions changed) {
+  void options(QueueOptions changed) {
     boolean reorders = changed.order() != options.order();
     options = changed;
     deadLetterKey = changed.deadLetterKey();
@@ -130,7 +134,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Notes that Q.CREATE has set the options: the queue exists until it is deleted. */
-  public void create() {
+  void create() {
     implicit = false;
   }
 
@@ -248,7 +252,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Delays a job at the wish of its last consumer. It keeps its turn in its group. */
-  public void postpone(QueueJob job, long until, long now) {
+  void postpone(QueueJob job, long until, long now) {
     jobs.unlink(job);
     job.throttled = true;
     jobs.timed(job, JobState.DELAYED, until, now);
@@ -262,7 +266,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Returns the consumer of a name, which gets a job at a tick. */
-  public QueueConsumer consumer(Slice name, long now) {
+  QueueConsumer consumer(Slice name, long now) {
     return jobs.consumers().named(name, now);
   }
 
@@ -279,17 +283,14 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return last[0];
   }
 
-  /** Pauses the queue indefinitely, or resumes it. */
-  public void pause(boolean on) {
-    paused = on;
+  void resume() {
+    paused = false;
     pauseEnd = 0;
   }
 
-  /** Pauses the queue until a tick, unless it is paused for longer already. */
-  public void pauseUntil(long end) {
-    if (!paused || pauseEnd != 0) {
-      pauseEnd = Math.max(pauseEnd, end);
-    }
+  /** Pauses the queue until a tick, or with 0 indefinitely, unless it is paused for longer. */
+  void pauseUntil(long end) {
+    pauseEnd = end == 0 || (paused && pauseEnd == 0) ? 0 : Math.max(pauseEnd, end);
     paused = true;
   }
 
@@ -342,13 +343,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @param end a tick; 0 for no end
    */
-  public void pauseGroup(Slice name, long end) {
+  void pauseGroup(Slice name, long end) {
     JobGroup group = jobs.groups().named(name);
     long former = group.hold == null ? 0 : group.hold.pauseEnd;
     jobs.groups().pause(group, end == 0 ? GroupHold.NO_END : Math.max(former, end));
   }
 
-  public void resumeGroup(Slice name) {
+  void resumeGroup(Slice name) {
     JobGroup group = group(name);
     if (group != null) {
       jobs.groups().pause(group, 0);
@@ -356,7 +357,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Lets a group wait for its rate limit until a tick; 0 ends the wait. */
-  public void throttleGroup(Slice name, long end) {
+  void throttleGroup(Slice name, long end) {
     jobs.groups().throttle(jobs.groups().named(name), end);
   }
 
@@ -423,7 +424,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Counts times of a repeating job at which no job was run. */
-  public void skip(RepeatingJob repeat, long times) {
+  void skip(RepeatingJob repeat, long times) {
     repeats.countSkipped(repeat, times);
     totals.skipped += times;
   }
@@ -535,8 +536,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @return the work done; if it is less than {@code max}, all due jobs are collected
    */
   public int turn(long now, int max) {
-    int n = history.expire(now, max);
-    n += rates == null ? 0 : rates.expire(now, max - n);
+    int n = rates == null ? 0 : rates.expire(now, max);
     return n + jobs.turn(now, max - n);
   }
 
@@ -600,8 +600,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @param due the time in ticks at which the job becomes ready; 0: at once
    * @param millis the wall-clock time
    */
-  public QueueJob put(
-      @Nullable Slice id, Slice payload, long priority, long due, long now, long millis) {
+  QueueJob put(@Nullable Slice id, Slice payload, long priority, long due, long now, long millis) {
     if (id != null && options().dedup() > 0) {
       remember(id, now + options().dedup());
     }
@@ -639,12 +638,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @param due the time in ticks at which the job becomes ready; 0: at once
    */
-  public void replace(QueueJob job, Slice payload, long priority, long due, long now) {
+  void replace(QueueJob job, Slice payload, long priority, long due, long now) {
     jobs.replace(job, payload, priority, due, now);
   }
 
   /** Changes the payload of a job that is not leased. A late consumer can no longer end it. */
-  public void payload(QueueJob job, Slice payload) {
+  void payload(QueueJob job, Slice payload) {
     jobs.payload(job, payload);
   }
 
@@ -659,7 +658,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Sets the last number used as an id. */
-  public void lastId(long id) {
+  void lastId(long id) {
     lastId = id;
   }
 
@@ -689,7 +688,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @param tick the first one that begins after the delivery, or with it
    */
-  public void deliver(QueueJob job, QueueConsumer consumer, long tick) {
+  void deliver(QueueJob job, QueueConsumer consumer, long tick) {
     jobs.beforeChange(job);
     job.consumer = consumer;
     if (job.progress().reports() > 0) {
@@ -700,13 +699,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     }
   }
 
-  /** Leases a ready job until a time. */
-  public void lease(QueueJob job, long until, long now) {
-    lease(job, nextDelivery(now), until, now);
-  }
-
-  /** Leases a ready job again while replaying the effects of {@link #lease}. */
-  public void lease(QueueJob job, long delivery, long until, long now) {
+  /** Leases a ready job until a time, with a number from {@link #nextDelivery}. */
+  void lease(QueueJob job, long delivery, long until, long now) {
     jobs.unlink(job);
     lastDelivery = delivery;
     job.delivery = delivery;
@@ -719,7 +713,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * Leases a job again to the consumer of its last delivery, whose lease had ended. That counts as
    * a failure no longer.
    */
-  public void resume(QueueJob job, long now) {
+  void resume(QueueJob job, long now) {
     if (job.state != JobState.LEASED) {
       totals.expired--;
       List<JobAttempt> attempts = job.attempts();
@@ -732,7 +726,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Takes a ready job and completes it. */
-  public void take(QueueJob job) {
+  void take(QueueJob job) {
     jobs.beforeChange(job);
     job.delivery = 0;
     job.countDeliveries(1);
@@ -770,22 +764,22 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Changes the end of a job's lease. */
-  public void extend(QueueJob job, long until, long now) {
+  void extend(QueueJob job, long until, long now) {
     jobs.unlink(job);
     jobs.timed(job, JobState.LEASED, until, now);
   }
 
-  /** Completes a leased job. */
-  public void done(QueueJob job) {
+  /** Completes a leased job. Its result goes into the report to its parent. */
+  void done(QueueJob job, @Nullable Slice result) {
     totals.done++;
     jobs.remove(job, JobOutcome.DONE);
+    if (result != null && job.hasFlow()) {
+      flows().result(job, result);
+    }
   }
 
   /** Keeps the result of a job that is done until a time, unless a successor has its id now. */
-  public void result(Slice id, Slice result, long until) {
-    if (jobs.flows != null) {
-      jobs.flows.result(id, result);
-    }
+  void result(Slice id, Slice result, long until) {
     if (options().results() > 0 && jobs.find(id) == null) {
       history.result(id, result, until);
       history.limit(options);
@@ -798,7 +792,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Keeps the facts of a job that is about to leave the queue, as long as RESULTS says. */
-  public void finish(QueueJob job, JobOutcome outcome, long now) {
+  void finish(QueueJob job, JobOutcome outcome, long now) {
     history.finish(job, outcome, now, now + options.results());
     history.limit(options);
   }
@@ -839,24 +833,24 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Forgets a finished job, but not its result. */
-  public void forgetFinished(Slice id) {
+  void forgetFinished(Slice id) {
     history.forgetFinished(id);
   }
 
   /** Adds the current delivery of a job, which fails at a tick, to its attempts. */
-  public void failedAttempt(QueueJob job, long now, Slice error) {
+  void failedAttempt(QueueJob job, long now, Slice error) {
     List<JobAttempt> attempts = job.attempts();
     attempts.add(JobAttempt.failed(job, now, error));
     jobs.attempts(job, attempts);
   }
 
   /** Sets the progress of a job. */
-  public void progress(QueueJob job, int percent, Slice message) {
+  void progress(QueueJob job, int percent, Slice message) {
     jobs.progress(job, job.progress().next(percent, message.toString()));
   }
 
   /** Counts a delivery that has failed, or whose lease has ended, which isolates the job. */
-  public void fail(QueueJob job, boolean leaseEnded) {
+  void fail(QueueJob job, boolean leaseEnded) {
     totals.countFailure(leaseEnded);
     jobs.clearExpiry(job);
     jobs.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
@@ -875,7 +869,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Sets the message of a job's last failure; null if there is none. */
-  public void error(QueueJob job, byte @Nullable [] error) {
+  void error(QueueJob job, byte @Nullable [] error) {
     jobs.error(job, error);
   }
 
@@ -884,23 +878,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @throws IllegalArgumentException if the value is invalid
    */
-  public void attribute(QueueJob job, JobAttribute attribute, Slice value) {
+  void attribute(QueueJob job, JobAttribute attribute, Slice value) {
     jobs.attribute(job, attribute, value);
   }
 
-  /** Whether a job has reached the maximum number of deliveries. */
+  /** Whether a held job has reached the maximum number of deliveries. */
   public boolean isSpent(QueueJob job) {
-    return maxDeliveries(job) > 0 && job.deliveries >= maxDeliveries(job);
-  }
-
-  /** As {@link #isSpent} after {@link #resume}, which counts at least one delivery. */
-  public boolean isSpentIfHeld(QueueJob job) {
-    return isSpent(job) || maxDeliveries(job) == 1;
-  }
-
-  /** Returns a job to the end of the queue, now or at a later time. See {@link #drops}. */
-  public void requeue(QueueJob job, long readyAt, long now) {
-    delay(job, readyAt > now ? readyAt : 0, now);
+    return maxDeliveries(job) > 0 && job.countedDeliveries() >= maxDeliveries(job);
   }
 
   /**
@@ -909,7 +893,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @param readyAt 0 for no delay
    */
-  public void delay(QueueJob job, long readyAt, long now) {
+  void delay(QueueJob job, long readyAt, long now) {
     if (!drops(job)) {
       long due = Math.max(readyAt, jobs.absorbSuccessor(job));
       jobs.unlink(job);
@@ -936,7 +920,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * Returns a leased job to the head of the queue without counting the delivery. See {@link
    * #drops}.
    */
-  public void release(QueueJob job) {
+  void release(QueueJob job) {
     jobs.beforeChange(job);
     job.delivery = 0;
     job.countDeliveries(-1);
@@ -958,7 +942,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @param group empty for none
    */
-  public @Nullable QueueJob restoreTaken(
+  @Nullable QueueJob restoreTaken(
       Slice id, Slice payload, int deliveries, long priority, long millis, Slice group) {
     totals.delivered--;
     totals.done--;
@@ -976,7 +960,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Makes a job dead and keeps it; or drops it if it has a successor, which needs the id. */
-  public void bury(QueueJob job, long now) {
+  void bury(QueueJob job, long now) {
     totals.dead++;
     QueueJob successor = job.successor();
     if (successor == null) {
@@ -993,20 +977,20 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Removes a dead letter that goes back to the queue that it comes from. */
-  public void sendBack(QueueJob letter) {
+  void sendBack(QueueJob letter) {
     forgetId(letter);
     jobs.remove(letter, JobOutcome.MOVED);
   }
 
   /** Removes a dead job that moves to the dead-letter queue. */
-  public void removeDead(QueueJob job) {
+  void removeDead(QueueJob job) {
     totals.dead++;
     forgetId(job);
     jobs.remove(job, JobOutcome.MOVED);
   }
 
   /** Removes a job in any state with its successor, and frees the id. */
-  public void cancel(QueueJob job) {
+  void cancel(QueueJob job) {
     jobs.dropSuccessor(job);
     forgetId(job);
     jobs.remove(job, JobOutcome.CANCELLED);
@@ -1020,7 +1004,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Removes a job, or the successor of one, whose TTL has expired. */
-  public void dropStale(QueueJob job) {
+  void dropStale(QueueJob job) {
     totals.stale++;
     QueueJob leased = jobs.find(job.id(text));
     if (leased == null || leased == job) {
@@ -1031,13 +1015,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Deletes a dead job for its age, or since there are too many. */
-  public void discard(QueueJob job) {
+  void discard(QueueJob job) {
     totals.discarded++;
     cancel(job);
   }
 
   /** Makes a dead, delayed or sleeping job ready. The deliveries of a dead one are reset. */
-  public void retry(QueueJob job, long now) {
+  void retry(QueueJob job, long now) {
     jobs.unlink(job);
     if (job.state == JobState.DEAD) {
       job.deliveries = 0;
@@ -1055,7 +1039,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *     done
    * @param visitor receives the dropped jobs
    */
-  public void shutDown(boolean immediately, Consumer<QueueJob> visitor) {
+  void shutDown(boolean immediately, Consumer<QueueJob> visitor) {
     shutDown = true;
     repeats.clear();
     if (immediately) {
@@ -1072,7 +1056,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    *
    * @param group the name of the group whose jobs are removed; null for all jobs
    */
-  public int purge(JobState state, @Nullable Slice group, Consumer<QueueJob> visitor) {
+  int purge(JobState state, @Nullable Slice group, Consumer<QueueJob> visitor) {
     Consumer<QueueJob> removed =
         job -> {
           forgetId(job);

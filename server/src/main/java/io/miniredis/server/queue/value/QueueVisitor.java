@@ -46,7 +46,7 @@ public interface QueueVisitor {
    * A repeating job.
    *
    * @param at the next time, in milliseconds since the epoch
-   * @param pending the id of its current job, or empty
+   * @param pending the id of its last job, or empty
    */
   void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending);
 

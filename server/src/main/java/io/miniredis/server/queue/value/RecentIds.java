@@ -82,6 +82,29 @@ final class RecentIds {
     return bytes - BYTES;
   }
 
+  /** The number of the newest entries that fit into a heap size; at least one, if there is any. */
+  int newestWithin(long maxBytes) {
+    int count = size();
+    long left = entryBytes();
+    for (QueueNode n = inOrder.after; count > 1 && left > maxBytes; n = n.after, count--) {
+      left -= ((Remembered) n).bytes();
+    }
+    return count;
+  }
+
+  /** The time by which the first entries have expired; {@code now} if fewer have by then. */
+  long expiryOfFirst(int count, long now) {
+    long latest = 0;
+    int seen = 0;
+    for (QueueNode n = inOrder.after; n != inOrder && n.due <= now; n = n.after) {
+      latest = Math.max(latest, n.due);
+      if (++seen >= count) {
+        return latest;
+      }
+    }
+    return now;
+  }
+
   /** The head of the list of entries, which are in order of expiry. */
   QueueNode inOrder() {
     return inOrder;

@@ -51,11 +51,8 @@ public final class RepeatingJobRegistry {
     }
   }
 
-  /**
-   * Adds a repeating job, replacing one of the same name, whose current job stays. Must be followed
-   * by {@link #next}.
-   */
-  public RepeatingJob put(Slice name, Slice payload, RepeatSchedule schedule) {
+  /** Adds a repeating job, replacing one of the same name. Must be followed by {@link #next}. */
+  RepeatingJob put(Slice name, Slice payload, RepeatSchedule schedule) {
     RecordTable table = byName;
     if (table == null) {
       table = new RecordTable();
@@ -64,7 +61,6 @@ public final class RepeatingJobRegistry {
     RepeatingJob repeat = new RepeatingJob(jobs, name, payload, schedule);
     RepeatingJob old = find(name);
     if (old != null) {
-      repeat.last(old.pending());
       repeat.skipped = old.skipped;
       remove(old);
     }
@@ -75,7 +71,7 @@ public final class RepeatingJobRegistry {
   }
 
   /** Removes a repeating job, and remembers that it is not wanted. */
-  public void end(RepeatingJob repeat) {
+  void end(RepeatingJob repeat) {
     remove(repeat);
     rememberRemoved(repeat.name(new Slice()));
   }
@@ -135,20 +131,15 @@ public final class RepeatingJobRegistry {
     all.forEach(this::remove);
   }
 
-  /** Sets the current job; null if there is none. */
-  public void pending(RepeatingJob repeat, @Nullable QueueJob job) {
-    beforeChange(repeat);
-    repeat.last(job);
-  }
-
   /**
-   * Sets the next time.
+   * Sets the next time, and the current job if there is one.
    *
    * @param at in milliseconds since the epoch
    * @param due the same time in ticks
    */
-  public void next(RepeatingJob repeat, long at, long due, long now) {
+  void next(RepeatingJob repeat, long at, @Nullable QueueJob pending, long due, long now) {
     beforeChange(repeat);
+    repeat.last(pending);
     repeat.leave();
     repeat.at(at);
     jobs.timed(repeat, due, now);
@@ -163,9 +154,7 @@ public final class RepeatingJobRegistry {
   /** Starts to visit all repeating jobs in steps; null if there are none. */
   @Nullable TableSnapshotIterator walk(QueueVisitor image) {
     showRemoved(image);
-    return byName == null
-        ? null
-        : byName.walk(o -> show((RepeatingJob) o, ((RepeatingJob) o).lastId(), image));
+    return byName == null ? null : byName.walk(o -> show((RepeatingJob) o, image));
   }
 
   void moved() {
@@ -183,20 +172,16 @@ public final class RepeatingJobRegistry {
 
   void show(QueueVisitor image) {
     showRemoved(image);
-    forEach(
-        repeat -> {
-          QueueJob job = repeat.pending();
-          show(repeat, job == null ? new Slice() : job.id(new Slice()), image);
-        });
+    forEach(repeat -> show(repeat, image));
   }
 
-  private static void show(RepeatingJob repeat, Slice pending, QueueVisitor image) {
+  private static void show(RepeatingJob repeat, QueueVisitor image) {
     image.repeat(
         repeat.name(new Slice()),
         repeat.payload(new Slice()),
         repeat.schedule(),
         repeat.at(),
-        pending);
+        repeat.lastId());
     if (repeat.skipped != 0) {
       image.entry(
           QueueEntry.SKIPPED, repeat.name(new Slice()), new Slice().number(repeat.skipped), 0);

@@ -1,4 +1,7 @@
-/** Job queues: states, leases, delays, priorities and repetition. */
+/**
+ * Job queues: their data structures, file format and digest, and the operations that change them.
+ * Only the operations know the engine.
+ */
 @NullMarked
 package io.miniredis.server.queue.value;
 

@@ -2,6 +2,8 @@ package io.miniredis.server.queue.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.queue.value.QueueOperation;
+import io.miniredis.server.queue.value.QueueOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

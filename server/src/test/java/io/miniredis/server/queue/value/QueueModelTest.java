@@ -117,7 +117,7 @@ class QueueModelTest {
       job.deliveries++;
       job.state = JobState.LEASED;
       job.due = now + 1 + random.nextInt(50);
-      queue.lease(taken, job.due, now);
+      queue.lease(taken, queue.nextDelivery(now), job.due, now);
     }
   }
 
@@ -144,7 +144,7 @@ class QueueModelTest {
   }
 
   private void finish(Job job) {
-    queue.done(real(job));
+    queue.done(real(job), null);
     model.remove(job.id);
     done++;
   }
@@ -158,7 +158,7 @@ class QueueModelTest {
       job.state = JobState.DEAD;
     } else {
       long delay = random.nextInt(2) * 5L;
-      queue.requeue(real, now + delay, now);
+      queue.delay(real, delay > 0 ? now + delay : 0, now);
       comeBack(job, delay);
     }
   }
@@ -199,7 +199,7 @@ class QueueModelTest {
       Job job = model.get(real.id(new Slice()).toString());
       assertThat(job).as("seed %s", seed).isNotNull();
       assertThat(job.due).as("seed %s: due", seed).isLessThanOrEqualTo(now);
-      queue.requeue(real, now, now);
+      queue.delay(real, 0, now);
       comeBack(job, 0);
     }
     for (Job job : model.values()) {

@@ -19,13 +19,12 @@ public final class QueueSamples {
       change(queue, "" + i, random, now);
     }
     if (random.nextBoolean()) {
-      queue.pause(true);
+      queue.pauseUntil(0);
       queue.pauseGroup(Slice.of("group0"), now + 90);
       queue.pauseGroup(Slice.of("group3"), 0);
       queue.throttleGroup(Slice.of("group1"), now + 80);
       RepeatingJob repeat = queue.repeats().put(Slice.of("r"), Slice.of("p"), EVERY);
-      queue.repeats().pending(repeat, queue.first());
-      queue.repeats().next(repeat, now + 70, now + 70, now);
+      queue.repeats().next(repeat, now + 70, queue.first(), now + 70, now);
       repeat =
           queue
               .repeats()
@@ -33,7 +32,7 @@ public final class QueueSamples {
                   Slice.of("c"),
                   Slice.of("q"),
                   new RepeatSchedule(0, "@daily", true, "reports", -3));
-      queue.repeats().next(repeat, now + 7000, now + 70, now);
+      queue.repeats().next(repeat, now + 7000, null, now + 70, now);
       queue.skip(repeat, 3);
       queue.repeats().end(queue.repeats().put(Slice.of("gone"), Slice.of("p"), EVERY));
     }
@@ -90,16 +89,16 @@ public final class QueueSamples {
   private static void change(QueueValue queue, QueueJob job, Random random, long now) {
     Slice id = Slice.of(job.id(new Slice()).toBytes());
     queue.deliver(job, queue.consumer(Slice.of("c" + random.nextInt(3)), now), now);
-    queue.lease(job, now + 1 + random.nextInt(9999), now);
+    queue.lease(job, queue.nextDelivery(now), now + 1 + random.nextInt(9999), now);
     switch (random.nextInt(14)) {
       case 0 -> {
         queue.finish(job, JobOutcome.DONE, now);
-        queue.done(job);
+        queue.done(job, null);
         queue.result(id, Slice.of("result"), now + queue.options().results());
       }
       case 1 -> queue.bury(job, now);
       case 2 -> queue.release(job);
-      case 3 -> queue.requeue(job, now + random.nextInt(99), now);
+      case 3 -> queue.delay(job, now + 1 + random.nextInt(99), now);
       case 7 -> queue.progress(job, 50, Slice.of("half of it"));
       case 8 -> queue.failedAttempt(job, now + 3, Slice.of("no"));
       case 4 -> queue.error(job, new byte[] {1, 2, 3});
@@ -110,7 +109,7 @@ public final class QueueSamples {
       }
       case 9 -> {
         queue.fail(job, true);
-        queue.requeue(job, now, now);
+        queue.delay(job, 0, now);
       }
       case 10 -> queue.flows().store(job, Slice.of("step"), Slice.of("value"));
       case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, now);

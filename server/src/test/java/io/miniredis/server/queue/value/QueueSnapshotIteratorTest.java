@@ -50,8 +50,11 @@ class QueueSnapshotIteratorTest {
       case 6 -> queue.purge(JobState.READY, Slice.of("group1"), job -> {});
       case 7 -> queue.resumeGroup(Slice.of("group" + random.nextInt(4)));
       case 8 -> queue.pauseGroup(Slice.of("group" + random.nextInt(4)), 0);
-      case 1 -> queue.repeats().forEach(r -> queue.repeats().next(r, NOW + 5, NOW + 5, NOW));
-      case 2 -> queue.repeats().forEach(r -> queue.repeats().pending(r, queue.first()));
+      case 1 -> queue.repeats().forEach(r -> queue.repeats().next(r, NOW + 5, null, NOW + 5, NOW));
+      case 2 ->
+          queue
+              .repeats()
+              .forEach(r -> queue.repeats().next(r, r.at(), queue.first(), NOW + 5, NOW));
       case 3 -> queue.repeats().put(Slice.of("r"), Slice.of("new"), QueueSamples.EVERY);
       case 4 -> queue.forEach(JobState.DEAD, 0, 1, job -> queue.retry(job, NOW));
       case 5 -> queue.turn(NOW + random.nextInt(500), 100);
@@ -67,7 +70,7 @@ class QueueSnapshotIteratorTest {
       queue.put(null, Slice.of("p" + i), 0, 0, NOW, NOW);
     }
     QueueJob first = queue.next();
-    queue.lease(first, NOW + 9, NOW);
+    queue.lease(first, queue.nextDelivery(NOW), NOW + 9, NOW);
     queue.release(first);
     List<String> before = QueueText.of(queue);
     QueueBuilder image = new QueueBuilder();

@@ -1,8 +1,7 @@
-package io.miniredis.server.queue.command;
+package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Objects;

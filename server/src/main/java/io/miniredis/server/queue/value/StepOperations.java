@@ -1,31 +1,27 @@
-package io.miniredis.server.queue.command;
+package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.queue.command.OperationReader.Jobs;
-import io.miniredis.server.queue.value.ChildOutcome;
-import io.miniredis.server.queue.value.JobChildren;
-import io.miniredis.server.queue.value.JobParent;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.JobStep;
-import io.miniredis.server.queue.value.QueueJob;
-import io.miniredis.server.queue.value.QueueOptions;
+import io.miniredis.server.queue.value.OperationReader.Jobs;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link QueueOperations} for steps. The ids of children are packed as 64-bit numbers in the
  * order of their step, with 0 for one that the operation leaves alone.
  */
-final class StepOperations {
+public final class StepOperations {
   private StepOperations() {}
 
-  static final class Step extends QueueOperation {
+  public static final class Step extends QueueOperation {
     Step() {
       super("STEP id name value", QueueEvents.STEP);
     }
 
-    void write(Call call, QueueJob job, Slice name, Slice value) {
+    public void apply(Call call, QueueValue queue, QueueJob job, Slice name, Slice value) {
+      check(job, Jobs.HELD);
+      queue.flows().store(job, name, value);
       begin(call, 1).id(job).text(name).text(value).end();
     }
 
@@ -34,17 +30,20 @@ final class StepOperations {
       QueueJob job = in.job(Jobs.HELD);
       Slice name = in.text();
       Slice value = in.text();
-      check(in, job, name, JobStep.Type.VALUE);
-      in.queue().flows().store(job, name, value);
+      checkStep(in, job, name, JobStep.Type.VALUE);
+      apply(in.call(), in.queue(), job, name, value);
     }
   }
 
-  static final class Sleep extends QueueOperation {
+  public static final class Sleep extends QueueOperation {
     Sleep() {
       super("SLEEP id name millis until", QueueEvents.SUSPEND);
     }
 
-    void write(Call call, QueueJob job, Slice name, long millis, long until) {
+    public void apply(
+        Call call, QueueValue queue, QueueJob job, Slice name, long millis, long until) {
+      prepare(call, queue, job, Jobs.HELD);
+      queue.flows().sleep(job, name, millis, until, now(call));
       begin(call, 1).id(job).text(name).number(millis).number(until).end();
     }
 
@@ -54,18 +53,23 @@ final class StepOperations {
       Slice name = in.text();
       long millis = in.number(0, QueueOptions.MAX_MILLIS);
       long until = in.time();
-      check(in, job, name, JobStep.Type.SLEEP);
-      QueueArguments.resume(in.call(), in.queue(), job);
-      in.queue().flows().sleep(job, name, millis, until, in.now());
+      checkStep(in, job, name, JobStep.Type.SLEEP);
+      apply(in.call(), in.queue(), job, name, millis, until);
     }
   }
 
-  static final class Adopt extends QueueOperation {
+  public static final class Adopt extends QueueOperation {
     Adopt() {
       super("ADOPT parent-queue parent-id token children", QueueEvents.STEP);
     }
 
-    void write(Call call, JobParent parent, long[] ids) {
+    public void apply(Call call, QueueValue queue, JobParent parent, long[] ids) {
+      Slice id = new Slice();
+      for (int i = 0; i < ids.length; i++) {
+        if (ids[i] != 0) {
+          queue.flows().adopt(Objects.requireNonNull(queue.find(id.number(ids[i]))), parent, i);
+        }
+      }
       OperationWriter out = begin(call, 1).text(Slice.of(parent.queue()));
       out.text(Slice.of(parent.id())).number(parent.token()).text(pack(ids)).end();
     }
@@ -76,31 +80,33 @@ final class StepOperations {
       long[] ids = unpack(in);
       in.call().permissions().require(Slice.of(parent.queue()), false, true);
       in.call().permissions().require(in.call().arg(1), true, true);
-      @Nullable QueueJob[] children = new QueueJob[ids.length];
-      Slice id = new Slice();
-      for (int i = 0; i < ids.length; i++) {
-        children[i] = ids[i] == 0 ? null : in.queue().find(id.number(ids[i]));
-        if (ids[i] != 0 && children[i] == null) {
-          throw in.error("there is no job " + ids[i]);
+      Slice text = new Slice();
+      for (long id : ids) {
+        if (id != 0 && in.queue().find(text.number(id)) == null) {
+          throw in.error("there is no job " + id);
         }
       }
-      for (int i = 0; i < ids.length; i++) {
-        QueueJob child = children[i];
-        if (child != null) {
-          in.queue().flows().adopt(child, parent, i);
-        }
-      }
+      apply(in.call(), in.queue(), parent, ids);
     }
   }
 
-  static final class Gather extends QueueOperation {
+  public static final class Gather extends QueueOperation {
     Gather() {
       super("GATHER id name queue token children check", QueueEvents.SUSPEND);
     }
 
-    void write(
-        Call call, QueueJob job, Slice name, Slice queue, long token, long[] ids, long check) {
-      OperationWriter out = begin(call, 1).id(job).text(name).text(queue);
+    public void apply(
+        Call call,
+        QueueValue queue,
+        QueueJob job,
+        Slice name,
+        Slice into,
+        long token,
+        long[] ids,
+        long check) {
+      prepare(call, queue, job, Jobs.HELD);
+      queue.flows().gather(job, name, into, token, ids, check, now(call));
+      OperationWriter out = begin(call, 1).id(job).text(name).text(into);
       out.number(token).text(pack(ids)).number(check).end();
     }
 
@@ -112,29 +118,36 @@ final class StepOperations {
       long token = in.number();
       long[] ids = unpack(in);
       long check = in.time();
-      check(in, job, name, JobStep.Type.GATHER);
+      checkStep(in, job, name, JobStep.Type.GATHER);
       JobStep step = job.flow().step(name);
       JobChildren open = job.flow().open();
       if (step != null && (step.children() != open || open == null || open.count() != ids.length)) {
         throw in.error("the step has other children");
       }
       in.call().permissions().require(queue, true, true);
-      QueueArguments.resume(in.call(), in.queue(), job);
-      in.queue().flows().gather(job, name, queue, token, ids, check, in.now());
+      apply(in.call(), in.queue(), job, name, queue, token, ids, check);
     }
   }
 
-  static final class Child extends QueueOperation {
+  public static final class Child extends QueueOperation {
     private static final ChildOutcome[] OUTCOMES = ChildOutcome.values();
 
     Child() {
       super("CHILD id index outcome [value]", QueueEvents.STEP);
     }
 
-    void write(
-        Call call, QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value) {
+    /** Returns whether the parent has become ready. */
+    public boolean apply(
+        Call call,
+        QueueValue queue,
+        QueueJob parent,
+        int index,
+        ChildOutcome outcome,
+        byte @Nullable [] value) {
+      boolean wakes = queue.flows().settle(parent, index, outcome, value, now(call));
       OperationWriter out = begin(call, 1).id(parent).number(index).constant(outcome);
       (value == null ? out : out.text(Slice.of(value))).end();
+      return wakes;
     }
 
     @Override
@@ -149,27 +162,27 @@ final class StepOperations {
           || (outcome == ChildOutcome.UNFINISHED && parent.state() != JobState.SUSPENDED)) {
         throw in.error("the job does not wait for such a child");
       }
-      in.queue().flows().settle(parent, index, outcome, value, in.now());
+      apply(in.call(), in.queue(), parent, index, outcome, value);
     }
   }
 
-  static final class Disown extends QueueOperation {
+  public static final class Disown extends QueueOperation {
     Disown() {
       super("DISOWN token", QueueEvents.STEP);
     }
 
-    void write(Call call, int key, long token) {
+    public void apply(Call call, int key, QueueValue queue, long token) {
+      queue.flows().forgetOrphans(token);
       begin(call, key).number(token).end();
     }
 
     @Override
     void replay(OperationReader in) {
-      long token = in.number();
-      in.queue().flows().forgetOrphans(token);
+      apply(in.call(), 1, in.queue(), in.number());
     }
   }
 
-  private static void check(OperationReader in, QueueJob job, Slice name, JobStep.Type type) {
+  private static void checkStep(OperationReader in, QueueJob job, Slice name, JobStep.Type type) {
     JobStep step = job.flow().step(name);
     if (job.flow().awaitsChildren()
         || (step != null && step.type() != type)

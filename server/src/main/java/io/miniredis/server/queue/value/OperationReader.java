@@ -1,12 +1,8 @@
-package io.miniredis.server.queue.command;
+package io.miniredis.server.queue.value;
 
 import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueJob;
-import io.miniredis.server.queue.value.QueueValue;
-import io.miniredis.server.queue.value.RepeatingJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Reads the arguments of a {@link QueueOperation} in order, and validates them without changing the
  * queue. All commands of a {@link Call} share one instance.
  */
-final class OperationReader {
+public final class OperationReader {
   private static final int FIRST = 3;
   private static final int MAX_TEXTS = 4; // of one operation
+  private static final int MAX_WORD_LENGTH = 32;
   private static final int KEPT_JOBS = 4096; // the longest list whose array is reused
 
   /** The maximum of a time. */
@@ -46,7 +43,7 @@ final class OperationReader {
       this.description = description;
     }
 
-    private boolean include(QueueJob job) {
+    boolean include(QueueJob job) {
       return switch (this) {
         case ANY, NEWEST -> true;
         case READY -> job.state() == JobState.READY;
@@ -69,14 +66,14 @@ final class OperationReader {
   private int next;
   private int textCount;
 
-  OperationReader() {
+  public OperationReader() {
     for (int i = 0; i < texts.length; i++) {
       texts[i] = new Slice();
     }
   }
 
   /** Replays an operation on the queue at argument 1, which is created if absent. */
-  void replay(Call applying, QueueOperation replayed) {
+  public void replay(Call applying, QueueOperation replayed) {
     if (!replayed.accepts(applying.argc() - FIRST)) {
       throw CommandError.of("ERR wrong number of arguments for Q.APPLY key " + replayed.usage);
     }
@@ -113,11 +110,6 @@ final class OperationReader {
 
   QueueValue queue() {
     return Objects.requireNonNull(queue);
-  }
-
-  /** The current tick. */
-  long now() {
-    return call().monotonicMillis().now();
   }
 
   /** Keeps the clock from going back before the tick of a logged change. */
@@ -182,9 +174,9 @@ final class OperationReader {
   QueueJob job(Jobs wanted) {
     QueueJob job = queue().find(word());
     if (job == null || !wanted.include(job)) {
-      throw error("there is no " + wanted.description + " " + QueueArguments.shortened(view));
+      throw error("there is no " + wanted.description + " " + shortened(view));
     }
-    JobReply.notifyResultWaiters(call(), job);
+    ResultWaiters.wake(call(), job);
     QueueJob successor = job.successor();
     return wanted == Jobs.NEWEST && successor != null ? successor : job;
   }
@@ -195,7 +187,7 @@ final class OperationReader {
       while (hasNext()) {
         QueueJob job = job(wanted);
         if (!queue().mark(job, true)) {
-          throw invalid(QueueArguments.shortened(view) + " is repeated");
+          throw invalid(shortened(view) + " is repeated");
         }
         jobs.add(job);
       }
@@ -210,9 +202,16 @@ final class OperationReader {
   RepeatingJob repeatingJob() {
     RepeatingJob repeat = queue().repeats().find(word());
     if (repeat == null) {
-      throw error("there is no repeating job " + QueueArguments.shortened(view));
+      throw error("there is no repeating job " + shortened(view));
     }
     return repeat;
+  }
+
+  /** The start of an argument, for an error message. */
+  public static String shortened(Slice word) {
+    return new Slice()
+        .wrap(word.array(), word.offset(), Math.min(word.length(), MAX_WORD_LENGTH))
+        .toString();
   }
 
   /** The error for the argument that was read last. */

@@ -1,0 +1,139 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of the queue at argument 1 that are logged as a client's command, since that depends
+ * on no clock. A replay runs the command, which calls the same method. A new change belongs into
+ * {@link QueueOperations}.
+ */
+public final class CommandOperations {
+  private CommandOperations() {}
+
+  /** Creates a queue that exists until it is deleted, or turns the queue of a put into one. */
+  public static void create(Call call, @Nullable QueueValue implicit, QueueOptions options) {
+    requireCommand(call, "Q.CREATE");
+    if (implicit == null) {
+      call.put(1, new QueueValue(options));
+    } else {
+      implicit.options(options);
+      implicit.create();
+    }
+    logCommand(call);
+  }
+
+  public static void alter(Call call, QueueValue queue, QueueOptions options) {
+    requireCommand(call, "Q.ALTER");
+    queue.options(options);
+    logCommand(call);
+  }
+
+  /**
+   * Removes jobs, and returns their number.
+   *
+   * @param state null for all jobs that are not leased
+   * @param group null for all groups
+   */
+  public static long purge(
+      Call call, QueueValue queue, @Nullable JobState state, @Nullable Slice group) {
+    requireCommand(call, "Q.PURGE");
+    long n = 0;
+    for (JobState each : JobState.values()) {
+      if (state == null ? each != JobState.LEASED : each == state) {
+        n += queue.purge(each, group, job -> ResultWaiters.wake(call, job));
+      }
+    }
+    if (n > 0) {
+      logCommand(call);
+    }
+    return n;
+  }
+
+  public static void shutDown(Call call, QueueValue queue, boolean immediately) {
+    requireCommand(call, "Q.SHUTDOWN");
+    queue.shutDown(immediately, job -> ResultWaiters.wake(call, job));
+    logCommand(call);
+  }
+
+  public static void unrepeat(Call call, QueueValue queue, RepeatingJob repeat) {
+    requireCommand(call, "Q.UNREPEAT");
+    queue.repeats().end(repeat);
+    logCommand(call);
+  }
+
+  /** Another command would be replayed too, with whatever it decides by the clock. */
+  private static void requireCommand(Call call, String name) {
+    if (!call.spec().name().equalsIgnoreCase(name)) {
+      throw new IllegalStateException(call.spec().name() + " needs an operation of its own");
+    }
+  }
+
+  private static void logCommand(Call call) {
+    if (call.propagation().isPropagated()) {
+      Effects command = call.propagation().effect(call.spec().name());
+      for (int i = 1; i < call.argc(); i++) {
+        command.add(call.buffer(), call.offset(i), call.length(i));
+      }
+      command.end();
+    }
+  }
+
+  // ---- logged as Q.RETRY of one job, whatever the command
+
+  /** Makes a dead, delayed or sleeping job ready, which must be no dead letter. */
+  public static void retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
+    if (payload != null) {
+      queue.payload(job, payload);
+    }
+    queue.retry(job, QueueOperation.now(call));
+    logRetry(call, job, payload);
+  }
+
+  /**
+   * Moves a dead letter back to the queue that it comes from: with its id, or if that is taken,
+   * with a new one. Returns the job there.
+   *
+   * @param other the call for the key of {@code target}
+   */
+  public static QueueJob sendBack(
+      Call call,
+      QueueValue letters,
+      QueueJob letter,
+      Call other,
+      QueueValue target,
+      @Nullable Slice payload) {
+    JobOrigin origin = Objects.requireNonNull(letter.origin());
+    Slice id = origin.idOf(letter);
+    boolean isFree = target.find(id) == null;
+    if (!isFree) {
+      QueueOperations.LASTID.apply(other, target, target.lastId());
+    }
+    Slice text = payload == null ? letter.payload(new Slice()) : payload;
+    long now = QueueOperation.now(call);
+    QueueJob job = target.put(isFree ? id : null, text, origin.priority(), 0, now, letter.putAt());
+    target.error(job, letter.error());
+    letter.showPortable((name, value) -> target.attribute(job, name, value));
+    if (job.hasFlow()) {
+      target.flows().retry(job);
+      target.flows().report(job);
+    }
+    letters.sendBack(letter);
+    logRetry(call, letter, payload);
+    if (isFree && target.options().dedup() > 0) {
+      QueueOperations.REMEMBER.apply(other, target, id, now + target.options().dedup());
+    }
+    return job;
+  }
+
+  private static void logRetry(Call call, QueueJob job, @Nullable Slice payload) {
+    if (call.propagation().isPropagated()) {
+      Effects effect = call.propagation().effect("Q.RETRY");
+      effect.add(call.arg(1, new Slice())).add(job.id(new Slice()));
+      (payload == null ? effect : effect.add("PAYLOAD").add(payload)).end();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link QueueOperations#DELIVERTO} or {@link QueueOperations#TAKEBY} that is being applied, job
+ * by job: each delivery decides which job is next. No other operation may be applied before its
+ * {@link #end}. All commands of a {@link Call} share one instance.
+ */
+public final class Delivery {
+  private final OperationWriter out = new OperationWriter();
+  private @Nullable QueueValue queue;
+  private @Nullable QueueConsumer consumer;
+  private long at;
+  private long until;
+  private long number; // of the next lease; 0 without leases
+  private long now;
+  private boolean kept;
+
+  private Delivery() {}
+
+  /** Begins to log an operation, with the arguments that both have. */
+  static Delivery begin(
+      Call call, int key, QueueOperation operation, QueueValue queue, Slice consumer, long at) {
+    Delivery delivery = call.reusable(Delivery.class, Delivery::new);
+    delivery.queue = queue;
+    delivery.consumer = queue.consumer(consumer, at);
+    delivery.at = at;
+    delivery.out.begin(call, key, operation).text(consumer).number(at);
+    return delivery;
+  }
+
+  Delivery withLeases(long end, long firstNumber, long tick) {
+    until = end;
+    number = firstNumber;
+    now = tick;
+    out.number(end).number(firstNumber);
+    return this;
+  }
+
+  Delivery withoutLeases(boolean keepsJobs) {
+    number = 0;
+    kept = keepsJobs;
+    out.number(keepsJobs ? 1 : 0);
+    return this;
+  }
+
+  /** Notes that the consumer renews its leases while it lives. That is not logged. */
+  public void consumerRenews() {
+    Objects.requireNonNull(consumer).renews = true;
+  }
+
+  /** Delivers a ready job. */
+  public void add(QueueJob job) {
+    QueueValue from = Objects.requireNonNull(queue);
+    out.id(job);
+    from.deliver(job, Objects.requireNonNull(consumer), at);
+    if (number != 0) {
+      from.lease(job, number++, until, now);
+      return;
+    }
+    if (kept) {
+      from.finish(job, JobOutcome.DONE, at);
+    }
+    from.take(job);
+  }
+
+  /** Ends the operation, which must have a job. */
+  public void end(Call call) {
+    call.monotonicMillis().stamp(Objects.requireNonNull(queue).lastTick());
+    queue = null;
+    consumer = null;
+    out.end();
+  }
+}

@@ -1,0 +1,24 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.engine.Call;
+
+/** The clients that are blocked on one job, in Q.RESULT or Q.FOLLOW. */
+public final class ResultWaiters {
+  private ResultWaiters() {}
+
+  /** Wakes the clients of a job that has made progress, or is done, dead or removed. */
+  public static void wake(Call call, QueueJob job) {
+    wake(call, 1, job);
+  }
+
+  /** As {@link #wake(Call, QueueJob)}, for the queue at an argument. */
+  public static void wake(Call call, int key, QueueJob job) {
+    if (exist(call, key)) {
+      call.block().changedPart(key, job.id(call.scratch()).toBytes());
+    }
+  }
+
+  public static boolean exist(Call call, int key) {
+    return call.block().partsAreWaitedFor(key, QueueValue.TYPE);
+  }
+}

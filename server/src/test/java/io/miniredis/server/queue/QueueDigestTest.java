@@ -1,0 +1,79 @@
+package io.miniredis.server.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.engine.changelog.ChangeLogTestBase;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The digest tells queues apart that differ in one detail. A replay has the same digest. */
+class QueueDigestTest extends ChangeLogTestBase {
+  /** Each row builds a queue twice, with the two words in the place of the question mark. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          an option        | Q.ALTER q MAXSIZE ?                                     | 5 | 6
+          a pause          | Q.? q                                                   | PAUSE | RESUME
+          its end          | Q.PAUSE q FOR ?                                         | 5 | 6
+          a shutdown       | Q.? q                                                   | SHUTDOWN | LEN
+          a payload        | Q.UPDATE q a PAYLOAD ?                                  | x | y
+          a due time       | Q.UPDATE q a DELAY ?                                    | 5 | 6
+          a priority       | Q.ALTER q ORDER PRIORITY; Q.UPDATE q b PRIORITY ?       | 5 | 6
+          the order        | Q.UPDATE q ? DELAY 5; Q.UPDATE q ? DELAY 0              | a | b
+          a TTL            | Q.PUT q p ID c TTL ?                                    | 5 | 6
+          a header         | Q.PUT q p ID c HEADER h ?                               | x | y
+          a limit          | Q.PUT q p ID c MAXDELIVERIES ?                          | 5 | 6
+          a group          | Q.PUT q p ID c GROUP ?                                  | x | y
+          a group's pause  | Q.PAUSE q GROUP g FOR ?                                 | 5 | 6
+          a group's wait   | Q.APPLY q THROTTLE g ?                                  | 4102444800000 | 4102444800001
+          a lease          | Q.GET q LEASE ?                                         | 5 | 6
+          a consumer       | Q.GET q CONSUMER ?                                      | x | y
+          a successor      | Q.GET q; Q.PUT q ? ID a REPLACE                         | x | y
+          progress         | Q.GET q; Q.PROGRESS q a ?                               | 5 | 6
+          an error         | Q.GET q; Q.FAIL q a DEAD ERROR ?                        | x | y
+          a step           | Q.GET q; Q.APPLY q STEP a s ?                           | x | y
+          a sleep          | Q.GET q; Q.APPLY q SLEEP a s 5 ?                        | 4102444800000 | 4102444800001
+          a finished job   | Q.GET q CONSUMER ?; Q.DONE q a                          | x | y
+          a result         | Q.GET q; Q.DONE q a RESULT ?                            | x | y
+          a recent id      | Q.APPLY q REMEMBER ? 4102444800000                      | x | y
+          a token          | Q.PUT q p ID c TOKEN ?                                  | x | y
+          a schedule       | Q.REPEAT q r EVERY ? p                                  | 5 | 6
+          its pending job  | Q.REPEAT q r EVERY 5 p; Q.APPLY q NEXT r 4102444800000 ? | a | b
+          a removed one    | Q.REPEAT q ? EVERY 5 p; Q.UNREPEAT q ?                  | x | y
+          """)
+  void everyPartOfTheStateCounts(String part, String commands, String one, String other) {
+    String digest = digestAfter(commands.replace("?", one));
+
+    assertThat(digestAfter(commands.replace("?", one))).as("the same").isEqualTo(digest);
+    assertThat(digestAfter(commands.replace("?", other))).as(part).isNotEqualTo(digest);
+  }
+
+  @Test
+  void theLogSaysWhenTheHistoryExpires() throws Exception {
+    digestAfter("Q.ALTER q RESULTS 50; Q.GET q; Q.DONE q a");
+    local.advance(Duration.ofSeconds(2));
+
+    assertThat(commands()).last().asString().startsWith("Q.APPLY q SWEEP ");
+  }
+
+  /** A replay knows only the time of the first put, from which it would count. */
+  @Test
+  void theLogSaysHowLongTheIdOfAReplacedJobIsADuplicate() throws Exception {
+    digestAfter("Q.ALTER q DEDUP 1000");
+    local.advance(Duration.ofMillis(7));
+
+    assertThat(logged("Q.PUT q p ID a REPLACE")).contains("Q.APPLY q REMEMBER a 1700000001007");
+  }
+
+  private String digestAfter(String commands) {
+    for (String command :
+        ("FLUSHALL; Q.PUT q p ID a; Q.PUT q p ID b; " + commands).split("; ", -1)) {
+      assertThat(client.send(command)).as(command).doesNotStartWith("-");
+    }
+    return client.send("DEBUG DIGEST");
+  }
+}
