@@ -1,0 +1,83 @@
+package io.miniredis.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A command cannot change a queue without logging that. See docs/internals/queue.md. */
+@Tag("slow")
+class QueueChangesOnlyByOperationsTest {
+  private static final String VALUES = "io.miniredis.server.queue.value";
+  private static final String OPERATIONS = ".*\\.(\\w*Operation\\w*|Delivery)(\\$.*)?";
+
+  /** Their fields are no part of a queue. */
+  private static final String TOOLS = ".*\\.(JobPager|QueueHasher|\\w*Cron\\w*)(\\$.*)?";
+
+  @Test
+  void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {
+    Set<String> mutators = new TreeSet<>();
+    for (JavaClass type : ArchitectureTest.ALL_MODULES) {
+      if (type.getPackageName().equals(VALUES)
+          && type.getModifiers().contains(JavaModifier.PUBLIC)
+          && !type.getName().matches(OPERATIONS)) {
+        for (JavaMethod method : type.getMethods()) {
+          if (method.getModifiers().contains(JavaModifier.PUBLIC)
+              && !method.getModifiers().contains(JavaModifier.BRIDGE)
+              && setsAField(method, new HashSet<>())) {
+            mutators.add(type.getSimpleName() + "." + method.getName());
+          }
+        }
+      }
+    }
+
+    assertThat(mutators)
+        .as("Make a new one package-private, and call it from an operation in QueueOperations")
+        .containsExactlyInAnyOrder(
+            // timers, and the limits that only hold back the leader
+            "QueueValue.turn",
+            "QueueValue.pollDue",
+            "QueueValue.reschedule",
+            "QueueValue.slideRate",
+            "QueueValue.endSpacing",
+            "QueueValue.isIdle",
+            "JobHistory.memoryChecked",
+            "RepeatingJob.foundAt",
+            // work whose outcome is logged
+            "QueueValue.mark",
+            "QueueValue.continueIdsAfter",
+            "QueueFlows.delivered",
+            "QueueFlows.dropReports",
+            "Orphans.next",
+            // they create an empty part, or change a new queue
+            "QueueValue.flows",
+            "QueueValue.groupFreeAt",
+            "QueueValue.copy",
+            "QueueValue.shifted");
+  }
+
+  private static boolean setsAField(JavaCodeUnit code, Set<JavaCodeUnit> seen) {
+    if (!code.getOwner().getPackageName().equals(VALUES)
+        || code.getOwner().getName().matches(TOOLS)
+        || !seen.add(code)) {
+      return false;
+    }
+    return code.getFieldAccesses().stream()
+            .anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)
+        || Stream.concat(
+                code.getMethodCallsFromSelf().stream()
+                    .flatMap(call -> call.getTarget().resolveMember().stream()),
+                code.getMethodReferencesFromSelf().stream()
+                    .flatMap(reference -> reference.getTarget().resolveMember().stream()))
+            .anyMatch(called -> setsAField(called, seen));
+  }
+}
