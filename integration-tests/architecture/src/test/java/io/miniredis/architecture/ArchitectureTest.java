@@ -195,6 +195,11 @@ class ArchitectureTest {
         classes()
             .that()
             .resideInAnyPackage(VALUES)
+            .and()
+            // They log the changes of a queue, and share its package so that no command can make
+            // one.
+            .haveNameNotMatching(
+                ".*queue.value.(\\w*Operation.*|Delivery|QueueEvents|ResultWaiters)")
             .should()
             .onlyDependOnClassesThat(
                 resideInAnyPackage(with(VALUES))
