@@ -20,8 +20,9 @@ class QueueChangesOnlyByOperationsTest {
   private static final String VALUES = "io.miniredis.server.queue.value";
   private static final String OPERATIONS = ".*\\.(\\w*Operation\\w*|Delivery)(\\$.*)?";
 
-  /** Their fields are no part of a queue. */
-  private static final String TOOLS = ".*\\.(JobPager|QueueHasher|\\w*Cron\\w*)(\\$.*)?";
+  /** Their fields are caches, timers, or no part of a queue. */
+  private static final String TOOLS =
+      ".*\\.(JobPager|JobIndex|TimerWheel|QueueHasher|\\w*Cron\\w*)(\\$.*)?";
 
   @Test
   void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {
@@ -45,7 +46,6 @@ class QueueChangesOnlyByOperationsTest {
         .containsExactlyInAnyOrder(
             // timers, and the limits that only hold back the leader
             "QueueValue.turn",
-            "QueueValue.pollDue",
             "QueueValue.reschedule",
             "QueueValue.slideRate",
             "QueueValue.endSpacing",
