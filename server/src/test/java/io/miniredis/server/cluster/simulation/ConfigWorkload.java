@@ -6,11 +6,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * An administrator who adds and revokes passwords and changes a shared setting on any node, and an
- * intruder who tries the revoked passwords. All passwords belong to one user, so that an edit of a
- * stale copy loses another one.
+ * An administrator who adds and deletes users and passwords and changes a shared setting on any
+ * node, and an intruder who tries what was revoked. Most passwords belong to the user {@code app},
+ * so that an edit of a stale copy loses another one. A login is a name and a password.
  */
 final class ConfigWorkload {
   private static final String OK = "+OK";
@@ -28,7 +29,7 @@ final class ConfigWorkload {
     }
   }
 
-  private record Attempt(SimulatedNode.Server server, String password) {}
+  private record Attempt(SimulatedNode.Server server, String login) {}
 
   private final Simulation simulation;
   private final List<String> valid = new ArrayList<>();
@@ -37,7 +38,10 @@ final class ConfigWorkload {
 
   private final Set<Attempt> accepted = new HashSet<>();
   private final Set<Attempt> refused = new HashSet<>(); // after they were accepted
+  private final List<SimulatedClient> sessionsOfDeleted = new ArrayList<>();
   private int last;
+  private int loads; // that have begun
+  private int openLoads; // that may still take effect
 
   ConfigWorkload(Simulation simulation) {
     this.simulation = simulation;
@@ -52,35 +56,78 @@ final class ConfigWorkload {
     if (simulation.oneIn(4)) {
       changeSetting(node);
     } else if (valid.isEmpty() || simulation.random.nextBoolean()) {
-      addPassword(node);
+      add(node, simulation.oneIn(2) ? "app" : "u" + last, "p" + ++last);
     } else {
       revoke(node, valid.remove(simulation.random.nextInt(valid.size())));
     }
   }
 
-  private void addPassword(SimulatedNode node) {
-    String password = "p" + ++last;
+  /** Expects a login to work, until it is revoked. */
+  void allow(String login) {
+    valid.add(login);
+  }
+
+  /** Expects nothing of a login any more. */
+  void disregard(String login) {
+    valid.remove(login);
+  }
+
+  /** Expects a login never to work again. */
+  void forbid(String login) {
+    revoked.add(login);
+  }
+
+  /** Begins an ACL LOAD of a file without the users of commands. The result takes its reply. */
+  Consumer<String> replaceUsers() {
+    List<String> replaced = List.copyOf(valid);
+    valid.clear();
+    loads++;
+    openLoads++;
+    return reply -> {
+      if (reply.equals(OK)) {
+        loads++;
+        openLoads--;
+        revoked.addAll(replaced);
+      }
+    };
+  }
+
+  private void add(SimulatedNode node, String user, String password) {
+    int loadsBefore = loads;
     node.send(
-        "ACL SETUSER app on ~* +@all >" + password,
+        "ACL SETUSER " + user + " on ~* +@all >" + password,
         reply -> {
-          if (reply.equals(OK)) {
+          if (reply.equals(OK) && loads == loadsBefore && openLoads == 0) {
             simulation.count("changes of users");
-            valid.add(password);
+            valid.add(user + " " + password);
           }
         });
   }
 
-  private void revoke(SimulatedNode node, String password) {
-    simulation.members().forEach(each -> intrude(each, password));
+  private void revoke(SimulatedNode node, String login) {
+    String[] words = login.split(" ", -1);
+    boolean deletes = !words[0].equals("app") && !simulation.oneIn(4);
+    String rule = words[0].equals("app") || simulation.oneIn(2) ? " <" + words[1] : " off";
+    int loadsBefore = loads;
+    simulation.members().forEach(each -> intrude(each, login));
+    SimulatedClient session = simulation.anyOf(simulation.members()).connect();
+    List<String> signIn = session.begin("AUTH " + login);
     node.send(
-        "ACL SETUSER app <" + password,
+        deletes ? "ACL DELUSER " + words[0] : "ACL SETUSER " + words[0] + rule,
         reply -> {
+          boolean isMissing = reply.equals(":0") || reply.contains("does not exist");
           simulation.require(
-              !reply.contains("does not exist"), () -> "the password " + password + " was lost");
-          if (reply.equals(OK)) {
-            simulation.count("changes of users");
-            revoked.add(password);
-            simulation.members().forEach(each -> intrude(each, password));
+              !isMissing || loads != loadsBefore || words[0].equals("legacy"),
+              () -> "the login " + login + " was lost");
+          if (reply.equals(OK) || reply.equals(":1")) {
+            simulation.count(deletes ? "deleted users" : "changes of users");
+            revoked.add(login);
+            simulation.members().forEach(each -> intrude(each, login));
+          }
+          if (reply.equals(":1") && signIn.contains(OK)) {
+            sessionsOfDeleted.add(session);
+          } else {
+            session.disconnect();
           }
         });
   }
@@ -93,11 +140,11 @@ final class ConfigWorkload {
         reply -> change.confirmedMillis = reply.equals(OK) ? simulation.now() : Long.MAX_VALUE);
   }
 
-  /** Tries a recently revoked password on a node. */
+  /** Tries a revoked login on a node, mostly a recent one. */
   void intrude(SimulatedNode node) {
     if (!revoked.isEmpty()) {
-      intrude(
-          node, simulation.anyOf(revoked.subList(Math.max(0, revoked.size() - 2), revoked.size())));
+      int first = simulation.oneIn(3) ? 0 : Math.max(0, revoked.size() - 2);
+      intrude(node, simulation.anyOf(revoked.subList(first, revoked.size())));
     }
   }
 
@@ -105,17 +152,17 @@ final class ConfigWorkload {
    * A node that is cut off may not know of a revocation. In a replication group it then serves no
    * data; another shard of a cluster does. But no server ever goes back to a password.
    */
-  private void intrude(SimulatedNode node, String password) {
+  private void intrude(SimulatedNode node, String login) {
     if (!node.isRunning()) {
       return;
     }
-    Attempt attempt = new Attempt(node.server(), password);
+    Attempt attempt = new Attempt(node.server(), login);
     boolean wasRefused = refused.contains(attempt);
-    boolean mustKnow = revoked.contains(password);
+    boolean mustKnow = revoked.contains(login);
     SimulatedClient client = node.connect();
-    String violation = node + " has accepted the revoked password " + password;
+    String violation = node + " has accepted the revoked login " + login;
     client.send(
-        List.of("AUTH app " + password),
+        List.of("AUTH " + login),
         replies -> {
           if (replies.contains(OK)) {
             accepted.add(attempt);
@@ -148,8 +195,8 @@ final class ConfigWorkload {
   void replacePassword() {
     change(simulation.anyOf(simulation.members()), "on ~* +@all >old");
     change(simulation.anyOf(simulation.members()), ">new <old");
-    valid.add("new");
-    revoked.add("old");
+    valid.add("app new");
+    revoked.add("app old");
   }
 
   /** A shard that misses a revocation accepts the password, but later ends those connections. */
@@ -158,7 +205,7 @@ final class ConfigWorkload {
     Runnable heal = simulation.isolate(shard);
     simulation.runFor(50);
     change(home, "<missed");
-    revoked.add("missed");
+    revoked.add("app missed");
     List<SimulatedClient> intruders =
         simulation.members(shard).stream().map(SimulatedNode::connect).toList();
     for (SimulatedClient intruder : intruders) {
@@ -181,22 +228,23 @@ final class ConfigWorkload {
   void verify() {
     for (SimulatedNode node : simulation.members()) {
       SimulatedClient client = node.connect();
-      valid.forEach(
-          password ->
-              client.send(
-                  List.of("AUTH app " + password),
-                  replies ->
-                      simulation.require(
-                          replies.contains(OK),
-                          () -> node + " has lost the password " + password)));
-      revoked.forEach(
-          password ->
-              client.send(
-                  List.of("AUTH app " + password),
-                  replies ->
-                      simulation.require(
-                          !replies.contains(OK),
-                          () -> node + " accepts the revoked password " + password)));
+      for (String login : valid) {
+        client.send(
+            List.of("AUTH " + login),
+            replies ->
+                simulation.require(
+                    replies.contains(OK), () -> node + " has lost the login " + login));
+      }
+      for (String login : revoked) {
+        client.send(
+            List.of("AUTH " + login),
+            replies ->
+                simulation.require(
+                    !replies.contains(OK), () -> node + " accepts the revoked login " + login));
+      }
+      simulation.require(
+          node.clients.stream().noneMatch(sessionsOfDeleted::contains),
+          () -> node + " still serves a connection of a deleted user");
       client.call("PING");
       verifySetting(node, changes.getOrDefault(node.group, List.of()));
     }

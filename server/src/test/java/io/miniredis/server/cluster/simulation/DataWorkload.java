@@ -19,13 +19,23 @@ import java.util.stream.Stream;
 final class DataWorkload {
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED|OOM|NOTLEASED) .*");
+          "-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED|OOM|NOTLEASED"
+              + "|NORESULT|JOBDEAD|JOBCANCELLED) .*");
   private static final int MAX_REDIRECTIONS = 2;
   private static final int BALLAST_KEYS = 2000;
   private static final String LARGE = "x".repeat(300_000); // more than one entry of the log
 
   /** A key. In a replication group it has a database; in a cluster, a slot that may move. */
-  record Key(String name, int slot, int database, KeyHistory history) {}
+  record Key(String name, int slot, int database, KeyHistory history) {
+    String beside(String suffix) {
+      return "{" + name + "}" + suffix;
+    }
+
+    /** Each script and transaction increments one at its start, and the other at its end. */
+    String counters() {
+      return beside("first") + " " + beside("last");
+    }
+  }
 
   final List<Key> keys = new ArrayList<>();
   private final Simulation simulation;
@@ -136,10 +146,13 @@ final class DataWorkload {
   private String appendByScript(Key key, String token) {
     String filler = "redis.call('SET',KEYS[2],string.rep('x'," + LARGE.length() + "));";
     String around = simulation.oneIn(20) ? filler + "redis.call('DEL',KEYS[2]);" : "";
-    String script = around + "ARGV[2]=redis.call('APPEND',KEYS[1],ARGV[1]);" + around;
+    String script =
+        ("redis.call('INCR',KEYS[3]);" + around)
+            + "ARGV[2]=redis.call('APPEND',KEYS[1],ARGV[1]);"
+            + (around + "redis.call('INCR',KEYS[4]);return(ARGV[2])");
     simulation.count("scripts");
     return String.join(
-        " ", "EVAL", script + "return(ARGV[2])", "2", key.name, "{" + key.name + "}large", token);
+        " ", "EVAL", script, "4", key.name, key.beside("large"), key.counters(), token);
   }
 
   /** Writes each key of a leader there, and waits for the acknowledgements. */
@@ -210,21 +223,21 @@ final class DataWorkload {
     String token = nextToken();
     int before = key.history.length();
     written.put(token, key);
-    List<String> commands = new ArrayList<>(List.of(prelude(key, /* onReplica= */ false), "MULTI"));
+    List<String> commands = new ArrayList<>();
     commands.addAll(List.of("APPEND " + key.name + " " + token, "PUBLISH news " + token));
+    commands.add("INCR " + key.beside("first"));
     if (simulation.oneIn(40)) {
-      commands.addAll(
-          List.of("SET {" + key.name + "}large " + LARGE, "DEL {" + key.name + "}large"));
+      commands.add("SET " + key.beside("large") + " " + LARGE);
+      commands.add("DEL " + key.beside("large"));
     }
-    commands.add("EXEC");
-    target(key)
-        .send(
-            commands,
-            replies -> {
-              String reply = replies.getLast();
-              String first = reply.startsWith("[") ? reply.substring(1, reply.indexOf(' ')) : reply;
-              appended(key, token, before, first);
-            });
+    commands.add("INCR " + key.beside("last"));
+    transact(
+        key,
+        commands,
+        reply -> {
+          String first = reply.startsWith("[") ? reply.substring(1, reply.indexOf(' ')) : reply;
+          appended(key, token, before, first);
+        });
   }
 
   private void subscribe() {
@@ -239,14 +252,20 @@ final class DataWorkload {
 
   private void read(Key key, SimulatedNode node, boolean onReplica, Runnable onValue) {
     int before = key.history.length();
+    boolean withCounters = simulation.oneIn(3);
+    String read = withCounters ? "MGET " + key.name + " " + key.counters() : "GET " + key.name;
     send(
         node,
-        List.of(prelude(key, onReplica), "GET " + key.name),
+        List.of(prelude(key, onReplica), read),
         MAX_REDIRECTIONS,
         reply -> {
           if (!reply.equals(CLOSED) && !reply.startsWith("-")) {
             simulation.count("reads");
-            key.history.read(reply.equals("nil") ? "" : reply, before);
+            List<String> values = withCounters ? words(reply) : List.of(reply);
+            key.history.read(values.getFirst().equals("nil") ? "" : values.getFirst(), before);
+            simulation.require(
+                !withCounters || values.get(1).equals(values.get(2)),
+                () -> node + " has half of a script or transaction: " + values.subList(1, 3));
             onValue.run();
           }
         });
@@ -322,10 +341,39 @@ final class DataWorkload {
     return leaderOf(key.slot).call(prelude(key, /* onReplica= */ false), command);
   }
 
+  /** As {@link #call(Key, String)}, for a pipeline. */
+  List<String> call(Key key, List<String> commands) {
+    SimulatedClient client = leaderOf(key.slot).connect();
+    client.begin(prelude(key, /* onReplica= */ false));
+    List<String> replies = new ArrayList<>();
+    commands.forEach(command -> client.send(List.of(command), replies::addAll));
+    client.call("PING");
+    client.disconnect();
+    return replies;
+  }
+
   /** Sends a command to any node that may have a key, and follows redirections. */
   void send(Key key, String command, Consumer<String> onReply) {
     List<String> commands = List.of(prelude(key, /* onReplica= */ false), command);
     send(target(key), commands, MAX_REDIRECTIONS, onReply);
+  }
+
+  /** Sends a transaction to any node that may have a key, and passes on the reply to EXEC. */
+  void transact(Key key, List<String> commands, Consumer<String> onReply) {
+    send(target(key), transaction(key, false, commands), MAX_REDIRECTIONS, onReply);
+  }
+
+  /** Sends a transaction of reads to a follower. */
+  void inspect(Key key, List<String> reads, Consumer<String> onReply) {
+    SimulatedNode follower = simulation.anyOf(simulation.followers(owner(key)));
+    send(follower, transaction(key, true, reads), 0, onReply);
+  }
+
+  private List<String> transaction(Key key, boolean onReplica, List<String> commands) {
+    List<String> all = new ArrayList<>(List.of(prelude(key, onReplica), "MULTI"));
+    all.addAll(commands);
+    all.add("EXEC");
+    return all;
   }
 
   private void send(
@@ -333,7 +381,8 @@ final class DataWorkload {
     node.send(
         commands,
         replies -> {
-          String reply = replies.getLast();
+          String reply =
+              replies.getLast().startsWith("-EXECABORT") ? cause(replies) : replies.getLast();
           if (reply.startsWith("-MOVED") && redirections > 0) {
             int port = Integer.parseInt(reply.substring(reply.lastIndexOf(':') + 1));
             send(simulation.node(port), commands, redirections - 1, onReply);
@@ -344,6 +393,12 @@ final class DataWorkload {
             onReply.accept(reply);
           }
         });
+  }
+
+  /** The error that has aborted a transaction. */
+  private static String cause(List<String> replies) {
+    String first = replies.stream().filter(it -> it.startsWith("-")).findFirst().orElseThrow();
+    return first.replaceFirst("EXECABORT Transaction discarded because of: -?", "");
   }
 
   // ---- after the recovery
@@ -364,6 +419,12 @@ final class DataWorkload {
     }
     for (Key key : keys) {
       verifyNeighbors(key);
+    }
+    for (Key key : keys) {
+      List<String> counters = words(call(key, "MGET " + key.counters()));
+      simulation.require(
+          counters.getFirst().equals(counters.getLast()),
+          () -> "half of a script or transaction was applied: " + counters);
     }
     for (String name : imported) {
       String value = leaderOf(slot(name)).call("GET " + name);

@@ -36,12 +36,13 @@ final class Faults {
   /** Longer than the timeouts of commands and of the bus. */
   static final int LONGEST_MILLIS = 8000;
 
-  private static final int MAX_SKEW_MILLIS = 1000;
+  static final int MAX_SKEW_MILLIS = 1000;
 
   private final Simulation simulation;
   private final List<Runnable> remedies = new ArrayList<>();
   private final List<SimulatedGroup> corrupted = new ArrayList<>();
   private boolean hasWrongClock;
+  private boolean hasEnded;
 
   Faults(Simulation simulation) {
     this.simulation = simulation;
@@ -71,9 +72,21 @@ final class Faults {
     simulation.after(millis, once);
   }
 
+  /** Injects a fault after a delay, unless the faults have ended by then. */
+  void injectLater(Kind kind, SimulatedNode node, int delayMillis) {
+    simulation.after(
+        delayMillis,
+        () -> {
+          if (!hasEnded) {
+            inject(kind, node);
+          }
+        });
+  }
+
   /** Ends all faults. Corrupted data stays. */
   void end() {
     simulation.trace.add("END: all faults");
+    hasEnded = true;
     while (!remedies.isEmpty()) {
       remedies.removeFirst().run();
     }

@@ -24,11 +24,13 @@ final class Operator {
   private boolean isDone;
 
   /** Each operator has a favorite command, so that some seeds repeat it in quick succession. */
-  Operator(Simulation simulation, DataWorkload data) {
+  Operator(Simulation simulation, DataWorkload data, boolean changesMembers) {
     this.simulation = simulation;
     this.data = data;
-    commands.addAll(
-        List.of(this::failOver, this::verify, this::changeMembers, this::changeMembers));
+    commands.addAll(List.of(this::failOver, this::verify));
+    if (changesMembers) {
+      commands.addAll(Collections.nCopies(3, this::changeMembers));
+    }
     if (simulation.shape.hasSlots()) {
       commands.addAll(List.of(this::moveKeys, this::moveKeys, this::moveHome));
     }

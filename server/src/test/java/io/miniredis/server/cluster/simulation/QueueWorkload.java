@@ -5,11 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,14 +19,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Producers and workers of the job queue, which check what they are told. Workers complete, fail,
  * extend and abandon jobs; some jobs belong to ordered groups, and some are flows with a step,
- * children and a sleep. The three linked queues share the slot of a key that the operator moves.
+ * children and a sleep. An administrator pauses the queue, and a schedule adds jobs. The three
+ * linked queues share the slot of a key that the operator moves.
  *
  * <p>Replies can overtake each other, so a command is held only to what was acknowledged before it
  * was sent.
  */
 final class QueueWorkload {
   private static final String OK = "+OK";
-  private static final String OPTIONS = " LEASE 700 MAXDELIVERIES 3 BACKOFF 50 RESULTS 3600000";
+  private static final int LEASE = 700;
+  private static final int EXTENSION = 2000;
+  private static final int DELAY = 600;
+  private static final int INTERVAL = 1000;
+  private static final int MAX_DELIVERIES = 3;
+  private static final String OPTIONS =
+      " LEASE " + LEASE + " MAXDELIVERIES " + MAX_DELIVERIES + " BACKOFF 50 RESULTS 3600000";
+  private static final String TICK = "tick";
   private static final int CHILDREN = 2;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -34,11 +43,13 @@ final class QueueWorkload {
     final String name;
     final @Nullable String group;
     final long sentAt;
-    final Set<String> deliveries = new HashSet<>();
+    final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
+    long dueMillis;
     long putAt = NEVER;
     long firstDeliveredAt = NEVER;
     long stepStoredAt = NEVER;
     long endedAt = NEVER;
+    long resultSeenAt = NEVER;
     boolean isRefused;
     boolean isDone;
     boolean mayBeCanceled;
@@ -61,7 +72,30 @@ final class QueueWorkload {
   }
 
   /** A job in the hands of a worker. */
-  private record Delivery(String queue, Job job, String number) {
+  private static final class Delivery {
+    final String queue;
+    final Job job;
+    final long number;
+    final int count;
+    final long receivedMillis;
+
+    /** The job is not delivered again before this time, if the worker has asked for no less. */
+    long heldMillis;
+
+    /** Whether the worker has sent a command that ends the delivery. */
+    boolean mayHaveEnded;
+
+    /** Whether that was one after which the job has all its attempts again, or this one back. */
+    boolean mayBeUncounted;
+
+    Delivery(String queue, Job job, long number, int count, long millis) {
+      this.queue = queue;
+      this.job = job;
+      this.number = number;
+      this.count = count;
+      receivedMillis = millis;
+    }
+
     String command(String name, String arguments) {
       return name + " " + queue + " " + job.id + arguments + " DELIVERY " + number;
     }
@@ -77,6 +111,10 @@ final class QueueWorkload {
   private final Map<String, Job> jobs = new LinkedHashMap<>();
   private final List<Job> roots = new ArrayList<>();
   private long moment; // orders the sends and the replies of all clients
+  private long pausedAt = NEVER; // and no Q.RESUME was sent since
+  private boolean isPausing;
+  private int ticks;
+  private boolean hasSchedule = true;
   private boolean isDraining;
 
   QueueWorkload(Simulation simulation, DataWorkload data) {
@@ -90,7 +128,8 @@ final class QueueWorkload {
         new ArrayList<>(
             List.of(
                 "Q.CREATE " + work + OPTIONS + " GROUPLEASED 1 DEADLETTER " + dead,
-                "Q.CREATE " + parts + OPTIONS));
+                "Q.CREATE " + parts + OPTIONS,
+                "Q.REPEAT " + parts + " clock EVERY " + INTERVAL + " " + TICK));
   }
 
   /** Begins one random operation. */
@@ -102,8 +141,12 @@ final class QueueWorkload {
       put();
     } else if (choice < 28) {
       cancel();
+    } else if (choice < 29) {
+      pause();
+    } else if (choice < 32) {
+      awaitResult();
     } else {
-      take(choice < 75 ? work : parts, simulation.anyOf(List.of("NOWAIT", "TIMEOUT 1000")));
+      take(choice < 78 ? work : parts, simulation.anyOf(List.of("NOWAIT", "TIMEOUT 1000")));
     }
   }
 
@@ -123,17 +166,77 @@ final class QueueWorkload {
     if (job.isFlow()) {
       childrenOf(job).forEach(name -> jobs.put(name, new Job(name, null, moment)));
     }
-    String options =
-        (group == null ? "" : " GROUP " + group) + (kind.equals("delayed") ? " DELAY 300" : "");
+    String options = group == null ? "" : " GROUP " + group;
+    if (kind.equals("delayed")) {
+      job.dueMillis = simulation.now() + DELAY;
+      options += " DELAY " + DELAY;
+    }
+    boolean hasToken = simulation.oneIn(2);
+    put(job, options + (hasToken ? " TOKEN " + job.name : ""), hasToken ? 3 : 0, true);
+  }
+
+  /** With a token, a put whose reply was lost is repeated, and so is a confirmed one at times. */
+  private void put(Job job, String options, int repeats, boolean isFirst) {
     send(
         "Q.PUT " + work + " " + job.name + " ID " + job.name + options,
         reply -> {
           if (reply.equals(job.name)) {
-            job.putAt = ++moment;
+            job.putAt = Math.min(job.putAt, ++moment);
           } else if (!reply.equals(CLOSED)) {
             require(reply.startsWith("-"), job, "was put, with the reply " + reply);
-            require(job.deliveries.isEmpty(), job, "was delivered, though its put is refused");
-            job.isRefused = true;
+            job.isRefused = isFirst;
+            require(!isFirst || job.deliveries.isEmpty(), job, "was delivered, though refused");
+          }
+          if (repeats > 0 && !job.isRefused && (job.putAt == NEVER || simulation.oneIn(5))) {
+            simulation.after(
+                simulation.random.nextInt(1500), () -> put(job, options, repeats - 1, false));
+          }
+        });
+  }
+
+  private void awaitResult() {
+    if (!roots.isEmpty()) {
+      Job job = recentJob();
+      boolean wasDone = job.isDone;
+      boolean wasPut = job.putAt != NEVER && !job.mayBeCanceled;
+      send(
+          "Q.RESULT " + work + " " + job.name + " TIMEOUT 500",
+          reply -> {
+            boolean isLost = reply.startsWith("-NORESULT") && wasPut && !job.mayBeCanceled;
+            boolean isUndone = wasDone && (reply.equals("nil") || reply.startsWith("-JOB"));
+            require(!isLost && !isUndone, job, "has the result " + reply);
+            if (reply.equals(job.name)) {
+              job.resultSeenAt = Math.min(job.resultSeenAt, ++moment);
+            }
+          });
+    }
+  }
+
+  private Job recentJob() {
+    return simulation.anyOf(roots.subList(Math.max(0, roots.size() - 5), roots.size()));
+  }
+
+  /** One pause at a time, so that no late Q.RESUME ends it. */
+  private void pause() {
+    if (!isPausing) {
+      isPausing = true;
+      send(
+          "Q.PAUSE " + work,
+          reply -> {
+            pausedAt = reply.equals(OK) ? ++moment : NEVER;
+            simulation.after(simulation.random.nextInt(600), this::resume);
+          });
+    }
+  }
+
+  private void resume() {
+    pausedAt = NEVER;
+    send(
+        "Q.RESUME " + work,
+        reply -> {
+          isPausing = !reply.equals(OK);
+          if (isPausing) {
+            simulation.after(200, this::resume);
           }
         });
   }
@@ -144,8 +247,11 @@ final class QueueWorkload {
 
   private void cancel() {
     if (!roots.isEmpty()) {
-      Job job = simulation.anyOf(roots.subList(Math.max(0, roots.size() - 5), roots.size()));
+      Job job = recentJob();
       job.mayBeCanceled = true;
+      if (job.isFlow()) {
+        childrenOf(job).forEach(name -> job(name).mayBeCanceled = true);
+      }
       send(
           "Q.CANCEL " + work + " " + job.name,
           reply -> {
@@ -169,25 +275,53 @@ final class QueueWorkload {
 
   private void take(String queue, String wait) {
     long sentAt = ++moment;
+    long sentMillis = simulation.now();
     send(
         "Q.GET " + queue + " " + wait,
         reply -> {
           if (reply.startsWith("[")) {
             String[] words = reply.replaceAll("[\\[\\]:]", "").split(" ", -1);
-            Delivery delivery = new Delivery(queue, job(words[2]), words[4]);
+            Job job = words[2].equals(TICK) ? tick(words[1]) : job(words[2]);
+            long number = Long.parseLong(words[4]);
+            int count = Integer.parseInt(words[3]);
+            Delivery delivery = new Delivery(queue, job, number, count, simulation.now());
+            delivery.heldMillis = sentMillis + LEASE;
             delivered(delivery, words[1], sentAt);
             later(() -> handle(delivery));
           }
         });
   }
 
+  /** A run of the schedule. */
+  private Job tick(String id) {
+    Job job = jobs.get(TICK + id);
+    if (job == null) {
+      job = new Job(TICK + id, null, moment);
+      job.dueMillis = (long) INTERVAL * ++ticks;
+      jobs.put(job.name, job);
+      simulation.count("queue: scheduled");
+    }
+    return job;
+  }
+
   private void delivered(Delivery delivery, String id, long sentAt) {
     Job job = delivery.job;
     simulation.count(job.deliveries.isEmpty() ? "queue: delivered" : "queue: delivered again");
     require(!job.isRefused, job, "is delivered, though its put was refused");
-    require(job.endedAt > sentAt, job, "is delivered after its end");
+    require(Math.min(job.endedAt, job.resultSeenAt) > sentAt, job, "is delivered after its end");
     require(job.deliveries.isEmpty() || job.id.equals(id), job, "exists twice");
-    require(job.deliveries.add(delivery.number), job, "has the same delivery number twice");
+    require(
+        job.deliveries.put(delivery.number, delivery) == null,
+        job,
+        "has the same delivery number twice");
+    require(delivery.count <= MAX_DELIVERIES, job, "is delivered too often");
+    require(!isBefore(simulation.now(), job.dueMillis), job, "is delivered before its time");
+    require(pausedAt > sentAt || !delivery.queue.equals(work), job, "is delivered in a pause");
+    job.deliveries.headMap(delivery.number).values().forEach(it -> requireOrder(it, delivery));
+    job.deliveries
+        .tailMap(delivery.number, false)
+        .values()
+        .forEach(it -> requireOrder(delivery, it));
     for (Job next : roots) {
       require(
           job.group == null
@@ -201,6 +335,104 @@ final class QueueWorkload {
     job.firstDeliveredAt = Math.min(job.firstDeliveredAt, ++moment);
   }
 
+  private void requireOrder(Delivery earlier, Delivery later) {
+    require(
+        !isBefore(later.receivedMillis, earlier.heldMillis),
+        later.job,
+        "is delivered again before the end of a lease, delay or sleep");
+    require(
+        later.count > earlier.count
+            || later.job.deliveries.values().stream().anyMatch(it -> it.mayBeUncounted),
+        later.job,
+        "has a delivery that was not counted");
+  }
+
+  /** Clocks that differ by less than a second raise no alarm, and move times by as much. */
+  private boolean isBefore(long millis, long limit) {
+    return millis < limit - (simulation.hadWrongClock() ? Faults.MAX_SKEW_MILLIS : 5);
+  }
+
+  /** Sends a command that needs the lease, and checks whether it had to have it. */
+  private void report(Delivery delivery, String command, Consumer<String> onReply) {
+    Job job = delivery.job;
+    boolean isSuperseded = job.deliveries.lastKey() > delivery.number;
+    long leaseEnd = delivery.mayHaveEnded ? 0 : delivery.heldMillis;
+    send(
+        command,
+        reply -> {
+          require(
+              !isSuperseded || reply.startsWith("-") || reply.equals(CLOSED),
+              job,
+              "has accepted " + command + " after a later delivery");
+          require(
+              !reply.startsWith("-NOTLEASED")
+                  || job.mayBeCanceled
+                  || !isBefore(simulation.now(), leaseEnd),
+              job,
+              "has lost its lease: " + command);
+          onReply.accept(reply);
+        });
+  }
+
+  /**
+   * Sends a command that may end a delivery.
+   *
+   * @param millis how long the job then waits
+   * @param state the reply which confirms that
+   */
+  private void giveUp(
+      Delivery delivery, String command, int millis, String state, Consumer<String> onReply) {
+    long sentMillis = simulation.now();
+    long heldMillis = delivery.heldMillis;
+    report(
+        delivery,
+        command,
+        reply -> {
+          if (reply.equals("+leased")) {
+            delivery.mayHaveEnded = false;
+            delivery.heldMillis = heldMillis;
+          } else if (reply.equals(state)) {
+            delivery.heldMillis = sentMillis + millis;
+          }
+          onReply.accept(reply);
+        });
+    delivery.mayHaveEnded = true;
+    delivery.heldMillis = Math.min(heldMillis, sentMillis + millis);
+  }
+
+  private void fail(Delivery delivery, String options, int millis) {
+    delivery.mayBeUncounted |= options.contains("RELEASE");
+    giveUp(
+        delivery,
+        delivery.command("Q.FAIL", options),
+        delivery.job.name.startsWith(TICK) ? 0 : millis, // the next occurrence retries it
+        "+delayed",
+        reply -> {
+          if (reply.equals("+dead")) {
+            delivery.heldMillis = NEVER;
+          }
+          require(
+              !reply.equals("+dead")
+                  || options.contains("DEAD")
+                  || delivery.count == MAX_DELIVERIES,
+              delivery.job,
+              "is dead after " + delivery.count + " deliveries");
+        });
+  }
+
+  private void extend(Delivery delivery) {
+    long sentMillis = simulation.now();
+    report(
+        delivery,
+        delivery.command("Q.EXTEND", " " + EXTENSION),
+        reply -> {
+          if (reply.startsWith(":")) {
+            delivery.heldMillis = sentMillis + EXTENSION;
+          }
+          later(() -> handle(delivery));
+        });
+  }
+
   /** Now and then a worker outlasts its lease. */
   private void later(Runnable step) {
     int most = isDraining || !simulation.oneIn(10) ? 50 : 1500;
@@ -208,11 +440,13 @@ final class QueueWorkload {
   }
 
   private void handle(Delivery delivery) {
-    switch (isDraining ? -1 : simulation.random.nextInt(12)) {
+    switch (isDraining ? -1 : simulation.random.nextInt(15)) {
       case 0 -> {} // the worker has died
-      case 1, 2 -> send(delivery.command("Q.FAIL", " ERROR oops"), reply -> {});
-      case 3 -> send(delivery.command("Q.FAIL", " DEAD"), reply -> {});
-      case 4 -> send(delivery.command("Q.EXTEND", " 2000"), reply -> later(() -> handle(delivery)));
+      case 1 -> fail(delivery, " ERROR oops", 0);
+      case 2 -> fail(delivery, " DELAY " + DELAY, DELAY);
+      case 3 -> fail(delivery, " DEAD", 0);
+      case 4 -> fail(delivery, " RELEASE", 0);
+      case 5, 6 -> extend(delivery);
       default -> {
         if (delivery.job.isFlow()) {
           runStep(delivery);
@@ -226,14 +460,16 @@ final class QueueWorkload {
   private void runStep(Delivery delivery) {
     Job job = delivery.job;
     long sentAt = ++moment;
-    send(
+    report(
+        delivery,
         delivery.command("Q.STEPS", ""),
         steps -> {
           if (steps.contains("charge")) {
             gather(delivery);
           } else if (steps.startsWith("[")) {
             require(job.stepStoredAt > sentAt, job, "has lost its step");
-            send(
+            report(
+                delivery,
                 delivery.command("Q.STEP", " charge paid"),
                 reply -> {
                   if (reply.equals(OK)) {
@@ -247,9 +483,13 @@ final class QueueWorkload {
 
   private void gather(Delivery delivery) {
     String payloads = String.join(" ", childrenOf(delivery.job));
-    send(
+    delivery.mayBeUncounted = true;
+    giveUp(
+        delivery,
         delivery.command("Q.GATHER", " all")
             + (" INTO " + parts + " VALUES " + CHILDREN + " " + payloads),
+        0,
+        "+suspended",
         state -> {
           if (state.endsWith("leased")) {
             send(
@@ -274,8 +514,11 @@ final class QueueWorkload {
           child,
           "has the outcome " + outcomes[i] + " when its parent continues");
     }
-    send(
-        delivery.command("Q.SLEEP", " nap 100"),
+    giveUp(
+        delivery,
+        delivery.command("Q.SLEEP", " nap " + DELAY),
+        DELAY,
+        "+suspended",
         state -> {
           if (state.endsWith("leased")) {
             complete(delivery);
@@ -285,7 +528,8 @@ final class QueueWorkload {
 
   private void complete(Delivery delivery) {
     Job job = delivery.job;
-    send(
+    report(
+        delivery,
         delivery.command("Q.DONE", " RESULT " + job.name),
         reply -> {
           if (reply.equals(":1")) {
@@ -304,14 +548,18 @@ final class QueueWorkload {
     isDraining = true;
     creations.forEach(this::call);
     creations.clear();
+    simulation.runUntil("the pause has ended", () -> !isPausing);
+    verifySchedule();
     simulation.awaitNo(this::backlog);
     boolean mayLackHistory = simulation.counts.containsKey("fault: full disks");
     Map<String, Integer> letters = new HashMap<>();
     for (String word : call("Q.PEEK " + dead + " 0 1000").split("payload ", -1)) {
       letters.merge(word.split(" ", -1)[0], 1, Integer::sum);
     }
+    Iterator<String> results =
+        data.call(key, roots.stream().map(this::askForResult).toList()).iterator();
     for (Job job : roots) {
-      String result = call("Q.RESULT " + work + " " + job.name + " NOWAIT").split(" ", -1)[0];
+      String result = results.next().split(" ", -1)[0];
       int copies = letters.getOrDefault(job.name, 0);
       boolean isPossible =
           switch (result) {
@@ -331,6 +579,26 @@ final class QueueWorkload {
         simulation.count("queue: dead letters");
       }
     }
+  }
+
+  private String askForResult(Job job) {
+    return "Q.RESULT " + work + " " + job.name + " NOWAIT";
+  }
+
+  /** The schedule has survived, and its timer runs. Once removed, it stays so. */
+  private void verifySchedule() {
+    if (hasSchedule) {
+      int before = ticks;
+      simulation.awaitNo(
+          () -> {
+            String backlog = backlog();
+            return ticks > before + 1 ? null : "the schedule adds no jobs; " + backlog;
+          });
+    }
+    String removed = call("Q.UNREPEAT " + parts + " clock");
+    simulation.require(
+        removed.equals(hasSchedule ? ":1" : ":0"), () -> "Q.UNREPEAT has answered " + removed);
+    hasSchedule = false;
   }
 
   private @Nullable String backlog() {

@@ -7,6 +7,11 @@ import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.EntryKinds;
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import io.miniredis.server.cluster.spi.GroupLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** One seed: clients, an operator and faults at once, then the recovery and the final checks. */
 final class RandomRun {
   private static final int FAULTS_MILLIS = 45_000;
-  private static final int MIN_MILLIS = 60_000;
 
   record Result(long millis, long traceHash, Map<String, Long> counts) {}
 
@@ -27,17 +31,22 @@ final class RandomRun {
   private final DataWorkload data;
   private final QueueWorkload queue;
   private final ConfigWorkload config;
+  private final ReplayWorkload replay;
+  private final FilesWorkload files;
   private final Operator operator;
   private final Faults faults;
   private final List<Faults.Kind> kinds = new ArrayList<>(List.of(Faults.Kind.values()));
+  private boolean isRoundOpen;
 
-  private RandomRun(Simulation simulation) {
+  private RandomRun(Simulation simulation, Path directory) {
     this.simulation = simulation;
     data = new DataWorkload(simulation);
     queue = new QueueWorkload(simulation, data);
     config = new ConfigWorkload(simulation);
-    operator = new Operator(simulation, data);
+    replay = new ReplayWorkload(simulation, data);
     faults = new Faults(simulation);
+    files = new FilesWorkload(simulation, config, faults, directory);
+    operator = new Operator(simulation, data, files.allowsNewMembers());
     // Swarm testing: a few kinds of faults, often, reach states that all of them together do not.
     Collections.shuffle(kinds, simulation.random);
     kinds.subList(3 + simulation.random.nextInt(kinds.size() - 3), kinds.size()).clear();
@@ -48,13 +57,35 @@ final class RandomRun {
    * @throws AssertionError if a check fails
    */
   static Result of(long seed, @Nullable Consumer<String> reader) {
-    try (Simulation simulation = new Simulation(seed, shape(seed), reader)) {
+    try (TemporaryDirectory directory = new TemporaryDirectory();
+        Simulation simulation = new Simulation(seed, shape(seed), reader, notYet -> {})) {
       simulation.trace.note(simulation.shape);
-      RandomRun run = new RandomRun(simulation);
+      RandomRun run = new RandomRun(simulation, directory.path);
+      simulation.members().forEach(SimulatedNode::start);
       run.disturb();
-      new Recovery(simulation, run.faults, run.data, run.queue, run.config).verify();
-      simulation.runFor(Math.max(0, MIN_MILLIS - simulation.now()));
+      new Recovery(simulation, run.faults, run.data, run.queue, run.replay, run.config, run.files)
+          .verify();
       return new Result(simulation.now(), simulation.trace.hash(), simulation.counts);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static final class TemporaryDirectory implements AutoCloseable {
+    final Path path;
+
+    TemporaryDirectory() throws IOException {
+      path = Files.createTempDirectory("simulation");
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
+        for (Path file : files) {
+          Files.delete(file);
+        }
+      }
+      Files.delete(path);
     }
   }
 
@@ -93,6 +124,8 @@ final class RandomRun {
     simulation.groups.forEach(this::disturbStart);
     repeat(250, data::step);
     repeat(200, queue::step);
+    repeat(500, replay::step);
+    repeat(3000, files::step);
     repeat(1500, this::administer);
     repeat(4000, () -> strike(simulation.anyOf(simulation.groups)));
     repeat(1000, () -> config.intrude(simulation.anyOf(simulation.nodes)));
@@ -118,7 +151,16 @@ final class RandomRun {
    * A leader acts on an entry before its commit, so a decision is often followed by a partition.
    */
   private void beforeProposal(SimulatedNode leader, byte[] entry) {
-    if (EntryKinds.isEffects(entry) || simulation.now() >= FAULTS_MILLIS) {
+    boolean continuesRound = isRoundOpen;
+    isRoundOpen = entry.length > GroupLog.MAX_ENTRY_BYTES / 2;
+    if (simulation.now() >= FAULTS_MILLIS) {
+      return;
+    }
+    if (EntryKinds.isEffects(entry)) {
+      if (continuesRound && simulation.oneIn(8)) { // the followers get only a part of a write
+        faults.inject(Faults.Kind.LOST_QUORUM, leader);
+        burst();
+      }
       return;
     }
     boolean movesSlots = EntryKinds.isState(entry) && leader.isHandingOverSlots();

@@ -19,19 +19,25 @@ final class Recovery {
   private final Faults faults;
   private final DataWorkload data;
   private final QueueWorkload queue;
+  private final ReplayWorkload replay;
   private final ConfigWorkload config;
+  private final FilesWorkload files;
 
   Recovery(
       Simulation simulation,
       Faults faults,
       DataWorkload data,
       QueueWorkload queue,
-      ConfigWorkload config) {
+      ReplayWorkload replay,
+      ConfigWorkload config,
+      FilesWorkload files) {
     this.simulation = simulation;
     this.faults = faults;
     this.data = data;
     this.queue = queue;
+    this.replay = replay;
     this.config = config;
+    this.files = files;
   }
 
   void verify() {
@@ -46,6 +52,8 @@ final class Recovery {
     awaitHealthy();
     data.verify();
     queue.verify();
+    replay.verify();
+    files.verify();
     requireAgreement();
 
     failOverUnderLoad(simulation.anyOf(simulation.groups));
@@ -55,9 +63,13 @@ final class Recovery {
       revokeWithoutShard();
     }
     config.verify();
+    files.prepareRollout();
     restartAll();
+    files.verify();
+    config.verify();
     data.verify();
     queue.verify();
+    replay.verify();
     requireAgreement();
     simulation.throwFailure();
   }
@@ -149,7 +161,7 @@ final class Recovery {
     }
     for (SimulatedGroup group : simulation.groups) {
       List<SimulatedNode> members = simulation.members(group);
-      requireAgreement(members, "DEBUG DIGEST");
+      simulation.awaitNo(() -> disagreement(members, "DEBUG DIGEST")); // timers may still run
       requireAgreement(members, "CONFIG GET tracking-table-max-keys");
       for (SimulatedNode node : members) {
         List<?> known = node.server().cluster().topology().own().members();
@@ -254,10 +266,17 @@ final class Recovery {
   }
 
   private void requireAgreement(List<SimulatedNode> nodes, String command) {
+    String disagreement = disagreement(nodes, command);
+    if (disagreement != null) {
+      simulation.fail(disagreement);
+    }
+  }
+
+  private static @Nullable String disagreement(List<SimulatedNode> nodes, String command) {
     Map<String, List<SimulatedNode>> replies =
         nodes.stream().collect(Collectors.groupingBy(node -> node.call(command)));
-    simulation.require(
-        replies.size() == 1 && !replies.keySet().iterator().next().startsWith("-"),
-        () -> "the members answer " + command + " with " + replies);
+    return replies.size() == 1 && !replies.keySet().iterator().next().startsWith("-")
+        ? null
+        : "the members answer " + command + " with " + replies;
   }
 }

@@ -13,6 +13,7 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.ClusterRouting.Access;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** A machine with a disk and a clock, on which a real server may run. */
 final class SimulatedNode {
 
+  private static final int DATABASES = 4;
   private static final HeapLimits HEAP = HeapLimits.ofEmbedded(64 << 20);
 
   /** One run of the server, from its start to its crash. */
@@ -65,6 +67,9 @@ final class SimulatedNode {
 
   /** What the next start reads beside the settings of the {@link Simulation.Shape}. */
   Map<String, String> settings = Map.of();
+
+  /** The file that the next start reads first, and that CONFIG REWRITE writes. */
+  @Nullable Path configFile;
 
   /** The users of a backup without keys, which the next start finds restored in its directory. */
   @Nullable List<String> usersOfRestore;
@@ -105,7 +110,7 @@ final class SimulatedNode {
     host.adjustClock(skewMillis);
     Config config = config();
     Environment environment = host.environment().withClock(new CorrectedClock(host.clock()));
-    int databases = simulation.shape.hasSlots() ? 1 : 2;
+    int databases = simulation.shape.hasSlots() ? 1 : DATABASES;
     Engine engine = new Engine(config, environment, 1, databases, HEAP, new Control());
     CrashingDisk disk = new CrashingDisk();
     ServerParts parts = ServerParts.around(engine, disk);
@@ -165,17 +170,19 @@ final class SimulatedNode {
     lines.add("port " + address.port());
     lines.add("cluster-announce-ip " + address.host());
     lines.add("cluster-nodes " + simulation.clusterNodes(this));
-    lines.add(simulation.shape.hasSlots() ? "cluster-enabled yes" : "databases 2");
+    lines.add(simulation.shape.hasSlots() ? "cluster-enabled yes" : "databases " + DATABASES);
     lines.add("enable-debug-command yes");
     lines.addAll(simulation.shape.settings());
-    Config config = new Config();
+    Config config = new Config(configFile);
+    List<ConfigDirective> directives =
+        new ArrayList<>(configFile == null ? List.of() : ConfigFile.read(configFile));
     for (String line : lines) {
       List<String> words = List.of(line.split(" "));
-      config.load(
-          List.of(new ConfigDirective("test", words.getFirst(), words.subList(1, words.size()))));
+      directives.add(new ConfigDirective("test", words.getFirst(), words.subList(1, words.size())));
     }
     settings.forEach(
-        (name, value) -> config.load(List.of(new ConfigDirective("test", name, List.of(value)))));
+        (name, value) -> directives.add(new ConfigDirective("test", name, List.of(value))));
+    config.load(directives);
     return config;
   }
 

@@ -74,14 +74,14 @@ final class Simulation implements AutoCloseable {
    * @param reader gets the lines of the trace
    */
   Simulation(long seed, Shape shape, @Nullable Consumer<String> reader) {
-    this(seed, shape, reader, node -> {});
+    this(seed, shape, reader, SimulatedNode::start);
   }
 
   /**
-   * @param install prepares each member before its first start
+   * @param begin gets each member, and may prepare and start it
    */
   Simulation(
-      long seed, Shape shape, @Nullable Consumer<String> reader, Consumer<SimulatedNode> install) {
+      long seed, Shape shape, @Nullable Consumer<String> reader, Consumer<SimulatedNode> begin) {
     this.shape = shape;
     scheduler = new SimulatedScheduler(seed);
     random = scheduler.newRandom();
@@ -100,7 +100,7 @@ final class Simulation implements AutoCloseable {
       groups.add(group);
       addresses.forEach(address -> nodes.add(new SimulatedNode(this, group, address)));
     }
-    members().forEach(install.andThen(SimulatedNode::start));
+    members().forEach(begin);
   }
 
   @Override
@@ -288,6 +288,11 @@ final class Simulation implements AutoCloseable {
 
   void count(String event) {
     counts.merge(event, 1L, Long::sum);
+  }
+
+  /** Whether a clock has been wrong, so that nodes may differ in what a time means. */
+  boolean hadWrongClock() {
+    return counts.containsKey("fault: clock drift") || counts.containsKey("fault: clock jump");
   }
 
   // ---- failures

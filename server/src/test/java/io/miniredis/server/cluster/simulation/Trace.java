@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The events of a run. They are only hashed unless somebody reads them, since a seed repeats. */
 final class Trace {
   private static final int LAST_LINES = 100;
+  private static final int LINE_LENGTH = Integer.getInteger("trace.width", 400);
 
   private final LongSupplier millis;
   private final @Nullable Consumer<String> reader;
@@ -36,7 +37,9 @@ final class Trace {
   void note(Object... words) {
     if (reader != null) {
       String text = Stream.of(words).map(Trace::text).collect(Collectors.joining(" "));
-      reader.accept(String.format(Locale.ROOT, "%7.3f %.400s", millis.getAsLong() / 1000.0, text));
+      reader.accept(
+          String.format(
+              Locale.ROOT, "%7.3f %." + LINE_LENGTH + "s", millis.getAsLong() / 1000.0, text));
     }
   }
 

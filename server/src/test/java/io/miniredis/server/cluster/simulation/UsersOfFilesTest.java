@@ -349,7 +349,15 @@ class UsersOfFilesTest {
     unchangedSinceLoad.clear();
     readSinceLoad.clear();
     versions.add(files);
-    running = new Simulation(random.nextLong(), shape, null, node -> install(node, files, backup));
+    running =
+        new Simulation(
+            random.nextLong(),
+            shape,
+            null,
+            node -> {
+              install(node, files, backup);
+              node.start();
+            });
     group().awaitReady();
     group().members().forEach(member -> read(member, singleServer(files)));
     replace(lastSaid, singleServer(files));

@@ -1,0 +1,133 @@
+package io.miniredis.server.cluster.simulation;
+
+import static io.miniredis.server.cluster.simulation.SimulatedClient.CLOSED;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client that sends arbitrary writes to keys of its own, and needs no model of them: it
+ * describes the keys before and after each write, in the same transaction. Each write must find
+ * what the last one has left, whatever failover, snapshot or migration lies between them, and a
+ * follower that was asked meanwhile must have shown the same.
+ */
+final class ReplayWorkload {
+  private static final String MARK = "@@";
+
+  /** Some keys, and what can be done with them. */
+  interface Subject {
+    /** Commands that read all that a client can see of the keys. */
+    List<String> description();
+
+    /** Removes from their replies what differs between nodes or moments. */
+    default String normalize(String replies) {
+      return replies;
+    }
+
+    /** Random writes, which may fail. */
+    List<String> writes();
+
+    /** Takes note of the replies to writes. */
+    default void written(String replies) {}
+
+    /** Whether timers change the keys. Then only a state that has lasted is compared. */
+    default boolean hasTimers() {
+      return false;
+    }
+  }
+
+  private final Simulation simulation;
+  private final DataWorkload data;
+  private final DataWorkload.Key key;
+  private final Subject subject;
+  private @Nullable String expected; // null if a reply was lost
+  private @Nullable String ofFollower;
+  private boolean isBusy;
+
+  ReplayWorkload(Simulation simulation, DataWorkload data) {
+    this.simulation = simulation;
+    this.data = data;
+    key = data.keys.getLast();
+    String tag = "{" + key.name() + "}";
+    subject =
+        simulation.oneIn(4) ? new DataTypes(simulation, tag) : new ScratchQueues(simulation, tag);
+  }
+
+  /** Begins the next write, unless the last one is under way. */
+  void step() {
+    if (!isBusy) {
+      write(subject.writes());
+    }
+  }
+
+  private void write(List<String> writes) {
+    isBusy = true;
+    List<String> commands = new ArrayList<>(subject.description());
+    commands.add("ECHO " + MARK);
+    commands.addAll(writes);
+    commands.add("ECHO " + MARK);
+    commands.addAll(subject.description());
+    data.transact(
+        key,
+        commands,
+        reply -> {
+          if (reply.startsWith("[")) {
+            written(unwrap(reply).split(MARK, -1));
+            readOnFollower();
+          } else {
+            expected = reply.equals(CLOSED) ? null : expected;
+            isBusy = false;
+          }
+        });
+  }
+
+  private void written(String[] parts) {
+    String before = subject.normalize(parts[0].strip());
+    if (expected != null && (!subject.hasTimers() || before.equals(expected))) {
+      requireEqual("the leader", before, expected);
+      if (ofFollower != null) {
+        requireEqual("a follower", ofFollower, expected);
+      }
+    }
+    ofFollower = null;
+    expected = subject.normalize(parts[2].strip());
+    subject.written(parts[1]);
+  }
+
+  private void readOnFollower() {
+    data.inspect(
+        key,
+        subject.description(),
+        reply -> {
+          ofFollower = reply.startsWith("[") ? subject.normalize(unwrap(reply)) : null;
+          isBusy = false;
+        });
+  }
+
+  private static String unwrap(String array) {
+    return array.substring(1, array.length() - 1);
+  }
+
+  private void requireEqual(String who, String found, String left) {
+    simulation.count("replay: compared with " + who);
+    simulation.require(
+        found.equals(left),
+        () -> who + " shows " + excerpt(found, left) + " instead of " + excerpt(left, found));
+  }
+
+  /** The part of a text around its first difference from another. */
+  private static String excerpt(String text, String other) {
+    int at = 0;
+    while (at < Math.min(text.length(), other.length()) && text.charAt(at) == other.charAt(at)) {
+      at++;
+    }
+    return "<" + text.substring(Math.max(0, at - 150), Math.min(text.length(), at + 80)) + ">";
+  }
+
+  /** Without a fault, the keys are as the last write has left them. */
+  void verify() {
+    write(List.of());
+    simulation.runUntil("the keys of the last write are described", () -> !isBusy);
+  }
+}

@@ -1,0 +1,218 @@
+package io.miniredis.server.cluster.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Two linked queues that get every command of the queue, with every option, for a {@link
+ * ReplayWorkload}. In half of the seeds, no timer ends during the run.
+ */
+final class ScratchQueues implements ReplayWorkload.Subject {
+  private static final long LONG = 10_000_000;
+  private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
+  private static final Pattern DELIVERY = Pattern.compile("\\['(\\S+)' (\\S+) \\S+ :\\d+ :(\\d+)]");
+  private static final List<String> STATES =
+      List.of("READY", "DELAYED", "LEASED", "SUSPENDED", "DEAD");
+
+  private final Simulation simulation;
+  private final String main;
+  private final String other;
+  private final boolean hasTimers;
+  private final List<String> creations;
+  private final List<String> description = new ArrayList<>();
+  private final List<MatchResult> deliveries = new ArrayList<>();
+  private int lastPayload;
+
+  ScratchQueues(Simulation simulation, String tag) {
+    this.simulation = simulation;
+    main = tag + "main";
+    other = tag + "other";
+    hasTimers = simulation.oneIn(2);
+    String options =
+        hasTimers
+            ? " LEASE 900 BACKOFF 200 ISOLATE 500"
+            : " LEASE " + LONG + " TIMELIMIT 0 BACKOFF " + LONG + " MAX " + LONG + " JITTER 0";
+    options += " MAXDELIVERIES 2 ORDER " + anyOf("FIFO", "LIFO", "PRIORITY", "PRIORITY");
+    String link = simulation.oneIn(3) ? "" : " DEADLETTER " + other;
+    creations =
+        List.of("Q.CREATE " + other + options + " NX", "Q.CREATE " + main + options + link + " NX");
+    for (String queue : List.of(main, other)) {
+      description.add("Q.INFO " + queue);
+      description.add("Q.PEEK " + queue + " STATE READY 0 6");
+    }
+    // each node has its own order of the parents that wait for children
+    for (String state : List.of("DELAYED", "LEASED", "DEAD", "FINISHED")) {
+      description.add("Q.PEEK " + main + " STATE " + state + " 0 4");
+    }
+    description.addAll(List.of("Q.JOB " + main + " a", "Q.STEPS " + main + " a"));
+    description.addAll(List.of("Q.INFO " + main + " GROUP g", "Q.REPEATS " + main));
+  }
+
+  @Override
+  public List<String> description() {
+    return description;
+  }
+
+  /** Durations are rounded to what a run does not last. */
+  @Override
+  public String normalize(String replies) {
+    return DURATION
+        .matcher(replies)
+        .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
+  }
+
+  @Override
+  public void written(String replies) {
+    DELIVERY.matcher(replies).results().forEach(deliveries::add);
+  }
+
+  @Override
+  public boolean hasTimers() {
+    return hasTimers;
+  }
+
+  @Override
+  public List<String> writes() {
+    List<String> writes = new ArrayList<>();
+    if (simulation.oneIn(25)) {
+      writes.add("DEL " + main + " " + other);
+      deliveries.clear();
+    }
+    writes.addAll(creations);
+    for (int i = simulation.random.nextInt(8); i >= 0; i--) {
+      String queue = simulation.oneIn(5) ? other : main;
+      writes.add(
+          switch (simulation.random.nextInt(10)) {
+            case 0, 1, 2 -> produce(queue);
+            case 3, 4 -> "Q.GET " + queue + maybe("COUNT 3") + maybe("LEASE " + lease());
+            case 5, 6, 7 -> deliveries.isEmpty() ? "Q.GET " + queue : work();
+            default -> administer(queue);
+          });
+    }
+    return writes;
+  }
+
+  private String lease() {
+    return simulation.oneIn(3) ? "0" : time();
+  }
+
+  private String produce(String queue) {
+    String options =
+        maybe("GROUP " + anyOf("g", "g", "h"))
+            + maybe("DELAY " + time())
+            + (creations.getFirst().contains("PRIORITY")
+                ? maybe("PRIORITY " + anyOf("1", "2"))
+                : "")
+            + rarely("TTL " + time())
+            + rarely("MAXDELIVERIES 1")
+            + rarely("TIMELIMIT " + time())
+            + rarely("HEADER trace " + payload())
+            + rarely("TOKEN " + payload());
+    String put = "Q.PUT " + queue + " " + payload() + options;
+    return switch (simulation.random.nextInt(6)) {
+      case 0 -> put;
+      case 1 -> "Q.MPUT " + queue + options + maybe("IDPREFIX m") + " VALUES 2 x y";
+      case 2, 3 -> put + " ID " + id();
+      default -> put + " ID " + id() + " REPLACE" + rarely("MAXDELAY " + time()) + rarely("RESET");
+    };
+  }
+
+  private String work() {
+    int index = Math.max(0, deliveries.size() - 1 - simulation.random.nextInt(3));
+    MatchResult delivery = deliveries.get(index);
+    String job = delivery.group(1) + " " + delivery.group(2);
+    String number = " DELIVERY " + delivery.group(3);
+    if (simulation.oneIn(3)) {
+      return anyOf(
+              "Q.EXTEND " + job + " " + time(),
+              "Q.PROGRESS " + job + " 40" + maybe("MESSAGE " + payload()),
+              "Q.STEP " + job + " " + anyOf("one", "two") + " " + payload())
+          + number;
+    }
+    deliveries.remove(index);
+    String children = " INTO " + anyOf(main, other) + rarely("GROUP h") + " VALUES 2 x y";
+    return anyOf(
+        "Q.DONE " + job + maybe("RESULT " + payload()) + number + maybe("REPEATABLE"),
+        "Q.GET " + delivery.group(1) + " DONE " + delivery.group(2) + " " + delivery.group(3),
+        "Q.FAIL " + job + maybe("DELAY " + anyOf("0", time())) + maybe("ERROR oops") + number,
+        "Q.FAIL " + job + " DEAD" + maybe("ERROR fatal") + number,
+        "Q.FAIL " + job + " RELEASE" + maybe("DELAY " + time()) + number,
+        "Q.SLEEP " + job + " nap " + time() + number,
+        hasTimers ? "Q.GATHER " + job + " all" + number + children : "Q.DONE " + job);
+  }
+
+  private String administer(String queue) {
+    String schedule = hasTimers ? anyOf("EVERY 700", "EVERY 3000") : "EVERY " + LONG;
+    return switch (simulation.random.nextInt(12)) {
+      case 0 -> "Q.CANCEL " + queue + " " + id() + " " + id();
+      case 1, 2 ->
+          "Q.RETRY " + anyOf(main, other) + " " + anyOf("ALL", id() + maybe("PAYLOAD again"));
+      case 3 ->
+          ("Q.UPDATE " + queue + " " + id() + " ")
+              + anyOf("PAYLOAD " + payload(), "PRIORITY 3", "DELAY 0", "DELAY " + time(), "RESET");
+      case 4 -> "Q.PAUSE " + queue + maybe("GROUP g") + maybe("FOR " + time());
+      case 5, 6 -> "Q.RESUME " + queue + maybe("GROUP g");
+      case 7 -> "Q.PURGE " + queue + maybe("STATE " + simulation.anyOf(STATES)) + maybe("GROUP g");
+      case 8 ->
+          anyOf(
+              "Q.REPEAT " + main + " r " + schedule + maybe("GROUP g") + maybe("NX") + " tick",
+              "Q.REPEAT " + main + " r CRON @yearly MISSED RUN tock",
+              "Q.TRIGGER " + main + " r",
+              "Q.UNREPEAT " + main + " r");
+      case 9 -> simulation.oneIn(5) ? "Q.SHUTDOWN " + queue + maybe("IMMEDIATE") : "Q.GET " + other;
+      default -> "Q.ALTER " + queue + " " + option();
+    };
+  }
+
+  private String option() {
+    return hasTimers && simulation.oneIn(2)
+        ? anyOf(
+            "MAXDEAD 1",
+            "DEADAGE 1000",
+            "RESULTS " + anyOf("0", "2000"),
+            "RESULTBYTES 200",
+            "HISTORYBYTES 500",
+            "IDLE 500",
+            "TIMELIMIT 1000",
+            "RATE 2 RATEWINDOW 500",
+            "GROUPRATE 1 GROUPWINDOW 500")
+        : anyOf(
+            "ORDER " + anyOf("FIFO", "LIFO", "PRIORITY"),
+            "MAXSIZE " + anyOf("0", "4"),
+            "DEDUP " + time(),
+            "MAXLEASED " + anyOf("0", "3"),
+            "GROUPLEASED " + anyOf("0", "1", "2"),
+            "GROUPDEAD " + anyOf("SKIP", "HOLD"),
+            "RATE 20 RATEWINDOW " + LONG,
+            "GROUPRATE 3 GROUPWINDOW " + LONG);
+  }
+
+  private String time() {
+    return Long.toString(
+        hasTimers && !simulation.oneIn(5)
+            ? 1 + simulation.random.nextInt(1500)
+            : LONG * (1 + simulation.random.nextInt(3)));
+  }
+
+  private String id() {
+    return anyOf("a", "b", "c", "d");
+  }
+
+  private String payload() {
+    return "p" + ++lastPayload;
+  }
+
+  private String maybe(String option) {
+    return simulation.oneIn(3) ? " " + option : "";
+  }
+
+  private String rarely(String option) {
+    return simulation.oneIn(7) ? " " + option : "";
+  }
+
+  private String anyOf(String... choices) {
+    return simulation.anyOf(List.of(choices));
+  }
+}
