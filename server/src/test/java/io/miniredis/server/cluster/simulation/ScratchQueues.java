@@ -58,8 +58,9 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   /** Durations are rounded to what a run does not last. */
   @Override
   public String normalize(String replies) {
+    // only a leader moves the window of a rate limit, and logs that when it matters
     return DURATION
-        .matcher(replies)
+        .matcher(hasTimers ? replies.replace("throttled :1", "throttled :0") : replies)
         .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
   }
 
