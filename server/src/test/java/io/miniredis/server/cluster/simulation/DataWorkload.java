@@ -144,7 +144,7 @@ final class DataWorkload {
 
   /** Some scripts write more than one entry of the log holds, before and after the token. */
   private String appendByScript(Key key, String token) {
-    String filler = "redis.call('SET',KEYS[2],string.rep('x'," + LARGE.length() + "));";
+    String filler = "redis.call('SET',KEYS[2],('x'):rep(1000):rep(300));";
     String around = simulation.oneIn(20) ? filler + "redis.call('DEL',KEYS[2]);" : "";
     String script =
         ("redis.call('INCR',KEYS[3]);" + around)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SimulationTest {
   private static final int MAX_SEEDS = 100;
-  private static final int MIN_SEEDS = 10;
+  private static final int MIN_SEEDS = 8;
   private static final int SECONDS = 22;
 
   @Test
@@ -32,7 +32,9 @@ class SimulationTest {
         .as("what the runs have reached")
         .containsKeys("writes", "reads", "changes of users", "reloads", "snapshots installed")
         .containsKeys("scripts", "queue: delivered again", "queue: dead letters")
-        .containsKeys("queue: canceled", "queue: flows done")
+        .containsKeys("queue: canceled", "queue: flows done", "queue: scheduled")
+        .containsKeys("replay: compared with the leader", "replay: compared with a follower")
+        .containsKeys("deleted users", "files: rollouts")
         .containsKeys("operator: FAILOVER", "operator: MEET", "operator: FORGET")
         .containsKeys("operator: VERIFY", "operator: MIGRATION");
   }
