@@ -38,6 +38,7 @@ final class DataWorkload {
   }
 
   final List<Key> keys = new ArrayList<>();
+  final BulkWorkload bulk;
   private final Simulation simulation;
   private final Key queue; // its name is the hash tag of two lists
   private final Set<String> pushed = new LinkedHashSet<>();
@@ -63,6 +64,7 @@ final class DataWorkload {
       keys.add(new Key(name, slot(name), database, new KeyHistory(simulation, name)));
     }
     queue = keys.getFirst();
+    bulk = new BulkWorkload(simulation, this);
     followsElections = simulation.oneIn(2);
   }
 
@@ -354,8 +356,21 @@ final class DataWorkload {
 
   /** Sends a command to any node that may have a key, and follows redirections. */
   void send(Key key, String command, Consumer<String> onReply) {
-    List<String> commands = List.of(prelude(key, /* onReplica= */ false), command);
-    send(target(key), commands, MAX_REDIRECTIONS, onReply);
+    pipeline(key, List.of(command), onReply);
+  }
+
+  /** As {@link #send(Key, String, Consumer)}, with the last reply of a pipeline. */
+  void pipeline(Key key, List<String> commands, Consumer<String> onReply) {
+    List<String> all = new ArrayList<>(List.of(prelude(key, /* onReplica= */ false)));
+    all.addAll(commands);
+    send(target(key), all, MAX_REDIRECTIONS, onReply);
+  }
+
+  /** Sends a blocking command, and hangs up soon, perhaps just as it is served. */
+  void abandon(Key key, String command) {
+    SimulatedClient client = target(key).connect();
+    client.begin(prelude(key, /* onReplica= */ false), command);
+    simulation.after(simulation.random.nextInt(6), client::disconnect);
   }
 
   /** Sends a transaction to any node that may have a key, and passes on the reply to EXEC. */
@@ -405,6 +420,7 @@ final class DataWorkload {
 
   /** Reads every key through every member, and looks for all jobs and published writes. */
   void verify() {
+    simulation.runUntil("the bulk writes have ended", () -> !bulk.isActive());
     List<Key> answered = new ArrayList<>();
     for (Key key : keys) {
       simulation.members().forEach(node -> read(key, node, true, () -> answered.add(key)));

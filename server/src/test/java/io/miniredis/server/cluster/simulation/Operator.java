@@ -56,7 +56,11 @@ final class Operator {
   }
 
   private void moveKeys(SimulatedGroup target) {
-    move(simulation.anyOf(data.keys).slot(), target);
+    DataWorkload.Key key = simulation.anyOf(data.keys);
+    if (simulation.oneIn(6)) {
+      data.bulk.begin(key);
+    }
+    move(key.slot(), target);
   }
 
   /** The shard with slot 0 orders the changes of users. */
@@ -76,7 +80,16 @@ final class Operator {
           importer,
           "CLUSTER MIGRATION IMPORT " + slot + " " + slot,
           ok -> {
-            if (ok && simulation.oneIn(3)) {
+            if (ok && simulation.oneIn(8)) {
+              SimulatedNode either =
+                  simulation.anyOf(
+                      simulation.nodes.stream()
+                          .filter(node -> node.leads() || node.equals(importer))
+                          .toList());
+              simulation.after(
+                  simulation.random.nextInt(60),
+                  () -> either.send("CLUSTER MIGRATION CANCEL ALL", reply -> {}));
+            } else if (ok && simulation.oneIn(3)) {
               moveBack(slot, importer.group, simulation.now() + MOVE_MILLIS);
             }
           });

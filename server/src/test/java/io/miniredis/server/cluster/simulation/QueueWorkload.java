@@ -35,6 +35,7 @@ final class QueueWorkload {
   private static final String OPTIONS =
       " LEASE " + LEASE + " MAXDELIVERIES " + MAX_DELIVERIES + " BACKOFF 50 RESULTS 3600000";
   private static final String TICK = "tick";
+  private static final int BALLAST = 2500;
   private static final int CHILDREN = 2;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -114,6 +115,7 @@ final class QueueWorkload {
   private long pausedAt = NEVER; // and no Q.RESUME was sent since
   private boolean isPausing;
   private int ticks;
+  private boolean hasBallast;
   private boolean hasSchedule = true;
   private boolean isDraining;
 
@@ -145,6 +147,9 @@ final class QueueWorkload {
       pause();
     } else if (choice < 32) {
       awaitResult();
+    } else if (choice < 34) {
+      data.abandon(key, "Q.GET " + work + " TIMEOUT 1000");
+      put();
     } else {
       take(choice < 78 ? work : parts, simulation.anyOf(List.of("NOWAIT", "TIMEOUT 1000")));
     }
@@ -192,6 +197,19 @@ final class QueueWorkload {
                 simulation.random.nextInt(1500), () -> put(job, options, repeats - 1, false));
           }
         });
+  }
+
+  /** Makes the queue so large that a snapshot saves it in steps, while it changes. */
+  void addBallast() {
+    if (creations.isEmpty()) {
+      send(
+          "Q.MPUT "
+              + work
+              + " GROUP ballast DELAY 100000000 VALUES "
+              + BALLAST
+              + " x".repeat(BALLAST),
+          reply -> hasBallast = reply.startsWith("["));
+    }
   }
 
   private void awaitResult() {
@@ -549,6 +567,11 @@ final class QueueWorkload {
     creations.forEach(this::call);
     creations.clear();
     simulation.runUntil("the pause has ended", () -> !isPausing);
+    String purged = call("Q.PURGE " + work + " GROUP ballast");
+    simulation.require(
+        purged.equals(":" + BALLAST) || (purged.equals(":0") && !hasBallast),
+        () -> "of the delayed jobs, Q.PURGE has found " + purged);
+    hasBallast = false;
     verifySchedule();
     simulation.awaitNo(this::backlog);
     boolean mayLackHistory = simulation.counts.containsKey("fault: full disks");

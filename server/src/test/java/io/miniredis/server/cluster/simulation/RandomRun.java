@@ -97,7 +97,8 @@ final class RandomRun {
       "cluster-snapshot-log-size " + (random.nextInt(4) == 0 ? "64mb" : 1 + random.nextInt(8000)),
       "cluster-digest-interval " + (5 + random.nextInt(20)),
       "cluster-node-timeout " + (random.nextBoolean() ? 15_000 : 3000),
-      "cluster-disk-timeout 1000"
+      "cluster-disk-timeout 1000",
+      "rdbcompression " + (random.nextInt(4) == 0 ? "yes" : "no")
     };
     return switch (Math.floorMod(seed, 10)) {
       case 0 -> Shape.cluster(3, 3, settings);
@@ -122,6 +123,12 @@ final class RandomRun {
         });
     simulation.onProposal(this::beforeProposal);
     simulation.groups.forEach(this::disturbStart);
+    if (simulation.oneIn(4)) {
+      soon(FAULTS_MILLIS, () -> data.bulk.begin(simulation.anyOf(data.keys)));
+    }
+    if (simulation.oneIn(10)) {
+      soon(FAULTS_MILLIS, queue::addBallast);
+    }
     repeat(250, data::step);
     repeat(200, queue::step);
     repeat(500, replay::step);

@@ -81,9 +81,12 @@ final class ScratchQueues implements ReplayWorkload.Subject {
       writes.add("DEL " + main + " " + other);
       deliveries.clear();
     }
+    if (hasTimers && simulation.oneIn(30)) { // parents lose their children, or the reverse
+      writes.add("DEL " + anyOf(main, other));
+    }
     writes.addAll(creations);
     for (int i = simulation.random.nextInt(8); i >= 0; i--) {
-      String queue = simulation.oneIn(5) ? other : main;
+      String queue = simulation.oneIn(4) ? other : main;
       writes.add(
           switch (simulation.random.nextInt(10)) {
             case 0, 1, 2 -> produce(queue);
@@ -115,7 +118,11 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     return switch (simulation.random.nextInt(6)) {
       case 0 -> put;
       case 1 -> "Q.MPUT " + queue + options + maybe("IDPREFIX m") + " VALUES 2 x y";
-      case 2, 3 -> put + " ID " + id();
+      case 2 -> put + " ID " + id();
+      case 3 ->
+          simulation.oneIn(3)
+              ? "Q.MPUT " + queue + " TOKEN " + id() + " VALUES 2 x y"
+              : put + " ID " + id();
       default -> put + " ID " + id() + " REPLACE" + rarely("MAXDELAY " + time()) + rarely("RESET");
     };
   }
@@ -133,7 +140,11 @@ final class ScratchQueues implements ReplayWorkload.Subject {
           + number;
     }
     deliveries.remove(index);
-    String children = " INTO " + anyOf(main, other) + rarely("GROUP h") + " VALUES 2 x y";
+    String children =
+        " INTO " + (simulation.oneIn(4) ? main : other) + rarely("GROUP h") + " VALUES 2 x y";
+    if (hasTimers && simulation.oneIn(3)) {
+      return "Q.GATHER " + job + " all" + number + children;
+    }
     return anyOf(
         "Q.DONE " + job + maybe("RESULT " + payload()) + number + maybe("REPEATABLE"),
         "Q.GET " + delivery.group(1) + " DONE " + delivery.group(2) + " " + delivery.group(3),
@@ -141,7 +152,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
         "Q.FAIL " + job + " DEAD" + maybe("ERROR fatal") + number,
         "Q.FAIL " + job + " RELEASE" + maybe("DELAY " + time()) + number,
         "Q.SLEEP " + job + " nap " + time() + number,
-        hasTimers ? "Q.GATHER " + job + " all" + number + children : "Q.DONE " + job);
+        "Q.DONE " + job);
   }
 
   private String administer(String queue) {
