@@ -19,6 +19,8 @@ public interface PinnedValue {
   }
 
   /**
+   * Reads the figures. The shard is locked.
+   *
    * @param now the tick
    */
   Metrics metrics(int database, byte[] key, long now);

@@ -4,7 +4,6 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -298,11 +297,12 @@ public final class JobHistory {
 
   /** The tick for a sweep that removes about {@code max} entries of each kind at most. */
   public long sweepTime(long now, int max) {
-    long time = now;
-    for (RecentIds table : Arrays.asList(ids, results, tokens, finished)) {
-      time = table == null ? time : table.expiryOfFirst(max, time);
-    }
-    return time;
+    long time = Math.min(sweepTime(ids, now, max), sweepTime(results, now, max));
+    return Math.min(time, Math.min(sweepTime(tokens, now, max), sweepTime(finished, now, max)));
+  }
+
+  private static long sweepTime(@Nullable RecentIds table, long now, int max) {
+    return table == null ? now : table.expiryOfFirst(max, now);
   }
 
   private static boolean hasExpired(@Nullable RecentIds table, long now) {

@@ -68,6 +68,8 @@ public final class QueueOperations {
     }
 
     /**
+     * Returns the job.
+     *
      * @param id null for the next free number
      * @param putAt the wall-clock time
      * @param at the tick, from which DEDUP counts
@@ -368,7 +370,7 @@ public final class QueueOperations {
               "RESUME at",
               QueueEvents.RESUME,
               OperationReader.LATEST,
-              (queue, at) -> queue.resume()));
+              (queue, at) -> queue.unpause()));
 
   /** The delay of a job is over. */
   public static final OfJob READY =
@@ -413,6 +415,8 @@ public final class QueueOperations {
     }
 
     /**
+     * Completes the jobs.
+     *
      * @param at the tick for the history; 0 if it does not keep the jobs
      * @param result for the reports to their parents, which {@link #CHILD} logs
      */
@@ -760,6 +764,8 @@ public final class QueueOperations {
     }
 
     /**
+     * Sets both.
+     *
      * @param timer the tick at which this server looks at the job. It is not logged: after a replay
      *     the timer is due at once, since the wall clock may have been adjusted meanwhile.
      */

@@ -283,7 +283,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return last[0];
   }
 
-  void resume() {
+  void unpause() {
     paused = false;
     pauseEnd = 0;
   }
