@@ -264,19 +264,24 @@ class UsersAndSettingsTest {
       members.get(1).writeFiles(Value.FIRST);
       restartAll();
     }
-    assertUsers(members, change.result == Value.IN_FILES ? Value.IN_FILES : Value.FIRST);
+    Value inFiles =
+        change == Change.BY_COMMAND_SAVED_AND_CHANGED_AGAIN
+            ? Value.BY_COMMAND
+            : members.get(0).files;
+    assertUsers(members, inFiles == Value.NONE ? Value.FIRST : inFiles);
     members.get(2).await("CONFIG GET timeout", reply -> reply.contains(Value.FIRST.timeout()));
-    if (change.result == Value.IN_FILES) {
+    if (inFiles == Value.IN_FILES) {
       assertThat(output).contains("not those of the backup: [app, default]");
       members.get(2).run("CLUSTER CONFIG-REVERT");
-    } else if (change.result == Value.NONE) {
+    } else if (inFiles == Value.NONE) {
       assertThat(output).contains("does not define them: [app, default]");
       members
           .get(2)
           .await("CLUSTER CONFIG-REVERT", reply -> reply.contains("would take the password"));
       members.get(2).run("CONFIG SET timeout 0");
       members.get(2).await("ACL DELUSER app", reply -> reply.startsWith(":"));
-    } else if (change.result != Value.FIRST) {
+    }
+    if (change.result != inFiles) {
       members.get(2).command(change.result);
     }
   }
