@@ -78,6 +78,9 @@
     <jdk17.excluded>slow,external</jdk17.excluded>
     <slow-and-external.phase>integration-test</slow-and-external.phase>
     <spring-boot-3.phase>none</spring-boot-3.phase>
+    <!-- The tests of the two modules for Spring Boot: in the full run, or by name. -->
+    <spring-boot.phase>none</spring-boot.phase>
+    <queue-starter.phase>none</queue-starter.phase>
     <!-- For the jars that bundle libraries: where the licences go, and the group that stays outside the jar. -->
     <licenses.directory>${project.build.outputDirectory}/META-INF/licenses</licenses.directory>
     <licenses.unbundled>org.slf4j</licenses.unbundled>
@@ -804,6 +807,8 @@
         <!-- Error Prone needs the javac of JDK 21 or newer. -->
         <toolchain.phase>validate</toolchain.phase>
         <spring-boot-3.phase>integration-test</spring-boot-3.phase>
+        <spring-boot.phase>integration-test</spring-boot.phase>
+        <queue-starter.phase>test</queue-starter.phase>
       </properties>
       <build>
         <pluginManagement>
@@ -1058,6 +1063,8 @@
       </activation>
       <properties>
         <slow-and-external.phase>none</slow-and-external.phase>
+        <spring-boot.phase>integration-test</spring-boot.phase>
+        <queue-starter.phase>test</queue-starter.phase>
       </properties>
     </profile>
 

@@ -57,7 +57,7 @@ jobs:
             25
             17
           cache: maven
-      - run: mvn -B verify && .ci/count-tests
+      - run: mvn -B verify -Dspring-boot.phase=integration-test -Dqueue-starter.phase=test && .ci/count-tests
 
   embedded:
     name: Embedded modules, ${{ matrix.os }}, JDK ${{ matrix.java }}
@@ -79,7 +79,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B -DskipTests -pl frameworks/spring-boot -am install
-      - run: mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot -Dspring-boot-3.phase=integration-test
+      - run: mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot -Dspring-boot.phase=integration-test -Dspring-boot-3.phase=integration-test
 
   coverage:
     runs-on: ubuntu-latest

@@ -171,7 +171,7 @@
           <execution>
             <!-- With the shaded server, which is there once that is packaged. -->
             <id>default-test</id>
-            <phase>integration-test</phase>
+            <phase>${spring-boot.phase}</phase>
           </execution>
           <execution>
             <!-- The same test classes again, with Spring Boot 3 and what it brings along: in the full run. -->

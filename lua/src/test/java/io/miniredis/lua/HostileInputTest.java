@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Data that is made to be slow takes about linear work. Quadratic work would take hours here. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class HostileInputTest {
   private final LuaState rt = new LuaState(256 << 20);
   private final Random random = new Random(Long.getLong("seed", 1));
@@ -46,7 +47,6 @@ class HostileInputTest {
           string.find(('a'):rep(2 * n) .. 'b', ('a'):rep(n) .. 'b') - n  | 1
           tonumber('2.' .. ('0'):rep(n))                                 | 2
           """)
-  @Tag("slow")
   void stringsAreScannedInLinearTime(String expression, double result) {
     assertThat(run("local n = 500000 return " + expression)).isEqualTo(result);
   }
@@ -134,7 +134,6 @@ class HostileInputTest {
 
   /** McIlroy's adversary (1999) constructs the input on which this quicksort is quadratic. */
   @Test
-  @Tag("slow")
   void sortingResistsAKillerInput() {
     Object comparisons =
         run(

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program that exceeds a quota is stopped, and the next one runs. */
+@Tag("slow")
 class LuaQuotaTest {
   private LuaState rt;
 
@@ -105,14 +106,12 @@ class LuaQuotaTest {
         "local t = {} local s = string.rep('x=1 ', 5000) for i = 1, 1e3 do t[i] ="
             + " assert(loadstring(s)) end"
       })
-  @Tag("slow")
   void excessiveMemoryIsAnError(String program) {
     assertThatThrownBy(() -> run(program)).hasMessageContaining("not enough memory");
     assertThat(run("return 1")).isEqualTo(1.0);
   }
 
   @Test
-  @Tag("slow")
   void garbageOfBuiltinFunctionsDoesNotCount() {
     assertThat(
             run(
@@ -129,7 +128,6 @@ class LuaQuotaTest {
   }
 
   @Test
-  @Tag("slow")
   void garbageDoesNotCount() {
     assertThat(run("for i = 1, 100 do local s = string.rep('x', 1e6) end return 'done'"))
         .hasToString("done");

@@ -7,10 +7,12 @@ import io.miniredis.server.cluster.ClusterFixture;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A restored cluster has the data, roles and slots of its snapshot. */
+@Tag("slow")
 class ClusterSnapshotTest {
   @RegisterExtension final ClusterFixture nodes = new ClusterFixture();
 

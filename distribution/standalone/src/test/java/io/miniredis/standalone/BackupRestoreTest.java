@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs {@code restore} and {@code check-backup}, with servers in this JVM. */
+@Tag("slow")
 class BackupRestoreTest {
   private static final String SECRET = UUID.randomUUID().toString();
   private static final List<String> CONTENTS =
@@ -242,7 +243,6 @@ class BackupRestoreTest {
   }
 
   @Test
-  @Tag("slow")
   void aGroupIsRestoredOnOtherMachinesAndTheOldOneEnds() throws IOException {
     Server kept = new Server();
     Server old = new Server();
@@ -306,7 +306,6 @@ class BackupRestoreTest {
   }
 
   @Test
-  @Tag("slow")
   void aGroupThatHasLostItsLogNeitherDeletesNorHidesItsOldBackups() throws IOException {
     Server member = new Server();
     member.memberOf(member.address).settings.put("backup-keep", "1");
@@ -325,7 +324,6 @@ class BackupRestoreTest {
   }
 
   @Test
-  @Tag("slow")
   void theBackupOfAGroupIsSplitAmongTheShardsOfACluster() throws IOException {
     Server group = new Server();
     group.memberOf(group.address).start();
@@ -381,7 +379,6 @@ class BackupRestoreTest {
   }
 
   @Test
-  @Tag("slow")
   void theShardsOfAClusterGetTheSlotsThatTheyHadAtTheBackup() throws IOException {
     Server first = new Server();
     Server second = new Server();

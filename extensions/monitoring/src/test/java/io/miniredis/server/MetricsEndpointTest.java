@@ -23,10 +23,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP endpoint of a whole server. */
+@Tag("slow")
 class MetricsEndpointTest {
   private static final String CANARY = "canary-password";
 

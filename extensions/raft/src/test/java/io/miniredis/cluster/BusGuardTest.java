@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a password or an ACL user never has an open bus: docs/guides/cluster-security.md. */
+@Tag("slow")
 class BusGuardTest {
   private static final String NEEDS_SECRET = "needs cluster-secret";
   private static final String MUST_DIFFER = "must differ from the password";
@@ -69,7 +70,6 @@ class BusGuardTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"no", "yes"})
-  @Tag("slow")
   void noCommandLeavesAPasswordBesideAnOpenBus(String hasSlots) throws IOException {
     MiniRedis.Builder builder = node(self, "aclfile users.acl", "cluster-enabled " + hasSlots);
     Path aclFile = Files.writeString(directory.resolve(self.id()).resolve("users.acl"), "");
@@ -157,7 +157,6 @@ class BusGuardTest {
   }
 
   @Test
-  @Tag("slow")
   void theFirstPasswordWaitsForTheLastOpenNode() throws IOException {
     NodeAddress other = Addresses.next();
     members = List.of(self, other);
@@ -185,7 +184,6 @@ class BusGuardTest {
   }
 
   @Test
-  @Tag("slow")
   void aStrangerGivesAnEmptyMemberNoSecretAndNoAddress() throws IOException {
     members = List.of(self, Addresses.next());
     MiniRedis empty = node(self, "cluster-secret bus").start();

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of docs/reference/search.md. The fuzzers' findings check the time of such inputs. */
+@Tag("slow")
 class WorkLimitsTest extends SearchTestBase {
 
   @BeforeEach
@@ -28,7 +29,6 @@ class WorkLimitsTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void onlyALargeAndTangledPolygonIsTooComplex() {
     send("HSET", "small", "plane", slantedComb(1499));
     send("HSET", "large", "plane", slantedComb(8000));
@@ -57,7 +57,6 @@ class WorkLimitsTest extends SearchTestBase {
   }
 
   @Test
-  @Tag("slow")
   void thePathsForOneDocumentShareTheBoundOnWork() {
     given("FT.CREATE json ON JSON SCHEMA $.n NUMERIC");
     send(

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the licences in the jars that bundle libraries with what those jars contain. */
+@Tag("slow")
 class LicensesTest {
   private static final String LICENSES = "META-INF/licenses/";
   private static final String LIST = LICENSES + "THIRD-PARTY.txt";
@@ -49,7 +50,6 @@ class LicensesTest {
 
   @ParameterizedTest
   @MethodSource("jars")
-  @Tag("slow")
   void allForeignCodeIsFromAListedLibrary(Path jar) throws IOException {
     Set<String> listed = new HashSet<>();
     for (Library library : libraries(jar)) {

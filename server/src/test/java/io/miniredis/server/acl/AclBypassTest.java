@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * scripts may not call fail for that reason, whatever the user's permissions, and are counted
  * separately.
  */
+@Tag("slow")
 class AclBypassTest {
   @RegisterExtension final TestServer server = new TestServer();
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Commands with keys in several shards are atomic: clients on four event loops always see the
  * invariants that hold between two commands.
  */
+@Tag("slow")
 class AtomicityTest {
   private static final String[] KEYS = {"k0", "k1", "k2", "k3", "k4", "k5", "k6", "k7"};
   private static final int PLACES = 8;
@@ -94,7 +95,6 @@ class AtomicityTest {
   }
 
   @Test
-  @Tag("slow")
   void smoveNeitherLosesNorDoublesMembers() {
     TestClient setup = server.client();
     for (int i = 0; i < TOKENS; i++) {
@@ -146,7 +146,6 @@ class AtomicityTest {
   }
 
   @Test
-  @Tag("slow")
   void renameAndCopyMoveWholeValues() {
     TestClient setup = server.client();
     for (int i = 0; i < PLACES / 2; i++) {
@@ -166,7 +165,6 @@ class AtomicityTest {
   }
 
   @Test
-  @Tag("slow")
   void keysAreInOneDatabaseWhileTheyMoveAndDatabasesSwap() {
     TestClient setup = server.client();
     for (int i = 0; i < TOKENS; i++) {

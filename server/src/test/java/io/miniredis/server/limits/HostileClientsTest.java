@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * is left afterwards. {@code benchmarks/run hostile-clients} uses large numbers, and compares with
  * redis-server.
  */
+@Tag("slow")
 class HostileClientsTest {
   private static final int MB = 1 << 20;
   private static final int SOME = 300;
@@ -58,7 +59,6 @@ class HostileClientsTest {
   }
 
   @Test
-  @Tag("slow")
   void idleConnectionsCostLittle() {
     List<TestClient> idle = new ArrayList<>();
     for (int i = 0; i < SOME; i++) {
@@ -72,7 +72,6 @@ class HostileClientsTest {
   }
 
   @Test
-  @Tag("slow")
   void aConnectionStormIsSurvived() {
     for (int i = 0; i < SOME; i++) {
       TestClient client = stranger();
@@ -116,7 +115,6 @@ class HostileClientsTest {
   }
 
   @Test
-  @Tag("slow")
   void aClientThatReadsNoRepliesIsNotReadFromAnyMore() throws InterruptedException {
     TestClient greedy = server.clientWithSmallBuffer();
     String batch = TestClient.encode("GET", "large").repeat(1000);

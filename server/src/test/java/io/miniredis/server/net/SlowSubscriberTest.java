@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow subscribers are disconnected, without any effect on publishers and other clients. */
+@Tag("slow")
 class SlowSubscriberTest {
   private static final int MEGABYTE = 1 << 20;
   private static final String MESSAGE = "x".repeat(10_000);
@@ -77,7 +78,6 @@ class SlowSubscriberTest {
   }
 
   @Test
-  @Tag("slow")
   void isNotCutWhileItReads() {
     try (TestServer server = server("2000000 300000 1")) {
       TestClient reader = server.client();
@@ -137,7 +137,6 @@ class SlowSubscriberTest {
    * A busy event loop keeps its mailbox; publishers to it wait when it is full, and others do not.
    */
   @Test
-  @Tag("slow")
   void publishersWaitForALoopThatIsFarBehind() throws Exception {
     try (TestServer server = new TestServer("io-threads 2").start()) {
       TestClient subscriber = server.client();

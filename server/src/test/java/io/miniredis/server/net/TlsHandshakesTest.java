@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections that never finish their handshake. */
+@Tag("slow")
 class TlsHandshakesTest {
   @TempDir private Path directory;
   private final List<SocketChannel> halfOpen = new ArrayList<>();
@@ -92,7 +93,6 @@ class TlsHandshakesTest {
   }
 
   @Test
-  @Tag("slow")
   void aFloodOfThemKeepsNobodyOutAndTheAbandonedOnesAreClosedWhenTheyAnswer() throws IOException {
     try (TestServer server = server()) {
       assertThat(server.client(authority.clientContext()).send("PING")).isEqualTo("+PONG");
@@ -132,7 +132,6 @@ class TlsHandshakesTest {
   }
 
   @Test
-  @Tag("slow")
   void onesThatAreThereWhenTheServerEndsEnd() throws IOException {
     TestServer server = server();
     leaveHalfOpen(server, 20, true);

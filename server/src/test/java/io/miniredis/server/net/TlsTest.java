@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The TLS port, and its checks of client certificates. */
+@Tag("slow")
 class TlsTest {
   @TempDir private Path directory;
   private TestCertificates authority;
@@ -78,7 +79,6 @@ class TlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  @Tag("slow")
   void largeRepliesAndPipelinesGoThrough(String protocol) {
     String large = "x".repeat(400_000);
     try (TestServer server = server("tls-protocols " + protocol)) {
@@ -119,7 +119,6 @@ class TlsTest {
   }
 
   @Test
-  @Tag("slow")
   void messagesReachManySubscribers() {
     try (TestServer server = server()) {
       List<TestClient> subscribers = new ArrayList<>();
@@ -136,7 +135,6 @@ class TlsTest {
   }
 
   @Test
-  @Tag("slow")
   void aClientThatReadsNothingIsPausedAndCanBeKilled() {
     try (TestServer server = server()) {
       TestClient admin = server.client();
@@ -265,7 +263,6 @@ class TlsTest {
   }
 
   @Test
-  @Tag("slow")
   void theSettingsChooseProtocolsAndCiphers() throws IOException {
     own = authority.issue("server", new CertificateBuilder().rsa2048());
     try (TestServer server =

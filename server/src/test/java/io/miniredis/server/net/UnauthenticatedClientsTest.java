@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a client can cost before AUTH, on the ports that speak RESP. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init") // set by use
+@Tag("slow")
 class UnauthenticatedClientsTest {
   private static final String AUTH = encode("AUTH", "secret");
   private static final String LARGE = "v".repeat(3_000_000);

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A start loads the data in its directory, or fails with a line that names the file. */
+@Tag("slow")
 class DataDirectoryTest {
   private static final String AOF = "appendonly yes";
   private static final String NO_AOF = "appendonly no";
@@ -102,7 +103,6 @@ class DataDirectoryTest {
           raft log, snapshot          | !raft         | !raft          | rdb           | rdb
           raft never admitted         | -             | -              | -             | -
           """)
-  @Tag("slow")
   void matrix(String onDisk, String no, String yes, String founderNo, String founderYes)
       throws IOException {
     prepare(onDisk);

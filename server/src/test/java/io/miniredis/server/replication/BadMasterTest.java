@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica survives every bad master, logs the reason once, and keeps its data. */
+@Tag("slow")
 class BadMasterTest extends ReplicationTestBase {
   private static final String END = "\u00ff" + "\0".repeat(8);
   private static final String RDB = "REDIS0009\0\1k\3new" + END;
@@ -105,7 +106,6 @@ class BadMasterTest extends ReplicationTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aMasterThatHangsIsTriedAgainWithoutAnotherLine() throws IOException {
     FakeMaster master = fakeMaster(FULL + "$100\r\nREDIS", "");
     MiniRedis replica = replicaWithOldData(master.port(), "repl-timeout 1");
@@ -178,7 +178,6 @@ class BadMasterTest extends ReplicationTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"appendonly yes", "save 3600 1"})
-  @Tag("slow")
   void aSnapshotThatExceedsTheHeapOnlyWhenLoadedLeavesTheOldDataAndItsFiles(
       String files, @TempDir Path directory) {
     MiniRedis master = server();
@@ -218,7 +217,6 @@ class BadMasterTest extends ReplicationTestBase {
         "SETRANGE k%d 20000000 x",
         "BITOP NOT k%d big"
       })
-  @Tag("slow")
   void aMasterThatOutgrowsTheHeapEndsTheLinkAtDataThatLoadsAgain(
       String write, @TempDir Path directory) throws IOException {
     StringBuilder bytes = new StringBuilder(FULL + bulk(RDB));

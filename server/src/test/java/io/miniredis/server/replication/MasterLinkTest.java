@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** This server as the replica of another one. */
+@Tag("slow")
 class MasterLinkTest extends ReplicationTestBase {
   private static final String READ_ONLY = "-READONLY You can't write against a read only replica.";
   private static final String LIBRARY =
@@ -239,7 +240,6 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
-  @Tag("slow")
   void withFsyncAlwaysTheLinkIsUpOnlyWhenTheFilesHaveTheNewData(@TempDir Path directory) {
     run(master, "DEBUG POPULATE 20");
     MiniRedis replica =
@@ -252,7 +252,6 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aReplicaTakesAllThatAMasterWithTheSameHeapTakes() {
     MiniRedis small = closing(builder().heapLimit(16 << 20).start());
     MiniRedis replica = closing(builder().heapLimit(16 << 20).replicaOf(small).start());

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A master that is stopped waits for its replicas. */
 @Timeout(60)
+@Tag("slow")
 class MasterShutdownTest extends ReplicationTestBase {
   private static final String PATIENT = "shutdown-timeout 600";
   private static final String FAILED = "-ERR Errors trying to SHUTDOWN. Check logs.";
@@ -178,7 +179,6 @@ class MasterShutdownTest extends ReplicationTestBase {
 
   /** A supervisor may kill it before the timeout. */
   @Test
-  @Tag("slow")
   void aLongWaitSavesTheDataMeanwhile(@TempDir Path dir) {
     MiniRedis master = server(PATIENT, "dir " + dir, "save 3600 1");
     laggingReplicaOf(master);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Full synchronizations from a master that cannot write a file, and those that keep failing. */
 @Timeout(120)
+@Tag("slow")
 class SnapshotTransferTest extends ReplicationTestBase {
   private static final int MARK_LENGTH = 40;
 
@@ -105,7 +106,6 @@ class SnapshotTransferTest extends ReplicationTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aPeerThatDoesNotReadTimesOutAndTheNextOneIsServed() throws IOException {
     MiniRedis master = masterWithoutDisk("repl-timeout 1");
     run(master, "DEBUG POPULATE 200 key 50000");
@@ -142,7 +142,6 @@ class SnapshotTransferTest extends ReplicationTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aReplicaThatKeepsFailingIsSlowedDown() {
     MiniRedis master = server();
     for (int i = 0; i < 4; i++) {

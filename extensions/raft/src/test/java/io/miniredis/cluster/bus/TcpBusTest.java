@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
+@Tag("slow")
 class TcpBusTest {
   private static final byte[] MESSAGE = {1, 2, 3};
 
@@ -111,7 +112,6 @@ class TcpBusTest {
 
   @ParameterizedTest
   @CsvSource({"old, old, 0", "old, old, 1", "'', none, 0", "'', none, 1"})
-  @Tag("slow")
   void aRotationKeepsTheConnectionsOfNodesAndClosesTheOthers(String old, String previous, int first)
       throws IOException {
     TcpBus acceptor = echo(address, secret(old));
@@ -148,7 +148,6 @@ class TcpBusTest {
   }
 
   @Test
-  @Tag("slow")
   void aNewAuthorityFailsNoRequestAndClosesTheConnectionsOfTheOldOne() throws Exception {
     X509Bundle old = authority("old");
     X509Bundle next = authority("next");
@@ -180,7 +179,6 @@ class TcpBusTest {
   }
 
   @Test
-  @Tag("slow")
   void aConnectionThatIsNeverIdleIsRenewedToo() throws Exception {
     X509Bundle authority = authority("ours");
     Config config = tls(authority, authority);
@@ -204,7 +202,6 @@ class TcpBusTest {
   }
 
   @Test
-  @Tag("slow")
   void aConnectionStaysIfThePeerRefusesTheNewCertificate() throws Exception {
     X509Bundle ours = authority("ours");
     Config config = tls(ours, ours);
@@ -259,7 +256,6 @@ class TcpBusTest {
   }
 
   @Test
-  @Tag("slow")
   void tlsDemandsATrustedCertificateEvenIfClientsNeedNone() throws Exception {
     X509Bundle ours = authority("ours");
     assertRefused(tls(ours, ours), tls(authority("theirs"), ours));

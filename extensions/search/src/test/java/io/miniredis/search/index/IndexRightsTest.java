@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The table of docs/reference/search.md. Everything whose name begins with b is at stake. */
+@Tag("slow")
 class IndexRightsTest extends SearchTestBase {
 
   /** For each command, the right that it needs for the keys {@code b*}. */

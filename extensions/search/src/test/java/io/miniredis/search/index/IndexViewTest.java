@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class IndexViewTest extends SearchTestBase {
   private static final List<String> WITH_KNOWN_COUNT =
       List.of(
@@ -26,7 +27,6 @@ class IndexViewTest extends SearchTestBase {
           "* SORTBY g DESC LIMIT 3 4");
 
   @Test
-  @Tag("slow")
   void aQueryCostsItsPageIfTheCountIsKnownOrNotWanted() {
     given("FT.CREATE idx SCHEMA t TEXT g TAG SORTABLE n NUMERIC SORTABLE");
     givenDocuments(20_000);

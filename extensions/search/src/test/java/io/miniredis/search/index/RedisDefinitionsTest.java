@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * snapshot, a number with a point is a double, and a word is a string; it ends with NUL unless it
  * begins with an apostrophe.
  */
+@Tag("slow")
 class RedisDefinitionsTest extends SearchTestBase {
   private static final int MODULE_AUX = 0xf7;
   private static final int MODULE_TYPE = 7;

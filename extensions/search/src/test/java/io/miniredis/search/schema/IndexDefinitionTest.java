@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class IndexDefinitionTest extends SearchTestBase {
   @Test
   void aFieldNameWithANullByteFromAnOlderRedisLoads() throws IOException {

@@ -1,9 +1,11 @@
 package io.miniredis.stack.probabilistic;
 
 import io.miniredis.server.testing.ExtremePayloads;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Files load again, whatever numbers RESTORE has put into a value. */
+@Tag("slow")
 class ProbabilisticExtremeNumbersTest {
   @Test
   void bloomFilters() {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Time series in the layout of Redis. */
+@Tag("slow")
 class TimeSeriesExchangeTest {
   private static final int MODULE_TYPE = 7;
   private static final int FOOTER_BYTES = 10;
@@ -177,7 +178,6 @@ class TimeSeriesExchangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"COMPRESSED", "UNCOMPRESSED"})
-  @Tag("slow")
   void aReloadAfterEveryFewWritesChangesNothing(String encoding) {
     Random random = new Random(Long.getLong("seed", 1));
     try (TestServer reloaded = start();
@@ -256,7 +256,6 @@ class TimeSeriesExchangeTest {
   }
 
   @Test
-  @Tag("slow")
   void aDamagedPayloadIsRefusedOrUsable() {
     Slice intact = DumpPayload.withoutChecksum(Slice.of(HexFormat.of().parseHex(PAYLOAD)));
     try (TestServer server = start()) {

@@ -13,11 +13,13 @@ import io.miniredis.stack.timeseries.value.TimeSeriesValue;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Key patterns cover both ends of a compaction rule, and series that are found by labels. */
+@Tag("slow")
 class TsPermissionsTest extends LinkedKeysTest {
   @BeforeEach
   void link() {

@@ -29,6 +29,7 @@ import redis.clients.jedis.HostAndPort;
 
 /** Cluster clients count without a gap or an error while masters change and slots move. */
 @Timeout(120)
+@Tag("slow")
 class ClusterClientsTest {
   private static final int PATIENCE_MILLIS = 20_000;
 
@@ -87,7 +88,6 @@ class ClusterClientsTest {
   }
 
   @Test
-  @Tag("slow")
   void redisson() throws Exception {
     Config config = new Config().setThreads(2).setNettyThreads(2);
     config

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -45,9 +47,13 @@ class ConformanceTest {
 
   @TestFactory
   Stream<DynamicNode> repliesAreTheSameBytes() {
-    return cases.entrySet().stream()
-        .map(
-            file -> dynamicContainer(file.getKey(), file.getValue().stream().flatMap(this::tests)));
+    return tests(protocols -> protocols.limit(1));
+  }
+
+  @TestFactory
+  @Tag("slow")
+  Stream<DynamicNode> soAreThoseInTheOtherProtocol() {
+    return tests(protocols -> protocols.skip(1));
   }
 
   @Test
@@ -64,9 +70,17 @@ class ConformanceTest {
     }
   }
 
-  private Stream<DynamicNode> tests(Case test) {
-    return test.protocols().stream()
-        .sorted()
+  private Stream<DynamicNode> tests(UnaryOperator<Stream<Integer>> choice) {
+    return cases.entrySet().stream()
+        .map(
+            file ->
+                dynamicContainer(
+                    file.getKey(), file.getValue().stream().flatMap(test -> tests(test, choice))));
+  }
+
+  private Stream<DynamicNode> tests(Case test, UnaryOperator<Stream<Integer>> choice) {
+    return choice
+        .apply(test.protocols().stream().sorted())
         .map(
             protocol ->
                 dynamicTest(test.name() + " (RESP" + protocol + ")", () -> check(test, protocol)));

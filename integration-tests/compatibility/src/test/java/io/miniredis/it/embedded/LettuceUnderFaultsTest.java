@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests how Lettuce handles each injected fault: it reconnects, and repeats unanswered commands.
  */
 @Timeout(60)
+@Tag("slow")
 class LettuceUnderFaultsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -141,7 +142,6 @@ class LettuceUnderFaultsTest {
   }
 
   @Test
-  @Tag("slow")
   void aLostReplyIsATimeoutUntilTheFaultEnds() {
     StatefulRedisConnection<String, String> connection = impatient();
     RedisCommands<String, String> redis = connection.sync();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node does that has missed the last change of the members, or was removed by it. */
+@Tag("slow")
 class MembershipTest {
   private static final String OK = "+OK";
   private static final Simulation.Shape FIVE = Simulation.Shape.group(5);
@@ -27,7 +28,6 @@ class MembershipTest {
   }
 
   @Test
-  @Tag("slow")
   void meetDoesNotTakeARemovedNodeForAMember() {
     Scenario.play(
         FIVE,
@@ -43,7 +43,6 @@ class MembershipTest {
   }
 
   @Test
-  @Tag("slow")
   void meetDoesNotTakeTheSettingsForTheMembersBeforeTheLogIsReplayed() {
     Scenario.play(
         FIVE,

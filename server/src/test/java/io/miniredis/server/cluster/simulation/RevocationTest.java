@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nobody who signs in with a password after its revocation was confirmed stays connected. */
+@Tag("slow")
 class RevocationTest {
   private static final String OK = "+OK";
   private static final String ADD = "ACL SETUSER app on ~* +@all >old";
@@ -58,7 +59,6 @@ class RevocationTest {
   /** The other shard reaches only one follower of the shard with slot 0. */
   @ParameterizedTest(name = "the follower lags: {0}")
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void aShardThatLearnsOfARevocationLateDisconnectsWhoeverUsedThePassword(boolean lags) {
     Scenario.play(
         Shape.cluster(2, 3),

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * each step, every member must have the users of a model, which asks a real single server what the
  * files mean. {@code -Dusers.seeds=N} runs more seeds.
  */
+@Tag("slow")
 class UsersOfFilesTest {
   private static final String OK = "+OK";
   private static final String ALL = "~* &* +@all";
@@ -142,7 +143,6 @@ class UsersOfFilesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Tag("slow")
   void everyStepOfAnOperatorHasTheEffectThatTheGuidePredicts(long seed) {
     random = new Random(seed);
     start(edited(edited(Deployment.of(anyOf("", "first")))), null);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Only clocks that agree at the same time are a majority. A member that is cut off leaves the
  * others with an old reading of its clock, until their next heartbeat has timed out.
  */
+@Tag("slow")
 class WrongClockTest {
   private static final long TWO_HOURS = 7_200_000;
   private static final int HEARTBEAT_MILLIS = 1200;

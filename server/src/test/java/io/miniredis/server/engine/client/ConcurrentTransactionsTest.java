@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Transactions with keys in several shards are atomic and free of deadlocks, with clients on four
  * event loops.
  */
+@Tag("slow")
 class ConcurrentTransactionsTest {
   private static final int ACCOUNTS = 8;
   private static final int MONEY = 1_000_000;
@@ -103,7 +104,6 @@ class ConcurrentTransactionsTest {
   }
 
   @Test
-  @Tag("slow")
   void watchedTransfersKeepTheSum() {
     giveMoney();
     new ConcurrentClients(server)
@@ -159,7 +159,6 @@ class ConcurrentTransactionsTest {
   }
 
   @Test
-  @Tag("slow")
   void noneWaitsForAnotherForEver() {
     String[] commands = {
       "MSET a1 1 a2 2 a5 5",

@@ -15,6 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The bytes of a {@linkplain Slice#LARGE large} element never change in their array, whatever the
  * settings of the encodings are. In the commands, $A is that element and $B another of its length.
  */
+@Tag("slow")
 class LargeElementsTest {
   private static final String A = "a".repeat(Slice.LARGE);
   private static final String B = "b".repeat(Slice.LARGE);

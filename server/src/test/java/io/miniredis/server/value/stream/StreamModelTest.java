@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random operations on a stream and on a sorted map, which must always agree. */
+@Tag("slow")
 class StreamModelTest {
   private final ValueLimits limits = new ValueLimits();
   private StreamValue stream = new StreamValue(limits);

@@ -13,8 +13,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JsonRdbReaderTest extends LineTest {
   private static final int MODULE_TYPE = 7;
   private static final String CBOR =

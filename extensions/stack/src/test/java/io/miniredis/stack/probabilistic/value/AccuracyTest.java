@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each structure keeps its error bound. */
+@Tag("slow")
 class AccuracyTest {
   private static final int ITEMS = 20_000;
   private final Random random = new Random(1);
