@@ -459,13 +459,20 @@ public final class ConfigEditor {
 
     Map<String, String> next = new HashMap<>(state.users.lines());
     if (users.areOrderedElsewhere()) {
-      rule.apply(state, ConfigLines::isOfUsers, next); // so they undo nothing if slot 0 moves here
+      // Only remembered, so that they undo nothing if slot 0 moves here. A change stays pending
+      // while the old line is in force: the slot may move before the other shard has the new files.
+      rule.apply(state, key -> ConfigLines.isOfUsers(key) && !isInForce(state, key), next);
     } else if (users.mayOrder(state) && busAllows(rule, state)) {
       rule.apply(state, ConfigLines::isOfUsers, next);
       changed.addAll(ConfigLines.differences(next, state.users.lines()));
       setUsers(state, next);
     }
     return changed;
+  }
+
+  /** Whether a user is as the files last said. */
+  private static boolean isInForce(GroupState state, String key) {
+    return ConfigLines.get(state.users.lines(), key).equals(ConfigLines.get(state.files, key));
   }
 
   /** The first password has to wait until no node has an open bus. */

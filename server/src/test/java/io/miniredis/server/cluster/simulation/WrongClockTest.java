@@ -86,6 +86,30 @@ class WrongClockTest {
   }
 
   @Test
+  void aMemberThatReplaysItsLogWithAWrongClockKeepsTheResultsOfJobs() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode wrong = begin(simulation).getFirst();
+          SimulatedNode leader = simulation.leader();
+          leader.call("Q.CREATE jobs RESULTS 3600000");
+          leader.call("Q.PUT jobs payload ID job");
+          leader.call("Q.GET jobs NOWAIT");
+          assertThat(leader.call("Q.DONE jobs job RESULT paid")).isEqualTo(":1");
+          wrong.crash();
+          wrong.skewClock(TWO_HOURS);
+          wrong.start();
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+          wrong.skewClock(0);
+          simulation.awaitReady();
+
+          wrong.connect().begin("CLUSTER FAILOVER");
+          simulation.runUntil("it leads", wrong::leads);
+
+          assertThat(wrong.call("Q.RESULT jobs job NOWAIT")).isEqualTo("paid");
+        });
+  }
+
+  @Test
   void aMajorityOfClocksSetsTheTime() {
     Scenario.play(
         Shape.group(5),
