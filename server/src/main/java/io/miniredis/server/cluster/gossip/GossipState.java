@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.gossip;
 
-
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.Topology;
