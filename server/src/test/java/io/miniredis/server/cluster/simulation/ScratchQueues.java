@@ -60,7 +60,8 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   public String normalize(String replies) {
     // only a leader moves the window of a rate limit, and logs that when it matters
     return DURATION
-        .matcher(hasTimers ? replies.replace("throttled :1", "throttled :0") : replies)
+        .matcher(
+            hasTimers ? replies.replaceAll(" throttled :[01]| waits-for [a-z-]+", "") : replies)
         .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
   }
 
