@@ -29,6 +29,7 @@ final class UserWorkload implements FeatureWorkload {
   private final Set<String> lost = new HashSet<>();
   private long changes;
   private long acknowledged;
+  private String lastRefusal = "none";
 
   @Override
   public void start(ClientThreads clients, List<NodeProcess> nodes) {
@@ -55,6 +56,7 @@ final class UserWorkload implements FeatureWorkload {
         throw new IOException(reply);
       }
       if (isError(reply)) {
+        lastRefusal = next + " got " + reply;
         return reply;
       }
       allowed.set(user, Set.of(next));
@@ -72,7 +74,8 @@ final class UserWorkload implements FeatureWorkload {
       Matcher line = Pattern.compile("user u" + user + " [^~]*(~v\\d+)").matcher(users);
       String found = line.find() ? line.group(1) : DELETED;
       if (!allowed.get(user).contains(found)) {
-        lost.add("the user u" + user + " is " + found + ", not " + allowed.get(user));
+        String difference = "the user u" + user + " is " + found + ", not " + allowed.get(user);
+        lost.add(difference + "; the last refused change: " + lastRefusal);
       }
     }
   }
