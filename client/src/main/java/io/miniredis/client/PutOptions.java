@@ -211,7 +211,7 @@ public final class PutOptions {
 
   /**
    * Sets the job group, such as a tenant. Job groups take turns. The jobs of one are delivered in
-   * order and one at a time, unless the queue has another {@link QueueOptions#groupConcurrency()}.
+   * order and one at a time, unless the queue has another {@link QueueOptions#groupLeased()}.
    */
   public PutOptions group(String group) {
     return with(v -> v.group = group);

@@ -38,8 +38,8 @@ public final class QueueInfo {
   private final boolean throttled;
   private final CrashLoss crashLoses;
   private final long groups;
-  private final long pausedGroups;
-  private final long heldGroups;
+  private final long groupsPaused;
+  private final long groupsHeld;
   private final Optional<WaitReason> waitsFor;
   private final Optional<String> nextGroup;
 
@@ -73,8 +73,8 @@ public final class QueueInfo {
     finished = facts.number("finished");
     throttled = facts.number("throttled") != 0;
     groups = facts.number("groups");
-    pausedGroups = facts.number("groups-paused");
-    heldGroups = facts.number("groups-held");
+    groupsPaused = facts.number("groups-paused");
+    groupsHeld = facts.number("groups-held");
     waitsFor = WaitReason.read(facts);
     nextGroup = facts.optional("next-group");
     crashLoses =
@@ -225,13 +225,13 @@ public final class QueueInfo {
   }
 
   /** The number of paused job groups. */
-  public long pausedGroups() {
-    return pausedGroups;
+  public long groupsPaused() {
+    return groupsPaused;
   }
 
-  /** The number of job groups that a dead job holds: see {@link QueueOptions#strictOrder()}. */
-  public long heldGroups() {
-    return heldGroups;
+  /** The number of job groups that a dead job holds: see {@link GroupDead#HOLD}. */
+  public long groupsHeld() {
+    return groupsHeld;
   }
 
   /** Why no ready job can be delivered; empty if one can, or none is ready. */
@@ -318,10 +318,10 @@ public final class QueueInfo {
         crashLoses,
         "groups",
         groups,
-        "pausedGroups",
-        pausedGroups,
-        "heldGroups",
-        heldGroups,
+        "groupsPaused",
+        groupsPaused,
+        "groupsHeld",
+        groupsHeld,
         "waitsFor",
         waitsFor,
         "nextGroup",

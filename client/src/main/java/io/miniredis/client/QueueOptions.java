@@ -278,42 +278,42 @@ public final class QueueOptions {
    * The maximum number of jobs of one {@linkplain PutOptions#group(String) job group} that all
    * consumers together hold; default 1.
    */
-  public int groupConcurrency() {
+  public int groupLeased() {
     return (int) number("GROUPLEASED");
   }
 
   /**
-   * Sets the {@linkplain #groupConcurrency() limit for each job group}. With 1, the jobs of a group
-   * run in order, and one that fails is retried before the next. With any other value a failed job
+   * Sets the {@linkplain #groupLeased() limit for each job group}. With 1, the jobs of a group run
+   * in order, and one that fails is retried before the next. With any other value a failed job
    * holds up nothing. Groups take turns in any case.
    *
    * @param jobs 0 for no limit: a lone group uses all workers, and shares them fairly with others
-   * @throws IllegalArgumentException if it is not 1, and {@link #strictOrder()} is set
+   * @throws IllegalArgumentException if it is not 1, and {@link #groupDead()} is {@code HOLD}
    */
-  public QueueOptions groupConcurrency(int jobs) {
+  public QueueOptions groupLeased(int jobs) {
     return with("GROUPLEASED", jobs).checkOrder();
   }
 
-  /** Whether a dead job holds up its job group; default false: the group goes on without it. */
-  public boolean strictOrder() {
-    return value("GROUPDEAD").equalsIgnoreCase("HOLD");
+  /** Whether a dead job holds up its job group; default {@link GroupDead#SKIP}. */
+  public GroupDead groupDead() {
+    return GroupDead.valueOf(value("GROUPDEAD").toUpperCase(Locale.ROOT));
   }
 
   /**
-   * Sets whether a dead job holds up its job group until it is retried, and then runs first, or is
-   * removed. Such a job does not move to the {@linkplain #deadLetter() dead-letter queue}. {@link
-   * #deadAge()} and {@link #maxDead()} still remove it.
+   * Sets whether a dead job holds up its job group. One that does so does not move to the
+   * {@linkplain #deadLetter() dead-letter queue}. {@link #deadAge()} and {@link #maxDead()} still
+   * remove it.
    *
-   * @throws IllegalArgumentException if true, and {@link #groupConcurrency()} is not 1
+   * @throws IllegalArgumentException for {@code HOLD}, if {@link #groupLeased()} is not 1
    */
-  public QueueOptions strictOrder(boolean strict) {
-    return with("GROUPDEAD", strict ? "HOLD" : "SKIP").checkOrder();
+  public QueueOptions groupDead(GroupDead policy) {
+    return with("GROUPDEAD", policy).checkOrder();
   }
 
   private QueueOptions checkOrder() {
-    if (strictOrder() && groupConcurrency() != 1) {
+    if (groupDead() == GroupDead.HOLD && groupLeased() != 1) {
       throw new IllegalArgumentException(
-          "strict order needs a group concurrency of 1, was " + groupConcurrency());
+          "groupDead HOLD needs a groupLeased of 1, was " + groupLeased());
     }
     return this;
   }
@@ -349,7 +349,7 @@ public final class QueueOptions {
   }
 
   /** The maximum number of deliveries in each {@link #rateWindow}; default 0. */
-  public int rateLimit() {
+  public int rate() {
     return (int) number("RATE");
   }
 
@@ -359,34 +359,31 @@ public final class QueueOptions {
    * @param jobs 0 for no limit
    * @param window at least 1 ms
    */
-  public QueueOptions rateLimit(int jobs, Duration window) {
+  public QueueOptions rate(int jobs, Duration window) {
     return with("RATE", jobs).with("RATEWINDOW", window);
   }
 
-  /** The window of {@link #rateLimit()}; default 1 second. */
+  /** The window of {@link #rate()}; default 1 second. */
   public Duration rateWindow() {
     return time("RATEWINDOW");
   }
 
-  /**
-   * The maximum number of deliveries of one job group in each {@link #groupRateWindow}; default 0.
-   */
-  public int groupRateLimit() {
+  /** The maximum number of deliveries of one job group in each {@link #groupWindow}; default 0. */
+  public int groupRate() {
     return (int) number("GROUPRATE");
   }
 
   /**
-   * Like {@link #rateLimit(int, Duration)}, for each {@linkplain PutOptions#group job group} by
-   * itself.
+   * Like {@link #rate(int, Duration)}, for each {@linkplain PutOptions#group job group} by itself.
    *
    * @param jobs at most 100,000; 0 for no limit
    */
-  public QueueOptions groupRateLimit(int jobs, Duration window) {
+  public QueueOptions groupRate(int jobs, Duration window) {
     return with("GROUPRATE", jobs).with("GROUPWINDOW", window);
   }
 
-  /** The window of {@link #groupRateLimit()}; default 1 second. */
-  public Duration groupRateWindow() {
+  /** The window of {@link #groupRate()}; default 1 second. */
+  public Duration groupWindow() {
     return time("GROUPWINDOW");
   }
 

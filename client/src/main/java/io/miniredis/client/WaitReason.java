@@ -7,9 +7,9 @@ import java.util.Optional;
 public enum WaitReason {
   /** It is paused. */
   PAUSE,
-  /** A dead job holds the group, in a queue with {@link QueueOptions#strictOrder()}. */
+  /** A dead job holds the group, in a queue with {@link GroupDead#HOLD}. */
   DEAD,
-  /** It has reached {@link QueueOptions#maxLeased()} or {@link QueueOptions#groupConcurrency()}. */
+  /** It has reached {@link QueueOptions#maxLeased()} or {@link QueueOptions#groupLeased()}. */
   LEASE,
   /** The job whose turn it is in an ordered group has failed, or was postponed. */
   RETRY,

@@ -54,7 +54,7 @@ class GuideExamplesTest {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {
       Queue<String> emails = queues.queue("emails", Codec.string());
-      emails.createOrAlter(QueueOptions.defaults().groupConcurrency(3));
+      emails.createOrAlter(QueueOptions.defaults().groupLeased(3));
       emails.put("to: you", PutOptions.defaults().group("acme"));
       GroupInfo acme = emails.admin().group("acme"); // its counts, and why it waits
       emails.admin().pauseGroup("acme", Duration.ofMinutes(1));

@@ -47,7 +47,7 @@ class JobGroupsTest {
   @Test
   void aLoneTenantUsesAllWorkersAndDoesNotHoldUpThoseThatArriveLater() throws Exception {
     int workers = 20;
-    queue.create(QueueOptions.defaults().groupConcurrency(0));
+    queue.create(QueueOptions.defaults().groupLeased(0));
     for (int i = 0; i < 10; i++) {
       queue.putAll(Collections.nCopies(10_000, "big"), in("big"));
     }
@@ -89,7 +89,7 @@ class JobGroupsTest {
       Queue<String> calls = replicated.queue("calls", Codec.string());
       calls.create(
           QueueOptions.defaults()
-              .groupConcurrency(3)
+              .groupLeased(3)
               .lease(Duration.ofSeconds(1))
               .backoff(Duration.ZERO));
       calls.putAll(Collections.nCopies(jobs / 2, ""), in("a"));
@@ -123,7 +123,7 @@ class JobGroupsTest {
 
   @Test
   void aDeadJobHoldsAStrictGroupAfterItsHookUntilItIsRetried() throws Exception {
-    queue.create(QueueOptions.defaults().strictOrder(true).deadLetter("letters"));
+    queue.create(QueueOptions.defaults().groupDead(GroupDead.HOLD).deadLetter("letters"));
     String created = queue.put("created", in("order").maxDeliveries(1)).orElseThrow();
     String paid = queue.put("paid", in("order")).orElseThrow();
     CompletableFuture<Optional<String>> hook = new CompletableFuture<>();
@@ -137,7 +137,7 @@ class JobGroupsTest {
             .start()) {
       assertThat(hook.get()).contains("order");
     }
-    assertThat(admin.info().heldGroups()).isOne();
+    assertThat(admin.info().groupsHeld()).isOne();
     assertThat(admin.info().waitsFor()).contains(WaitReason.GROUP);
     assertThat(admin.info().nextGroup()).contains("order");
     assertThat(admin.group("order").waitsFor()).contains(WaitReason.DEAD);
@@ -149,7 +149,7 @@ class JobGroupsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
   void aHandlerPausesItsGroupAndTheOthersGoOn(int limit) throws Exception {
-    queue.create(QueueOptions.defaults().groupConcurrency(limit).maxDeliveries(1));
+    queue.create(QueueOptions.defaults().groupLeased(limit).maxDeliveries(1));
     queue.putAll(List.of("a1", "a2", "a3"), in("a"));
     Collection<String> called = new ConcurrentLinkedQueue<>();
     Handler<String> handler =
@@ -187,7 +187,7 @@ class JobGroupsTest {
         .isEqualTo(names.stream().sorted().toList());
     assertThat(admin.jobsOfGroup("tenant-0")).hasSize(1501).contains("1", ids.get(1499));
     admin.pauseGroup("tenant-0");
-    assertThat(admin.info().pausedGroups()).isOne();
+    assertThat(admin.info().groupsPaused()).isOne();
     assertThat(admin.purgeGroup("tenant-0", JobState.DEAD)).isZero();
     assertThat(admin.purgeGroup("tenant-0")).isEqualTo(1501);
     admin.resumeGroup("tenant-0");

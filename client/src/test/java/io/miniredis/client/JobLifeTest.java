@@ -279,7 +279,7 @@ class JobLifeTest {
   @Test
   void theRateLimitSlidesAcrossARestartAndWakesConsumers() throws Exception {
     restart();
-    queue.create(DEFAULTS.rateLimit(3, SECOND));
+    queue.create(DEFAULTS.rate(3, SECOND));
     queue.put("a");
     takeAll();
     server.clock.advance(Duration.ofMillis(600));
@@ -295,7 +295,7 @@ class JobLifeTest {
   @Test
   void aGroupAtItsRateLimitKeepsItsOrderAndHoldsNoOtherBack() throws Exception {
     restart();
-    queue.create(DEFAULTS.groupRateLimit(2, SECOND));
+    queue.create(DEFAULTS.groupRate(2, SECOND));
     queue.putAll(List.of("a1", "a2", "a3", "a4", "a5"), PutOptions.defaults().group("a"));
     queue.put("b1", PutOptions.defaults().group("b"));
     assertThat(takeAll()).containsExactly("a1", "b1", "a2");

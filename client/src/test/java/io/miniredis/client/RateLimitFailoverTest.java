@@ -30,8 +30,8 @@ class RateLimitFailoverTest {
           QueueOptions.defaults()
               .lease(Duration.ofSeconds(1))
               .backoff(Duration.ZERO)
-              .rateLimit(25, WINDOW)
-              .groupRateLimit(8, WINDOW));
+              .rate(25, WINDOW)
+              .groupRate(8, WINDOW));
       assertThat(queue.admin().info().crashLoses())
           .as("a group in memory")
           .isEqualTo(CrashLoss.EVERYTHING);

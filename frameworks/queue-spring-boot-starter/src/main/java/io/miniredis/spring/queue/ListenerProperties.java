@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.client.GroupDead;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Order;
 import io.miniredis.client.QueueOptions;
@@ -35,11 +36,11 @@ public record ListenerProperties(
     @Nullable Duration deadAge,
     @Nullable Integer maxDead,
     @Nullable Order order,
-    @Nullable String rateLimit,
-    @Nullable String groupRateLimit,
+    @Nullable String rate,
+    @Nullable String groupRate,
     @Nullable Integer maxLeased,
-    @Nullable Integer groupConcurrency,
-    @Nullable Boolean strictOrder,
+    @Nullable Integer groupLeased,
+    @Nullable GroupDead groupDead,
     @Nullable Duration dedup,
     @Nullable Long maxSize,
     @Nullable Duration results,
@@ -106,15 +107,15 @@ public record ListenerProperties(
     options = with(options, maxDead, QueueOptions::maxDead);
     options = with(options, order, QueueOptions::order);
     options = with(options, maxLeased, QueueOptions::maxLeased);
-    options = with(options, groupConcurrency, QueueOptions::groupConcurrency);
-    options = with(options, strictOrder, QueueOptions::strictOrder);
+    options = with(options, groupLeased, QueueOptions::groupLeased);
+    options = with(options, groupDead, QueueOptions::groupDead);
     options = with(options, dedup, QueueOptions::dedup);
     options = with(options, maxSize, QueueOptions::maxSize);
     options = with(options, results, QueueOptions::results);
     options = with(options, resultBytes, (to, size) -> to.resultBytes(size.toBytes()));
     options = with(options, historyBytes, (to, size) -> to.historyBytes(size.toBytes()));
-    options = withRate(options, "rate-limit", rateLimit, options::rateLimit);
-    return withRate(options, "group-rate-limit", groupRateLimit, options::groupRateLimit);
+    options = withRate(options, "rate", rate, options::rate);
+    return withRate(options, "group-rate", groupRate, options::groupRate);
   }
 
   private static <T> QueueOptions with(

@@ -75,9 +75,6 @@ final class ListenerSettings {
     if (type.isEnum()) {
       return "one of " + Arrays.toString(type.getEnumConstants()).toLowerCase(Locale.ROOT);
     }
-    if (type == Boolean.class) {
-      return "true or false";
-    }
     if (type == Duration.class) {
       return "a time such as 500ms or 10s";
     }

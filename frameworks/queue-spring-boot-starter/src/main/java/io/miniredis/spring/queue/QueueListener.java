@@ -99,10 +99,10 @@ public @interface QueueListener {
   String order() default "";
 
   /** The maximum number of deliveries in a sliding window, over all instances, such as 100/1m. */
-  String rateLimit() default "";
+  String rate() default "";
 
   /** The rate limit of each job group, such as 10/1s. */
-  String groupRateLimit() default "";
+  String groupRate() default "";
 
   /** The maximum number of jobs that all instances together hold. */
   String maxLeased() default "";
@@ -111,12 +111,13 @@ public @interface QueueListener {
    * The maximum number of jobs of one job group that all instances together hold: 1 keeps their
    * order, and 0 is fairness without a limit. The default is 1.
    */
-  String groupConcurrency() default "";
+  String groupLeased() default "";
 
   /**
-   * Whether a dead job holds up its job group until it is retried or removed. The default is false.
+   * Whether a dead job holds up its job group until it is retried or removed: skip or hold. The
+   * default is skip.
    */
-  String strictOrder() default "";
+  String groupDead() default "";
 
   /** The time for which a put with the ID of an earlier job adds nothing. */
   String dedup() default "";

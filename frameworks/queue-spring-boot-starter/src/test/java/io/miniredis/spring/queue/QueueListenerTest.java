@@ -11,6 +11,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.GroupDead;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobState;
 import io.miniredis.client.Order;
@@ -230,10 +231,10 @@ class QueueListenerTest {
         deadAge = "7d",
         maxDead = "6",
         order = "priority",
-        rateLimit = "100/5m",
-        groupRateLimit = "7/h",
+        rate = "100/5m",
+        groupRate = "7/h",
         maxLeased = "8",
-        groupConcurrency = "3",
+        groupLeased = "3",
         dedup = "9m",
         maxSize = "11",
         results = "12h",
@@ -259,10 +260,10 @@ class QueueListenerTest {
                       .deadAge(Duration.ofDays(7))
                       .maxDead(6)
                       .order(Order.PRIORITY)
-                      .rateLimit(100, Duration.ofMinutes(5))
-                      .groupRateLimit(7, Duration.ofHours(1))
+                      .rate(100, Duration.ofMinutes(5))
+                      .groupRate(7, Duration.ofHours(1))
                       .maxLeased(8)
-                      .groupConcurrency(3)
+                      .groupLeased(3)
                       .dedup(Duration.ofMinutes(9))
                       .maxSize(11)
                       .results(Duration.ofHours(12))
@@ -279,7 +280,7 @@ class QueueListenerTest {
   static class Orders {
     final CompletableFuture<Optional<String>> group = new CompletableFuture<>();
 
-    @QueueListener(value = "orders", strictOrder = "true")
+    @QueueListener(value = "orders", groupDead = "hold")
     void work(Job<String> job) {
       group.complete(job.group());
     }
@@ -293,16 +294,17 @@ class QueueListenerTest {
             context -> {
               jobs(context).put("orders", "created", PutOptions.defaults().group("order-7"));
               assertThat(context.getBean(Orders.class).group.get()).contains("order-7");
-              assertThat(admin(context, "orders").info().options().strictOrder()).isTrue();
+              assertThat(admin(context, "orders").info().options().groupDead())
+                  .isEqualTo(GroupDead.HOLD);
             });
     application
         .withBean(Orders.class)
-        .withPropertyValues("mini-redis.queue.listeners.orders.group-concurrency=3")
+        .withPropertyValues("mini-redis.queue.listeners.orders.group-leased=3")
         .run(
             context ->
                 assertThat(context)
                     .getFailure()
-                    .hasStackTraceContaining("strict order needs a group concurrency of 1, was 3"));
+                    .hasStackTraceContaining("groupDead HOLD needs a groupLeased of 1, was 3"));
   }
 
   @Test
@@ -682,7 +684,7 @@ class QueueListenerTest {
   }
 
   static class NoRate {
-    @QueueListener(value = "q", rateLimit = "10")
+    @QueueListener(value = "q", rate = "10")
     void wrong() {}
   }
 
@@ -728,7 +730,7 @@ class QueueListenerTest {
         Arguments.of(JobOfAnything.class, "Job needs the type of its payload"),
         Arguments.of(Asynchronous.class, "must not be asynchronous"),
         Arguments.of(NoNumber.class, "concurrency must be a number, was many"),
-        Arguments.of(NoRate.class, "rate-limit must be jobs per time"),
+        Arguments.of(NoRate.class, "rate must be jobs per time"),
         Arguments.of(NoOrder.class, "order must be one of [fifo, lifo, priority], was random"),
         Arguments.of(WrongCron.class, "cron"),
         Arguments.of(NoTime.class, "needs either cron or every"),
