@@ -465,23 +465,20 @@ public final class AsyncQueue<T> {
   }
 
   /** See {@link Queue#update}. */
-  public CompletableFuture<Boolean> update(String id, T payload) {
-    return change(Keyword.UPDATE, job(id).add("PAYLOAD").add(encode(payload)));
-  }
-
-  /** See {@link Queue#reschedule}. */
-  public CompletableFuture<Boolean> reschedule(String id, Duration delay) {
-    return change(Keyword.UPDATE, job(id).add("DELAY").add(delay.toMillis()));
-  }
-
-  /** See {@link Queue#reset}. */
-  public CompletableFuture<Boolean> reset(String id) {
-    return change(Keyword.UPDATE, job(id).add("RESET"));
-  }
-
-  /** See {@link Queue#prioritize}. */
-  public CompletableFuture<Boolean> prioritize(String id, long priority) {
-    return change(Keyword.UPDATE, job(id).add("PRIORITY").add(priority));
+  public CompletableFuture<Boolean> update(String id, @Nullable T payload, PutOptions changes) {
+    if (!changes.suitsUpdate()) {
+      throw new IllegalArgumentException(
+          "an update can only have a delay, a priority and reset, had " + changes);
+    }
+    if (payload == null && changes.equals(PutOptions.defaults())) {
+      throw new IllegalArgumentException("the update of job " + id + " changes nothing");
+    }
+    CommandArgs<byte[], byte[]> arguments = job(id);
+    if (payload != null) {
+      arguments.add("PAYLOAD").add(encode(payload));
+    }
+    changes.addTo(arguments);
+    return change(Keyword.UPDATE, arguments);
   }
 
   private CommandArgs<byte[], byte[]> job(String id) {

@@ -16,7 +16,6 @@ public interface BatchHandler<T> {
    *     half of it, and so on, so that only a job that fails alone uses an attempt. The handler may
    *     therefore see a job several times in one delivery
    * @throws RetryLaterException to postpone all jobs without using an attempt
-   * @throws PauseQueueException to do that, and to pause the queue for as long
    */
   void handle(Batch<T> batch) throws Exception;
 }

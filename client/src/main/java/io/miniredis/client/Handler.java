@@ -13,7 +13,6 @@ public interface Handler<T> {
    * @throws Exception if the attempt failed; {@link RetryPolicy} decides about the next one
    * @throws DoNotRetryException if the job cannot succeed
    * @throws RetryLaterException to postpone the job without using an attempt
-   * @throws PauseQueueException to do that, and to pause the queue for as long
    * @throws InterruptedException if the worker is stopped and the grace period is over: the job is
    *     released, and the attempt does not count
    */

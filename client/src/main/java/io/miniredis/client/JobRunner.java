@@ -361,11 +361,11 @@ final class JobRunner {
 
   private void pauseIfAsked(LeasedJob job, RetryLaterException later) {
     String group = job.raw.group();
-    if (later instanceof PauseQueueException) {
+    if (later.scope == RetryLaterException.Scope.QUEUE) {
       pause(job, null, later);
-    } else if (later instanceof PauseGroupException && group != null) {
+    } else if (later.scope == RetryLaterException.Scope.GROUP && group != null) {
       pause(job, group, later);
-    } else if (later instanceof PauseGroupException) {
+    } else if (later.scope == RetryLaterException.Scope.GROUP) {
       options.warnings().warn(job + " has no job group to pause: " + later.getMessage(), null);
     }
   }

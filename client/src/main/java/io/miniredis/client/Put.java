@@ -2,7 +2,6 @@ package io.miniredis.client;
 
 import io.lettuce.core.protocol.CommandArgs;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
@@ -233,55 +232,18 @@ public final class Put {
   }
 
   private void addOptions(CommandArgs<byte[], byte[]> arguments) {
-    Long priority = options.priority();
-    if (priority != null) {
-      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
-      arguments.add("PRIORITY").add(priority.longValue());
-    }
-    addMillis(arguments, "DELAY", options.delay());
-    addMillis(arguments, "MAXDELAY", options.maxDelay());
-    Instant at = options.at();
-    if (at != null) {
-      arguments.add("AT").add(at.toEpochMilli());
-    }
-    Integer maxDeliveries = options.maxDeliveries();
-    if (maxDeliveries != null) {
-      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
-    }
-    addMillis(arguments, "TIMELIMIT", options.timeLimit());
-    addMillis(arguments, "TTL", options.ttl());
-    String group = options.group();
-    if (group != null) {
-      arguments.add("GROUP").add(PendingCalls.key(group));
-    }
-    options
-        .headers()
-        .forEach(
-            (name, value) ->
-                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
+    options.addTo(arguments);
     String id = id();
     if (id != null) {
       arguments
           .add(call.batch ? "IDPREFIX" : "ID")
           .add(PendingCalls.key(call.batch ? id + "-" : id));
     }
-    if (options.replace()) {
-      arguments.add("REPLACE");
-    }
-    if (options.isReset()) {
-      arguments.add("RESET");
-    }
+
     if (call.followUp) {
       arguments.add("FOLLOWUP");
     }
     arguments.add("TOKEN").add(call.token);
-  }
-
-  private static void addMillis(
-      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
-    if (time != null) {
-      arguments.add(option).add(time.toMillis());
-    }
   }
 
   private List<String> read(@Nullable Object reply, boolean mayHaveRun) {

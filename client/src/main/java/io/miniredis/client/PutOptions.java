@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.lettuce.core.protocol.CommandArgs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -197,8 +198,9 @@ public final class PutOptions {
   }
 
   /**
-   * Lets the job that this put {@linkplain #replace(String) replaces} start afresh: without its
-   * attempts, errors and backoff. Any other put refuses this option.
+   * Lets the job that is {@linkplain #replace(String) replaced} or {@linkplain Queue#update
+   * updated} start afresh: without its steps, attempts, errors and backoff. Any other put refuses
+   * this option.
    */
   public PutOptions reset() {
     return with(v -> v.reset = true);
@@ -317,6 +319,59 @@ public final class PutOptions {
   /** The texts that travel with the job, apart from its payload. */
   public Map<String, String> headers() {
     return values.headers;
+  }
+
+  /** Whether Q.UPDATE has all options that are set. */
+  boolean suitsUpdate() {
+    return DEFAULT.equals(
+        with(
+            v -> {
+              v.delay = null;
+              v.priority = null;
+              v.reset = false;
+            }));
+  }
+
+  /** Appends the options to a command, except for the ID. */
+  void addTo(CommandArgs<byte[], byte[]> arguments) {
+    Long priority = priority();
+    if (priority != null) {
+      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
+      arguments.add("PRIORITY").add(priority.longValue());
+    }
+    addMillis(arguments, "DELAY", delay());
+    addMillis(arguments, "MAXDELAY", maxDelay());
+    Instant at = at();
+    if (at != null) {
+      arguments.add("AT").add(at.toEpochMilli());
+    }
+    Integer maxDeliveries = maxDeliveries();
+    if (maxDeliveries != null) {
+      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
+    }
+    addMillis(arguments, "TIMELIMIT", timeLimit());
+    addMillis(arguments, "TTL", ttl());
+    String group = group();
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    headers()
+        .forEach(
+            (name, value) ->
+                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
+    if (replace()) {
+      arguments.add("REPLACE");
+    }
+    if (isReset()) {
+      arguments.add("RESET");
+    }
+  }
+
+  private static void addMillis(
+      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
+    if (time != null) {
+      arguments.add(option).add(time.toMillis());
+    }
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue with blocking calls, for virtual threads. Names and rules follow Python's {@code
@@ -346,29 +347,17 @@ public final class Queue<T> {
   }
 
   /**
-   * Changes the payload of a job that waits for a consumer. It keeps its attempts and its backoff.
+   * Changes a job that is ready or delayed. It keeps whatever is not given, also its attempts and
+   * its backoff.
    *
+   * @param payload null to keep it
+   * @param changes any of {@link PutOptions#delay(Duration)}, counted from now, {@link
+   *     PutOptions#priority(long)} and {@link PutOptions#reset}
    * @return whether there was such a job; false also while it runs
+   * @throws IllegalArgumentException for any other option, or if there is nothing to change
    */
-  public boolean update(String id, T payload) {
-    return await(async.update(id, payload));
-  }
-
-  /** Like {@link #update}, for the time from now until the job is ready. */
-  public boolean reschedule(String id, Duration delay) {
-    return await(async.reschedule(id, delay));
-  }
-
-  /**
-   * Like {@link #update}, to let the job start afresh: without its attempts, errors and backoff.
-   */
-  public boolean reset(String id) {
-    return await(async.reset(id));
-  }
-
-  /** Like {@link #update}, for the priority. */
-  public boolean prioritize(String id, long priority) {
-    return await(async.prioritize(id, priority));
+  public boolean update(String id, @Nullable T payload, PutOptions changes) {
+    return await(async.update(id, payload, changes));
   }
 
   /**
@@ -390,9 +379,7 @@ public final class Queue<T> {
    * Waits for the result with which a job is acknowledged.
    *
    * @return the result; empty if the job is not done after the timeout
-   * @throws JobDeadException if the job is dead, also in the dead-letter queue
-   * @throws NoResultException if the job was done without a result
-   * @throws JobCancelledException if the job was cancelled, or dropped at its time to live
+   * @throws NoResultException if the job is dead, cancelled, or done without a result
    * @throws NoSuchJobException if the ID is unknown, or the queue has forgotten the job
    * @throws QueueTimeoutException if no server answers within ten seconds after the timeout
    */

@@ -61,9 +61,9 @@ final class Replies {
     return switch (end < 0 ? message : message.substring(0, end)) {
       case "QUEUEFULL" -> new QueueFullException(message);
       case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
-      case "JOBDEAD" -> new JobDeadException(message);
-      case "JOBDONE" -> new NoResultException(message);
-      case "JOBCANCELLED" -> new JobCancelledException(message);
+      case "JOBDEAD" -> new NoResultException(message, JobState.DEAD);
+      case "JOBDONE" -> new NoResultException(message, JobState.DONE);
+      case "JOBCANCELLED" -> new NoResultException(message, JobState.CANCELLED);
       case "NORESULT" -> new NoSuchJobException(message);
       case "NOQUEUE" -> new NoSuchQueueException(message);
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
@@ -100,12 +100,8 @@ final class Replies {
       copy = new QueueShutDownException(message);
     } else if (problem instanceof NoSuchQueueException) {
       copy = new NoSuchQueueException(message);
-    } else if (problem instanceof JobDeadException) {
-      copy = new JobDeadException(message);
-    } else if (problem instanceof NoResultException) {
-      copy = new NoResultException(message);
-    } else if (problem instanceof JobCancelledException) {
-      copy = new JobCancelledException(message);
+    } else if (problem instanceof NoResultException ended) {
+      copy = new NoResultException(message, ended.state());
     } else if (problem instanceof NoSuchJobException) {
       copy = new NoSuchJobException(message);
     } else if (problem instanceof QueueTimeoutException) {

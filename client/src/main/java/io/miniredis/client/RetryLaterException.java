@@ -6,9 +6,6 @@ import java.time.Duration;
  * Thrown by a handler to postpone its job. That is no failure and uses no attempt, so a job can be
  * postponed any number of times. In an ordered job group, the other jobs wait for it. It also
  * counts as the cause of another exception.
- *
- * @see PauseQueueException
- * @see PauseGroupException
  */
 public class RetryLaterException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -16,6 +13,15 @@ public class RetryLaterException extends RuntimeException {
 
   /** The time until the next delivery. */
   private final Duration delay;
+
+  /** What waits for that time. */
+  final Scope scope;
+
+  enum Scope {
+    JOB,
+    GROUP,
+    QUEUE
+  }
 
   /**
    * Creates the exception.
@@ -28,11 +34,45 @@ public class RetryLaterException extends RuntimeException {
 
   /** Like {@link #RetryLaterException(Duration)}, with the reason for the log. */
   public RetryLaterException(Duration delay, String message) {
+    this(delay, message, Scope.JOB);
+  }
+
+  private RetryLaterException(Duration delay, String message, Scope scope) {
     super(message);
     if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
       throw new IllegalArgumentException("a delay must be from 0 to 100 years, was " + delay);
     }
     this.delay = delay;
+    this.scope = scope;
+  }
+
+  /**
+   * Returns an exception that also pauses the job's queue for all workers, as after an HTTP 429.
+   * Jobs that workers have already fetched still run.
+   *
+   * @param duration in whole milliseconds; from 0 to 100 years
+   */
+  public static RetryLaterException pauseQueue(Duration duration) {
+    return pauseQueue(duration, "pause the queue for " + duration.toMillis() + " ms");
+  }
+
+  /** Like {@link #pauseQueue(Duration)}, with the reason for the log. */
+  public static RetryLaterException pauseQueue(Duration duration, String message) {
+    return new RetryLaterException(duration, message, Scope.QUEUE);
+  }
+
+  /**
+   * Like {@link #pauseQueue(Duration)}, for the job's group only. A job without a group is only
+   * postponed, with a warning. Thrown by a {@link BatchHandler}, it pauses the groups of all jobs
+   * of the batch; pass it to {@link Batch#fail} to pause one.
+   */
+  public static RetryLaterException pauseGroup(Duration duration) {
+    return pauseGroup(duration, "pause the job group for " + duration.toMillis() + " ms");
+  }
+
+  /** Like {@link #pauseGroup(Duration)}, with the reason for the log. */
+  public static RetryLaterException pauseGroup(Duration duration, String message) {
+    return new RetryLaterException(duration, message, Scope.GROUP);
   }
 
   /** The time until the next delivery. */

@@ -203,7 +203,7 @@ class BatchWorkerTest {
     put("abc");
     BatchHandler<String> handler =
         batch -> {
-          throw new PauseQueueException(HOUR);
+          throw RetryLaterException.pauseQueue(HOUR);
         };
     try (Worker worker = worker(3, UNTIL_FULL, handler).start()) {
       Await.until("all to be postponed", () -> info().delayed() == 3);
@@ -326,7 +326,7 @@ class BatchWorkerTest {
     queue.put("a", PutOptions.defaults().group("limited"));
     queue.put("b", PutOptions.defaults().group("other"));
     BatchHandler<String> handler =
-        batch -> batch.fail(batch.jobs().get(0), new PauseGroupException(HOUR));
+        batch -> batch.fail(batch.jobs().get(0), RetryLaterException.pauseGroup(HOUR));
     try (Worker worker = worker(2, UNTIL_FULL, handler).start()) {
       Await.until("the call", () -> !calls.isEmpty());
     }

@@ -119,20 +119,16 @@ class HandlerOutcomeTest {
     queue.fail(queue.get(), FailOptions.defaults().deadNow());
     queue.cancel(ids.get(2));
 
-    Map.of(
-            ids.get(0),
-            NoResultException.class,
-            ids.get(1),
-            JobDeadException.class,
-            ids.get(2),
-            JobCancelledException.class,
-            "unknown",
-            NoSuchJobException.class)
-        .forEach(
-            (id, type) -> {
-              assertThatThrownBy(() -> queue.result(id, HOUR)).isInstanceOf(type);
-              assertThatThrownBy(() -> queue.result(id, Duration.ZERO)).isInstanceOf(type);
-            });
+    for (Duration timeout : List.of(HOUR, Duration.ZERO)) {
+      Map.of(ids.get(0), JobState.DONE, ids.get(1), JobState.DEAD, ids.get(2), JobState.CANCELLED)
+          .forEach(
+              (id, state) ->
+                  assertThatThrownBy(() -> queue.result(id, timeout))
+                      .isInstanceOf(NoResultException.class)
+                      .hasFieldOrPropertyWithValue("state", state));
+      assertThatThrownBy(() -> queue.result("unknown", timeout))
+          .isInstanceOf(NoSuchJobException.class);
+    }
   }
 
   @Test
@@ -230,7 +226,7 @@ class HandlerOutcomeTest {
     Handler<String> handler =
         job -> {
           if (limited.getAndSet(false)) {
-            throw new IllegalStateException(new PauseQueueException(HOUR));
+            throw new IllegalStateException(RetryLaterException.pauseQueue(HOUR));
           }
         };
     try (Worker worker = Worker.builder(queue, handler).concurrency(1).start()) {

@@ -156,7 +156,7 @@ class JobGroupsTest {
         job -> {
           called.add(job.payload());
           if (job.group().equals(Optional.of("a"))) {
-            throw new PauseGroupException(HOUR, "429");
+            throw RetryLaterException.pauseGroup(HOUR, "429");
           }
         };
     try (Worker worker = Worker.builder(queue, handler).concurrency(1).start()) {

@@ -343,7 +343,7 @@ class JobLifeTest {
 
     assertThat(job("j").payload()).isEqualTo("third");
     assertThat(job("j").error()).contains("down");
-    assertThat(queue.reset("j")).isTrue();
+    assertThat(queue.update("j", null, PutOptions.defaults().reset())).isTrue();
     queue.fail(queue.get(), FailOptions.defaults().delay(Duration.ofHours(1)));
     queue.put("fourth", PutOptions.defaults().replace("j").reset());
     assertThat(queue.getNowait().deliveries()).isOne();

@@ -88,4 +88,14 @@ class PublicApiTest {
         .isThrownBy(() -> first.admin().repeat("hourly", HOUR, "abc", berlin))
         .withMessageContaining("needs a cron expression");
   }
+
+  @Test
+  void anUpdateTakesOnlyWhatItCanChange() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> first.update("1", "abc", PutOptions.defaults().id("other")))
+        .withMessageContaining("can only have a delay, a priority and reset");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> first.update("1", null, PutOptions.defaults()))
+        .withMessageContaining("changes nothing");
+  }
 }

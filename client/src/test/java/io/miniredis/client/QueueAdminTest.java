@@ -230,7 +230,7 @@ class QueueAdminTest {
     server.awaitWaiting(1);
     queue.fail(queue.get(), FailOptions.defaults().deadNow().error("no good"));
     assertThatThrownBy(() -> result.get(10, TimeUnit.SECONDS))
-        .hasCauseInstanceOf(JobDeadException.class)
+        .hasFieldOrPropertyWithValue("cause.state", JobState.DEAD)
         .hasMessageContaining("no good");
   }
 
@@ -252,7 +252,7 @@ class QueueAdminTest {
     assertThat(queue.result(id, Duration.ofMillis(1))).isEmpty();
     queue.taskDone(queue.get());
     assertThatThrownBy(() -> queue.result(id, Duration.ofSeconds(20)))
-        .isInstanceOf(NoResultException.class);
+        .hasFieldOrPropertyWithValue("state", JobState.DONE);
     assertThatThrownBy(() -> queue.result("unknown", Duration.ofSeconds(20)))
         .isInstanceOf(NoSuchJobException.class);
   }

@@ -109,7 +109,7 @@ class SecurityGuideTest {
                   workers.queue("jobs:emails", Codec.string()),
                   job -> {
                     if (attempts.incrementAndGet() == 1) {
-                      throw new PauseQueueException(Duration.ofMillis(1));
+                      throw RetryLaterException.pauseQueue(Duration.ofMillis(1));
                     }
                   })
               .start()) {

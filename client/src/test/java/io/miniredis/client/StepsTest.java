@@ -170,7 +170,7 @@ class StepsTest {
     String id = start(steps -> steps.gather("x", "children", List.of("a", "b"), String.class));
 
     assertThatThrownBy(() -> result(id))
-        .isInstanceOf(JobDeadException.class)
+        .hasFieldOrPropertyWithValue("state", JobState.DEAD)
         .hasMessageContaining("1 of 2 children failed in step x; in queue children, job 2 is dead")
         .hasMessageEndingWith("broken");
     assertThat(parents.admin().info().failed()).as("at once").isOne();
@@ -266,7 +266,7 @@ class StepsTest {
     String id = start(flow);
 
     assertThatThrownBy(() -> result(id))
-        .isInstanceOf(JobDeadException.class)
+        .hasFieldOrPropertyWithValue("state", JobState.DEAD)
         .hasMessageContaining(error);
     assertThat(parents.admin().info().delivered()).isOne();
     assertThat(children.size()).isZero();

@@ -41,12 +41,11 @@ class WaitingJobTest {
   @Test
   void aWaitingJobGetsANewPayloadAndTime() throws Exception {
     String id = queue.put("a");
-    assertThat(queue.update(id, "b")).isTrue();
-    assertThat(queue.reschedule(id, Duration.ofMinutes(1))).isTrue();
+    assertThat(queue.update(id, "b", PutOptions.defaults().delay(Duration.ofMinutes(1)))).isTrue();
     assertThat(queue.getBatchNowait(1)).isEmpty();
     server.clock.advance(Duration.ofMinutes(1));
     assertThat(queue.get().payload()).isEqualTo("b");
-    assertThat(queue.update(id, "c")).as("a running job").isFalse();
+    assertThat(queue.update(id, "c", PutOptions.defaults())).as("a running job").isFalse();
   }
 
   @Test
@@ -54,7 +53,7 @@ class WaitingJobTest {
     queue.create(QueueOptions.defaults().order(Order.PRIORITY));
     queue.put("a");
     String urgent = queue.put("b");
-    assertThat(queue.prioritize(urgent, -1)).isTrue();
+    assertThat(queue.update(urgent, null, PutOptions.defaults().priority(-1))).isTrue();
     assertThat(queue.get().payload()).isEqualTo("b");
   }
 

@@ -1,6 +1,6 @@
 package io.miniredis.examples.mail;
 
-import io.miniredis.client.JobDeadException;
+import io.miniredis.client.NoResultException;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.spring.queue.QueueTemplate;
 import java.net.URI;
@@ -38,7 +38,7 @@ class EmailController {
           .result(id, MAX_WAIT)
           .map(result -> ResponseEntity.ok(new String(result, StandardCharsets.UTF_8)))
           .orElseGet(() -> ResponseEntity.accepted().body("not done yet"));
-    } catch (JobDeadException e) {
+    } catch (NoResultException e) {
       return ResponseEntity.status(HttpStatus.BAD_GATEWAY).body(e.getMessage());
     } catch (NoSuchJobException e) {
       return ResponseEntity.notFound().build();
