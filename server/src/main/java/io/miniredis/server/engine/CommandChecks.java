@@ -115,8 +115,11 @@ public final class CommandChecks {
     if (!spec.acceptsCount(call.argc())) {
       return CommandError.arity(spec).line();
     }
-    if (session.slowWork() != null && spec.changesConfig(call) && gate() != null) {
-      return null; // its change is committed, and may have revoked this very client
+    ClusterGate slots = gate();
+    if (session.slowWork() != null && spec.changesConfig(call) && slots != null) {
+      // Its change is committed, and may have revoked this very client. The gate lets it pass, but
+      // must see it: its second check would otherwise judge the last command of another client.
+      return slots.refusal(session, row, call);
     }
     if (!session.authenticated() && !spec.is(CommandFlag.NO_AUTH) && users.needPassword()) {
       return NO_PASSWORD_YET;
@@ -132,7 +135,6 @@ public final class CommandChecks {
         return "NOPERM " + denial.describe(user, spec.fullName());
       }
     }
-    ClusterGate slots = gate();
     String redirection = slots == null ? null : slots.refusal(session, row, call);
     if (redirection != null) {
       return redirection;

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
-  private static final CommandError CLOSED = CommandError.of("ERR The node has shut down");
+  private static final CommandError CLOSED =
+      CommandError.of("ERR The node has shut down; the outcome is unknown");
 
   /** A step that waits for a condition. */
   private record Guard(BooleanSupplier condition, CompletableFuture<Boolean> result) {}

@@ -64,7 +64,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final CommandError DEPOSED =
       CommandError.of("CLUSTERDOWN The master has changed; the outcome is unknown");
   private static final CommandError TIMEOUT =
-      CommandError.of("ERR Timeout waiting for other nodes");
+      CommandError.of("ERR Timeout waiting for other nodes; the outcome is unknown");
   private static final byte[] NOTHING = {};
   private static final long ELECTION_MILLIS = 10_000;
   private static final long HANDOVER_MILLIS = 3000;

@@ -149,7 +149,8 @@ class ControlLoopTest {
             earlier,
             loop.submit(() -> loop.delay(1)),
             loop.inBackground(() -> events.add("ran")))) {
-      assertThatThrownBy(() -> finish(result)).hasMessage("ERR The node has shut down");
+      assertThatThrownBy(() -> finish(result))
+          .hasMessage("ERR The node has shut down; the outcome is unknown");
     }
     time.runFor(100);
     assertThat(events).isEmpty();

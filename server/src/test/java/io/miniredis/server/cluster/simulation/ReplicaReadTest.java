@@ -153,4 +153,30 @@ class ReplicaReadTest {
     follower.start();
     return follower;
   }
+
+  /** The follower's gate has last seen a read, which it would refuse by now. */
+  @Test
+  void aCommittedChangeOfUsersIsNotRefusedForTheReadOfAnotherClient() {
+    Scenario.play(
+        simulation -> {
+          simulation.expectError("Consistency check failed");
+          simulation.expectError("Alarm diverged");
+          SimulatedNode follower = simulation.follower();
+          follower.call("ACL SETUSER app on >old", "DEBUG SET-LOCAL k wrong");
+          SimulatedNode unreachable = simulation.followers(follower.group).getLast();
+          simulation.network.cut(List.of(follower.address), List.of(unreachable.address));
+          List<String> revocation = follower.connect().begin("ACL SETUSER app <old");
+          simulation.runFor(100);
+          assertThat(follower.connect().call("MULTI", "GET k")).isEqualTo("+QUEUED");
+          simulation.leader().connect().begin("CLUSTER VERIFY");
+          simulation.runUntil(
+              "the alarm", () -> !follower.server().cluster().alarms().allowServing());
+          follower.server().log().applier.hold(true); // no repair
+          assertThat(revocation).isEmpty();
+
+          simulation.runUntil("the reply", () -> !revocation.isEmpty());
+
+          assertThat(revocation).containsExactly("+OK");
+        });
+  }
 }
