@@ -86,7 +86,7 @@ public final class Call extends Arguments {
     keys =
         new DeclaredKeys(this, mode, loop, parts.shards(), conditions, parts.config(), keyChanges);
     block = new Blocking(keys, reply, loop, parts.observedKeys(), parts.errors());
-    propagation = new Propagation(keys, conditions, parts.changeLog());
+    propagation = new Propagation(keys, conditions, parts.changeLog(), loop);
     memory = new CallMemory(keys, reply, loop.memory, conditions, parts.settings());
     metadata = new KeyMetadata(keys, loop.access);
     permissions = new LinkPermissions(keys, parts.authority());
@@ -848,7 +848,7 @@ public final class Call extends Arguments {
   }
 
   private void announce(int arg, KeyspaceEvent event, long count) {
-    propagation.changed = true;
+    propagation.announced();
     if (fresh == arg && fresh != 0 && freshDatabase == keys.database) {
       fresh = 0;
       notifyNewKey(arg);

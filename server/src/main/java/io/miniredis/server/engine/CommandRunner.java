@@ -321,7 +321,7 @@ public final class CommandRunner {
       } else if (admission.limitsReplay() && row.spec.grows) {
         admitReplicated(call);
       }
-      row.command.execute(call);
+      execute(call, row);
       if (reply.hasOverflowed()) {
         dropReply(call, reply, mark);
       }
@@ -357,6 +357,18 @@ public final class CommandRunner {
       loop.stats.failed(row.id);
     }
     return Outcome.DONE;
+  }
+
+  private void execute(Call call, CommandTable.Row row) {
+    loop.unannounced = 0;
+    try {
+      row.command.execute(call);
+      if (loop.unannounced > 0) {
+        throw new IllegalStateException("a value has changed without Call.changed");
+      }
+    } finally {
+      loop.unannounced = 0; // a transaction or script goes on
+    }
   }
 
   /**

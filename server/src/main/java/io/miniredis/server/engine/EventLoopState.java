@@ -27,6 +27,7 @@ public final class EventLoopState {
   final Reentry reentry;
   CommandStats stats; // replaced by another thread when statistics are reset
   long millis; // the time that commands use
+  int unannounced; // see Propagation.requireAnnouncement
   private long millisAt; // the nanos that belong to millis
   private final ReplyMemory replyMemory;
   private final Clock clock;

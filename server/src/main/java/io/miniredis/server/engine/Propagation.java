@@ -12,19 +12,43 @@ public final class Propagation {
   private final DeclaredKeys keys;
   private final ServerConditions conditions;
   private final ChangeLog changeLog;
+  private final EventLoopState loop;
   boolean changed; // whether the command has changed data
   private boolean effectsLogged; // whether effects are propagated in place of the command
+  private boolean awaitsAnnouncement;
 
-  Propagation(DeclaredKeys keys, ServerConditions conditions, ChangeLog changeLog) {
+  Propagation(
+      DeclaredKeys keys, ServerConditions conditions, ChangeLog changeLog, EventLoopState loop) {
     this.keys = keys;
     this.conditions = conditions;
     this.changeLog = changeLog;
+    this.loop = loop;
   }
 
   /** Begins a command. */
   void begin() {
     changed = false;
     effectsLogged = false;
+    awaitsAnnouncement = false;
+  }
+
+  /**
+   * Notes that a value has changed. The command fails as a bug unless {@link Call#changed} is
+   * called on this call too, which may be a linked one.
+   */
+  public void requireAnnouncement() {
+    if (!changed && !awaitsAnnouncement) {
+      awaitsAnnouncement = true;
+      loop.unannounced++;
+    }
+  }
+
+  void announced() {
+    changed = true;
+    if (awaitsAnnouncement) {
+      awaitsAnnouncement = false;
+      loop.unannounced--;
+    }
   }
 
   /**

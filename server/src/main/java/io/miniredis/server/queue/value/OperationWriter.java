@@ -18,6 +18,7 @@ final class OperationWriter {
   private int count;
 
   OperationWriter begin(Call call, int key, QueueOperation written) {
+    call.propagation().requireAnnouncement();
     operation = written;
     count = 0;
     effects =
