@@ -47,7 +47,6 @@ class QueueChangesOnlyByOperationsTest {
             // timers, and the limits that only hold back the leader
             "QueueValue.turn",
             "QueueValue.reschedule",
-            "QueueValue.slideRate",
             "QueueValue.endSpacing",
             "QueueValue.isIdle",
             "JobHistory.memoryChecked",

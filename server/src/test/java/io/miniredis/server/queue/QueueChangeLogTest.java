@@ -78,9 +78,13 @@ class QueueChangeLogTest extends ChangeLogTestBase {
     local.advance(Duration.ofMillis(10));
     assertThat(later(before))
         .containsExactly(
+            "MULTI",
+            "Q.APPLY q CLOCK 1700000000010",
             "Q.APPLY q READY 1",
+            "EXEC",
             "MULTI",
             "Q.APPLY q ATTEMPT 2 1700000000020 lease expired",
+            "Q.APPLY q CLOCK 1700000000020",
             "Q.APPLY q EXPIRE 2 0",
             "EXEC");
     logged("Q.GET q COUNT 2");
@@ -90,10 +94,11 @@ class QueueChangeLogTest extends ChangeLogTestBase {
         .containsExactly(
             "MULTI",
             "Q.APPLY q ATTEMPT 1 1700000000040 lease expired",
+            "Q.APPLY q CLOCK 1700000000040",
             "Q.APPLY q EXPIRE 1 0",
             "Q.APPLY q ATTEMPT 2 1700000000040 lease expired",
             "Q.APPLY q ERROR 2 lease expired",
-            "Q.APPLY d PUTID 2 b 1700000000000 0 0",
+            "Q.APPLY d PUTID 2 b 1700000000000 0 0 1700000000040",
             "Q.APPLY d ERROR 2 lease expired",
             "Q.APPLY d ATTRIBUTE 2 ORIGIN 2 0 q",
             "Q.APPLY q FINISH 2 1700000000040 MOVED",

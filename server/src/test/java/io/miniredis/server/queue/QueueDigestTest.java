@@ -2,8 +2,10 @@ package io.miniredis.server.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.changelog.ChangeLogTestBase;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +26,11 @@ class QueueDigestTest extends ChangeLogTestBase {
           a due time       | Q.UPDATE q a DELAY ?                                    | 5 | 6
           a priority       | Q.ALTER q ORDER PRIORITY; Q.UPDATE q b PRIORITY ?       | 5 | 6
           the order        | Q.UPDATE q ? DELAY 5; Q.UPDATE q ? DELAY 0              | a | b
+          the last id      | Q.APPLY q LASTID ?                                      | 5 | 6
+          a ready time     | Q.APPLY q PUT 1 p 5 0 0 ?; Q.APPLY q CLOCK 5            | 1800000000000 | 1800000000001
+          a rate's window  | Q.ALTER q RATE ?; Q.GET q; Q.ALTER q RATE 5             | 0 | 5
+          a group's window | Q.PURGE q; Q.PUT q p GROUP g; Q.ALTER q GROUPRATE ?; Q.GET q; Q.ALTER q GROUPRATE 5 | 0 | 5
+          the tokens' order | Q.APPLY q TOKEN x r 4102444800000; Q.APPLY q TOKEN y r 4102444800000; Q.APPLY q TOKEN ? r 4102444800000 | x | y
           a TTL            | Q.PUT q p ID c TTL ?                                    | 5 | 6
           a header         | Q.PUT q p ID c HEADER h ?                               | x | y
           a limit          | Q.PUT q p ID c MAXDELIVERIES ?                          | 5 | 6
@@ -39,7 +46,7 @@ class QueueDigestTest extends ChangeLogTestBase {
           a sleep          | Q.GET q; Q.APPLY q SLEEP a s 5 ?                        | 4102444800000 | 4102444800001
           a finished job   | Q.GET q CONSUMER ?; Q.DONE q a                          | x | y
           a result         | Q.GET q; Q.DONE q a RESULT ?                            | x | y
-          a recent id      | Q.APPLY q REMEMBER ? 4102444800000                      | x | y
+          a recent id      | Q.ALTER q DEDUP ?; Q.PUT q p ID c; Q.ALTER q DEDUP 5    | 5 | 6
           a token          | Q.PUT q p ID c TOKEN ?                                  | x | y
           a schedule       | Q.REPEAT q r EVERY ? p                                  | 5 | 6
           its pending job  | Q.REPEAT q r EVERY 5 p; Q.APPLY q NEXT r 4102444800000 ? | a | b
@@ -66,7 +73,66 @@ class QueueDigestTest extends ChangeLogTestBase {
     digestAfter("Q.ALTER q DEDUP 1000");
     local.advance(Duration.ofMillis(7));
 
-    assertThat(logged("Q.PUT q p ID a REPLACE")).contains("Q.APPLY q REMEMBER a 1700000001007");
+    assertThat(logged("Q.PUT q p ID a REPLACE"))
+        .containsExactly("Q.APPLY q PUTID a p 1700000000000 0 0 1700000000007");
+  }
+
+  @Test
+  void aLetterThatGoesBackIsADuplicateAsLongInAReplay() throws Exception {
+    digestAfter("Q.ALTER q DEDUP 1000 DEADLETTER d; Q.GET q; Q.FAIL q a DEAD");
+    local.advance(Duration.ofMillis(7));
+
+    logged("Q.RETRY d a");
+
+    assertThatAReplayHasTheSameData();
+  }
+
+  @Test
+  void aDeadJobKeepsItsAgeInALateReplay() throws Exception {
+    digestAfter("Q.ALTER q DEADAGE 1000; Q.GET q");
+    local.advance(Duration.ofMillis(100));
+    logged("Q.FAIL q a DEAD");
+    LocalEngine later = new LocalEngine();
+    later.clock.advance(Duration.ofMillis(1000));
+    replay(later, log.toByteArray());
+
+    later.advance(Duration.ofMillis(99));
+    assertThat(later.client().send("Q.INFO q")).contains(" dead :1 ");
+    later.advance(Duration.ofMillis(1));
+    assertThat(later.client().send("Q.INFO q")).contains(" dead :0 ");
+    later.close();
+  }
+
+  @Test
+  void theLogSaysWhenTheWindowsOfRatesHavePassed() throws Exception {
+    digestAfter("Q.ALTER q RATE 9 GROUPRATE 9; Q.PUT q p GROUP g; Q.GET q COUNT 3");
+
+    local.advance(Duration.ofSeconds(3));
+
+    assertThat(commands()).last().asString().startsWith("Q.APPLY q LAPSE ");
+  }
+
+  @Test
+  void aSnapshotKeepsTheOrderInWhichTheHistoryIsEvicted() throws Exception {
+    digestAfter("Q.APPLY q TOKEN x r 4102444800001; Q.APPLY q TOKEN y r 4102444800000");
+
+    logged("DEBUG RELOAD", "Q.APPLY q KEEPTOKENS 1");
+
+    assertThatAReplayHasTheSameData();
+  }
+
+  /** Each server has another order in its index. */
+  @Test
+  void groupsThatAPurgeOpensLineUpByTheIdsOfThePurgedJobs() throws Exception {
+    logged("Q.CREATE q GROUPLEASED 1");
+    List<String> groups = List.of("abcdefgh".split(""));
+    for (String group : groups) {
+      logged("Q.PUT q p ID " + group + " GROUP " + group, "Q.PUT q " + group + " GROUP " + group);
+    }
+
+    logged("Q.GET q COUNT 8", "Q.PURGE q STATE LEASED");
+
+    groups.forEach(group -> assertThat(client.send("Q.GET q")).contains(" " + group + " "));
   }
 
   private String digestAfter(String commands) {

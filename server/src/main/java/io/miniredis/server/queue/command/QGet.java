@@ -199,7 +199,8 @@ final class QGet implements Command {
     }
     if (queue.isThrottled()
         && !call.block().hasEarlierWaiters(key, QueueValue.TYPE, QueueValue.GET)) {
-      queue.slideRate(call.monotonicMillis().now()); // its timer may be late
+      // its timer may be late
+      QueueTimedWork.relaxLimits(call, key, queue, call.monotonicMillis().now());
     }
     return queue.canGet();
   }

@@ -16,6 +16,7 @@ import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.RepeatingJob;
 import io.miniredis.server.queue.value.ResultWaiters;
+import io.miniredis.server.queue.value.WaitReason;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
@@ -61,7 +62,7 @@ final class QueueTimedWork implements TimedWork {
       QueueOperations.RESUME.apply(call, queue, now);
       call.changed(1, QueueEvents.RESUME);
     }
-    relaxLimits(call, queue, now);
+    relaxLimits(call, 1, queue, now);
     int n = History.sweep(call, queue, now, max);
     n += queue.turn(now, max - n);
     n += DeadLetters.discard(call, queue, max - n);
@@ -98,13 +99,13 @@ final class QueueTimedWork implements TimedWork {
    * Moves the window of the rate limit, ends the spacing of jobs that have lost a lease, and wakes
    * the consumers that these have held back.
    */
-  private static void relaxLimits(Call call, QueueValue queue, long now) {
-    boolean heldBack = queue.isThrottled();
-    queue.slideRate(now);
-    heldBack |= queue.endSpacing(now);
-    if (heldBack && queue.canGet()) {
-      QueueOperations.SLIDE.apply(call, queue, now);
-      call.changed(1, QueueEvents.READY);
+  static void relaxLimits(Call call, int key, QueueValue queue, long now) {
+    boolean frees = queue.endSpacing(now) && queue.canGet();
+    if (frees || queue.isSlideDue(now)) {
+      frees |= queue.waitsFor() == WaitReason.RATE;
+      QueueOperations.OfNumber move = frees ? QueueOperations.SLIDE : QueueOperations.LAPSE;
+      move.apply(call, key, queue, now);
+      call.changed(key, move.event);
     }
   }
 

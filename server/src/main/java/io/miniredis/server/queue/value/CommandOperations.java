@@ -73,6 +73,7 @@ public final class CommandOperations {
   }
 
   private static void logCommand(Call call) {
+    call.propagation().requireAnnouncement();
     if (call.propagation().isPropagated()) {
       Effects command = call.propagation().effect(call.spec().name());
       for (int i = 1; i < call.argc(); i++) {
@@ -89,7 +90,7 @@ public final class CommandOperations {
     if (payload != null) {
       queue.payload(job, payload);
     }
-    queue.retry(job, QueueOperation.now(call));
+    queue.retry(job, QueueOperation.loggedNow(call, 1, queue));
     logRetry(call, job, payload);
   }
 
@@ -113,7 +114,9 @@ public final class CommandOperations {
       QueueOperations.LASTID.apply(other, target, target.lastId());
     }
     Slice text = payload == null ? letter.payload(new Slice()) : payload;
-    long now = QueueOperation.now(call);
+    QueueOperation.loggedNow(call, 1, letters);
+    long now = letters.jobs.clock;
+    target.clock(now); // a queue without jobs cannot log its own
     QueueJob job = target.put(isFree ? id : null, text, origin.priority(), 0, now, letter.putAt());
     target.error(job, letter.error());
     letter.showPortable((name, value) -> target.attribute(job, name, value));
@@ -123,9 +126,6 @@ public final class CommandOperations {
     }
     letters.sendBack(letter);
     logRetry(call, letter, payload);
-    if (isFree && target.options().dedup() > 0) {
-      QueueOperations.REMEMBER.apply(other, target, id, now + target.options().dedup());
-    }
     return job;
   }
 

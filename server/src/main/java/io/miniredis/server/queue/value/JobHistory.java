@@ -56,10 +56,7 @@ public final class JobHistory {
 
   /** Remembers an id until a time, which must not be before those of the others. */
   void remember(Slice id, long until) {
-    if (ids == null) {
-      ids = new RecentIds();
-    }
-    ids.remember(id, NOTHING, until);
+    ids().remember(id, NOTHING, until);
   }
 
   void forgetId(Slice id) {
@@ -74,10 +71,7 @@ public final class JobHistory {
 
   /** Keeps a result until a time, which must not be before those of the others. */
   void result(Slice id, Slice result, long until) {
-    if (results == null) {
-      results = new RecentIds();
-    }
-    results.remember(id, result, until);
+    results().remember(id, result, until);
   }
 
   /** Points {@code into} at the result of a job; null if there is none. */
@@ -87,10 +81,7 @@ public final class JobHistory {
 
   /** Keeps the token of a put until a time, which must not be before those of the others. */
   void token(Slice token, Slice receipt, long until) {
-    if (tokens == null) {
-      tokens = new RecentIds();
-    }
-    tokens.remember(token, receipt, until);
+    receipts().remember(token, receipt, until);
     keepTokens(MAX_TOKENS);
   }
 
@@ -151,7 +142,28 @@ public final class JobHistory {
    */
   void restoreFinished(Slice id, Slice value, long until) {
     FinishedJob.unpack(id, value, until);
-    finished().remember(id, value, until);
+    finished().restore(id, value, until);
+  }
+
+  RecentIds ids() {
+    if (ids == null) {
+      ids = new RecentIds();
+    }
+    return ids;
+  }
+
+  RecentIds results() {
+    if (results == null) {
+      results = new RecentIds();
+    }
+    return results;
+  }
+
+  RecentIds receipts() {
+    if (tokens == null) {
+      tokens = new RecentIds();
+    }
+    return tokens;
   }
 
   private RecentIds finished() {
@@ -331,10 +343,10 @@ public final class JobHistory {
 
   private void visit(QueueVisitor image, BiConsumer<RecentIds, RecentIds.Visitor> visit) {
     if (ids != null) {
-      visit.accept(ids, (id, value, until) -> image.remembered(id, until));
+      visit.accept(ids, (id, value, until) -> image.entry(QueueEntry.RECENT_ID, id, value, until));
     }
     if (results != null) {
-      visit.accept(results, image::result);
+      visit.accept(results, (id, value, until) -> image.entry(QueueEntry.RESULT, id, value, until));
     }
     if (tokens != null) {
       visit.accept(
@@ -352,10 +364,7 @@ public final class JobHistory {
 
   /** Orders the entries that were loaded in no order. */
   void sort() {
-    forEachOf(RecentIds::sort, ids, results, tokens);
-    if (finished != null) {
-      finished.inOrder().sort(entry -> FinishedJob.order(entry.record));
-    }
+    forEachOf(RecentIds::sort, ids, results, tokens, finished);
   }
 
   private static void forEachOf(Consumer<RecentIds> action, @Nullable RecentIds... tables) {

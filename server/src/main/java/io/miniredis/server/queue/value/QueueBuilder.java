@@ -148,16 +148,6 @@ final class QueueBuilder implements QueueVisitor {
     queue.jobs().attribute(job, attribute, value);
   }
 
-  @Override
-  public void remembered(Slice id, long until) {
-    queue.remember(id, until);
-  }
-
-  @Override
-  public void result(Slice id, Slice result, long until) {
-    queue.history.result(id, result, until);
-  }
-
   /**
    * {@inheritDoc}
    *
@@ -168,7 +158,16 @@ final class QueueBuilder implements QueueVisitor {
     switch (kind) {
       case FINISHED -> queue.history.restoreFinished(key, value, time);
       case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
-      case TOKEN -> queue.history.token(key, value, time);
+      case RECENT_ID -> queue.history.ids().restore(key, value, time);
+      case RESULT -> queue.history.results().restore(key, value, time);
+      case TOKEN -> queue.history.receipts().restore(key, value, time);
+      case CLOCK -> queue.clock(time);
+      case INHERITED_ID -> {
+        if (!value.isLong()) {
+          throw new IllegalArgumentException("the inherited id is " + value);
+        }
+        queue.continueIdsAfter(value.asLong());
+      }
       case SKIPPED -> queue.repeats().restoreSkipped(key, value);
       case ORPHANS -> queue.flows().restoreOrphans(value);
       case PAUSE_END -> queue.restorePauseEnd(time);

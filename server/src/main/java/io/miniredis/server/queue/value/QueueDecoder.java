@@ -50,8 +50,7 @@ final class QueueDecoder {
     switch (item) {
       case QueueFormat.JOB -> readJob(queue);
       case QueueFormat.ATTRIBUTE -> queue.attribute(constant(JobAttribute.values()), string());
-      case QueueFormat.REMEMBERED -> queue.remembered(copy(), time());
-      case QueueFormat.RESULT -> queue.result(copy(), copy(), time());
+
       case QueueFormat.ENTRY -> queue.entry(constant(QueueEntry.values()), copy(), copy(), time());
       case QueueFormat.REPEAT -> readRepeat(queue);
       default -> throw in.corrupt("an item " + item + " of a queue in the wrong order");

@@ -72,21 +72,6 @@ final class QueueEncoder implements QueueVisitor {
   }
 
   @Override
-  public void remembered(Slice id, long until) {
-    number(QueueFormat.REMEMBERED);
-    string(id);
-    time(until);
-  }
-
-  @Override
-  public void result(Slice id, Slice result, long until) {
-    number(QueueFormat.RESULT);
-    string(id);
-    string(result);
-    time(until);
-  }
-
-  @Override
   public void entry(QueueEntry kind, Slice key, Slice value, long time) {
     number(QueueFormat.ENTRY);
     text(kind.name());

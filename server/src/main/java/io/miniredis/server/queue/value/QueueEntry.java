@@ -4,6 +4,14 @@ package io.miniredis.server.queue.value;
 public enum QueueEntry {
   /** A {@link FinishedJob}, by its id. */
   FINISHED,
+  /** An id that counts as a duplicate. */
+  RECENT_ID,
+  /** The result of a job, by its id. */
+  RESULT,
+  /** The last tick that the log has given the queue. No key and no value. */
+  CLOCK,
+  /** The last automatic id of the deleted queues, unless the queue has passed it. Only a value. */
+  INHERITED_ID,
   /** A number of deliveries for the queue's rate limit; the entry's time is theirs. */
   RATE,
   /** The deliveries for the rate limit of a group, by its name. */

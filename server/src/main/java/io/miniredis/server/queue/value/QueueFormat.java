@@ -13,8 +13,6 @@ final class QueueFormat {
   static final int QUEUE = 1;
 
   static final int JOB = 2;
-  static final int REMEMBERED = 3;
-  static final int RESULT = 4;
   static final int REPEAT = 5;
 
   /** An option by name, after the queue, unless it has its default. */

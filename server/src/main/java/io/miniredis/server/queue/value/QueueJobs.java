@@ -37,7 +37,7 @@ final class QueueJobs {
   private boolean restoring;
   private @Nullable LetterCounts letters; // null without dead letters
   private long bytes;
-  private long lastReady = Long.MAX_VALUE; // the tick; the wall clock of a put may be far ahead
+  long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
   private final Slice text = new Slice();
 
   QueueJobs(QueueOptions options) {
@@ -427,6 +427,13 @@ final class QueueJobs {
   /** See {@link QueueValue#replace}. */
   void replace(QueueJob job, Slice payload, long priority, long due, long now) {
     payload(job, payload);
+    move(job, priority, due, now);
+  }
+
+  /** As {@link #replace}, for a job that keeps its payload. */
+  void move(QueueJob job, long priority, long due, long now) {
+    beforeChange(job);
+    job.delivery = 0;
     JobMembership member = job.member();
     if (member != null && job.waitsForGroup() && due == 0) {
       if (job instanceof QueueJob.Prioritized p && priority != p.priority) {
@@ -501,10 +508,14 @@ final class QueueJobs {
    */
   int purge(JobState state, Consumer<QueueJob> visitor) {
     int n = count(state);
-    if (n > 0 && n < Arrays.stream(counts).sum() / REBUILT_SHARE) {
-      List<QueueJob> few = new ArrayList<>(n);
-      forEach(state, 0, n, few::add);
-      removeAll(few, visitor);
+    boolean opensGroups = groups != null && state != JobState.READY;
+    if (n > 0 && (opensGroups || n < Arrays.stream(counts).sum() / REBUILT_SHARE)) {
+      List<QueueJob> found = new ArrayList<>(n);
+      forEach(state, 0, n, found::add);
+      if (opensGroups) { // their next jobs must line up alike on every server
+        found.sort((a, b) -> Arrays.compare(a.record, b.record));
+      }
+      removeAll(found, visitor);
     } else if (n > 0) {
       JobIndex rest = new JobIndex();
       List<QueueJob> succeeded = new ArrayList<>();
@@ -875,12 +886,12 @@ final class QueueJobs {
   }
 
   /**
-   * Adds a job to the ready ones. Its {@code due} orders them, and contains the time; 0: its put.
+   * Adds a job to the ready ones. Its {@code due} orders them, and contains the time of the {@link
+   * #clock}, or that of its put if {@code now} is 0.
    */
   void ready(QueueJob job, long now) {
     state(job, JobState.READY);
-    lastReady = now > 0 ? now : lastReady;
-    job.due = (now > 0 ? now : Math.min(job.putAt(), lastReady)) * NUMBERS_PER_MILLI;
+    job.due = (now > 0 ? clock : Math.min(job.putAt(), clock)) * NUMBERS_PER_MILLI;
     JobMembership member = job.member();
     if (member == null) {
       append(job);
@@ -938,7 +949,7 @@ final class QueueJobs {
   /** Adds a job to the ready ones as the next to be taken, among those of its priority. */
   void readyFirst(QueueJob job) {
     state(job, JobState.READY);
-    job.due = Math.min(job.putAt(), lastReady) * NUMBERS_PER_MILLI;
+    job.due = Math.min(job.putAt(), clock) * NUMBERS_PER_MILLI;
     JobMembership member = job.member();
     if (member != null) {
       groups().ready(member, groups().hasTurn(member));
@@ -990,10 +1001,10 @@ final class QueueJobs {
   }
 
   /** Adds a job to the dead ones. Its {@code due} orders them, and contains the time. */
-  void dead(QueueJob job, long now) {
+  void dead(QueueJob job) {
     state(job, JobState.DEAD);
     isolate(job, JobIsolation.NONE);
-    job.due = Math.max(dead.before.due + 1, now * NUMBERS_PER_MILLI);
+    job.due = Math.max(dead.before.due + 1, clock * NUMBERS_PER_MILLI);
     dead.precededBy(job);
     placedInGroup(job);
   }

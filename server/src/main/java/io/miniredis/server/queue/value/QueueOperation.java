@@ -62,9 +62,21 @@ public abstract class QueueOperation {
     }
   }
 
-  /** This server's tick. It differs in a replay, so it may only place timers and order jobs. */
+  /** This server's tick. It differs in a replay, so it may only place timers. */
   static long now(Call call) {
     return call.monotonicMillis().now();
+  }
+
+  /**
+   * As {@link #now}, before a change that makes a job ready or dead. The job takes that time from
+   * the queue's clock, which the leader sets here by an operation of its own.
+   */
+  static long loggedNow(Call call, int key, QueueValue queue) {
+    long now = now(call);
+    if (queue.jobs.clock != now && !call.isReplayed()) {
+      QueueOperations.CLOCK.apply(call, key, queue, now);
+    }
+    return now;
   }
 
   final boolean accepts(int argumentCount) {

@@ -63,7 +63,7 @@ public final class QueueOperations {
     private final boolean hasGivenId;
 
     private Put(String name, boolean hasGivenId) {
-      super(name + " id payload put due priority", QueueEvents.PUT);
+      super(name + " id payload put due priority [at]", QueueEvents.PUT);
       this.hasGivenId = hasGivenId;
     }
 
@@ -72,7 +72,7 @@ public final class QueueOperations {
      *
      * @param id null for the next free number
      * @param putAt the wall-clock time
-     * @param at the tick, from which DEDUP counts
+     * @param at the tick, which is logged only if it differs from {@code putAt}
      */
     public QueueJob apply(
         Call call,
@@ -83,13 +83,11 @@ public final class QueueOperations {
         long due,
         long priority,
         long at) {
+      queue.clock(at);
       QueueJob job = queue.put(id, payload, priority, due, at, putAt);
       OperationWriter out = (id == null ? PUT : PUTID).begin(call, 1).id(job).payload(job);
-      out.number(job.putAt()).number(due).number(job.priority()).end();
-      long dedup = queue.options().dedup();
-      if (id != null && dedup > 0 && at != job.putAt() && call.propagation().isPropagated()) {
-        REMEMBER.apply(call, queue, id, at + dedup); // a replay counts from the time of the put
-      }
+      out.number(job.putAt()).number(due).number(job.priority());
+      (at == job.putAt() ? out : out.number(at)).end();
       return job;
     }
 
@@ -101,13 +99,18 @@ public final class QueueOperations {
       long putAt = in.time();
       long due = in.time();
       long priority = in.number();
+      long at = in.hasNext() ? in.time() : putAt;
       if (!hasGivenId) {
         in.queue().lastId(number - 1);
       }
       in.continueFrom(putAt);
-      apply(in.call(), in.queue(), id, payload, putAt, due, priority, putAt);
+      apply(in.call(), in.queue(), id, payload, putAt, due, priority, at);
     }
   }
+
+  /** The jobs that become ready or dead from here on do so at this time. */
+  static final OfNumber CLOCK =
+      register(new OfNumber("CLOCK at", UNNAMED, OperationReader.LATEST, QueueValue::clock));
 
   /** The next automatic id follows this one, which may come from a deleted queue. */
   public static final OfNumber LASTID =
@@ -124,7 +127,7 @@ public final class QueueOperations {
     public void apply(
         Call call, QueueValue queue, QueueJob job, Slice payload, long due, long priority) {
       check(job, Jobs.WAITING);
-      queue.replace(job, payload, priority, due, now(call));
+      queue.replace(job, payload, priority, due, loggedNow(call, 1, queue));
       begin(call, 1).id(job).payload(job).number(due).number(priority).end();
     }
 
@@ -144,7 +147,7 @@ public final class QueueOperations {
 
     public void apply(Call call, QueueValue queue, QueueJob job, long due, long priority) {
       check(job, Jobs.WAITING);
-      queue.replace(job, job.payload(new Slice()), priority, due, now(call));
+      queue.jobs.move(job, priority, due, loggedNow(call, 1, queue));
       begin(call, 1).id(job).number(due).number(priority).end();
     }
 
@@ -351,11 +354,15 @@ public final class QueueOperations {
               QueueEvents.RESUME,
               (queue, name, at) -> queue.resumeGroup(name)));
 
-  /** The window of the queue's rate limit has moved. */
+  /** The windows of the rate limits have moved, while a job was waiting. */
   public static final OfNumber SLIDE =
       register(
           new OfNumber(
               "SLIDE at", QueueEvents.READY, OperationReader.LATEST, QueueValue::slideRate));
+
+  /** They have moved, and no job has waited for that. */
+  public static final OfNumber LAPSE =
+      register(new OfNumber("LAPSE at", UNNAMED, OperationReader.LATEST, QueueValue::slideRate));
 
   /** The queue is paused until a time or indefinitely, unless it is paused for longer. */
   public static final OfNumber PAUSE =
@@ -522,7 +529,7 @@ public final class QueueOperations {
   }
 
   /** A job is dead, and stays in its queue. */
-  public static final Death DIE = register(new Death("DIE", QueueValue::bury));
+  public static final Death DIE = register(new Death("DIE", (queue, job, now) -> queue.bury(job)));
 
   /** A job is dead, and has moved to the dead-letter queue. */
   public static final Death MOVE =
@@ -546,7 +553,7 @@ public final class QueueOperations {
     public void apply(Call call, QueueValue queue, QueueJob job, boolean leaseEnded) {
       prepare(call, queue, job, HELD);
       queue.fail(job, leaseEnded);
-      change.apply(queue, job, now(call));
+      change.apply(queue, job, this == DIE ? loggedNow(call, 1, queue) : now(call));
       begin(call, 1).id(job).constant(leaseEnded ? Cause.EXPIRE : Cause.FAIL).end();
     }
 
@@ -659,25 +666,6 @@ public final class QueueOperations {
     @Override
     void replay(OperationReader in) {
       apply(in.call(), in.queue(), in.text(), in.text(), in.time());
-    }
-  }
-
-  /** The id that was put last counts as a duplicate until a time. */
-  public static final Remember REMEMBER = register(new Remember());
-
-  public static final class Remember extends QueueOperation {
-    private Remember() {
-      super("REMEMBER id until", UNNAMED);
-    }
-
-    public void apply(Call call, QueueValue queue, Slice id, long until) {
-      queue.remember(id, until);
-      begin(call, 1).text(id).number(until).end();
-    }
-
-    @Override
-    void replay(OperationReader in) {
-      apply(in.call(), in.queue(), in.text(), in.time());
     }
   }
 
@@ -829,7 +817,8 @@ public final class QueueOperations {
 
     public void apply(Call call, int key, QueueValue queue, QueueJob job) {
       prepare(call, queue, job, jobs);
-      change.apply(queue, job, now(call));
+      boolean readies = event.equals(QueueEvents.READY);
+      change.apply(queue, job, readies ? loggedNow(call, key, queue) : now(call));
       begin(call, key).id(job).end();
     }
 
@@ -856,7 +845,7 @@ public final class QueueOperations {
 
     public void apply(Call call, int key, QueueValue queue, QueueJob job, long time) {
       prepare(call, queue, job, jobs);
-      change.apply(queue, job, time, now(call));
+      change.apply(queue, job, time, time == 0 ? loggedNow(call, key, queue) : now(call));
       begin(call, key).id(job).number(time).end();
     }
 
@@ -906,8 +895,12 @@ public final class QueueOperations {
     }
 
     public void apply(Call call, QueueValue queue, long number) {
+      apply(call, 1, queue, number);
+    }
+
+    public void apply(Call call, int key, QueueValue queue, long number) {
       change.apply(queue, number);
-      begin(call, 1).number(number).end();
+      begin(call, key).number(number).end();
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final ModuleType MODULE_TYPE =
       new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
-  private static final int OBJECT_BYTES = 488; // including options and counters
+  private static final int OBJECT_BYTES = 496; // including options and counters
 
   private QueueOptions options;
   private byte[] deadLetterKey;
@@ -58,6 +58,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   RepeatingJobRegistry repeats;
   private @Nullable RateLimits rates; // created with the first counted delivery
   private long lastId;
+  private long inheritedId; // the highest of the queues that this server has deleted before
   private long lastDelivery;
   private boolean implicit; // created by a put, not by Q.CREATE
   private boolean paused;
@@ -238,10 +239,16 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return rates != null && rates.isFull(options);
   }
 
-  /** Moves the window of RATE to a tick. */
-  public void slideRate(long now) {
+  /** Whether it is time to move the windows of the rate limits. */
+  public boolean isSlideDue(long now) {
+    return rates != null && rates.nextDue(options) <= now;
+  }
+
+  /** Moves the windows of the rate limits to a tick. */
+  void slideRate(long now) {
     if (rates != null) {
       rates.slide(options, now);
+      rates.expireGroups(now);
     }
   }
 
@@ -536,8 +543,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @return the work done; if it is less than {@code max}, all due jobs are collected
    */
   public int turn(long now, int max) {
-    int n = rates == null ? 0 : rates.expire(now, max);
-    return n + jobs.turn(now, max - n);
+    return jobs.turn(now, max);
   }
 
   /**
@@ -649,17 +655,23 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public long lastId() {
-    return lastId;
+    return Math.max(lastId, inheritedId);
   }
 
   @Override
   public void continueIdsAfter(long id) {
-    lastId = Math.max(lastId, id);
+    inheritedId = Math.max(inheritedId, id);
   }
 
   /** Sets the last number used as an id. */
   void lastId(long id) {
     lastId = id;
+    inheritedId = 0;
+  }
+
+  /** Sets the tick at which jobs become ready or dead from here on. */
+  void clock(long tick) {
+    jobs.clock = Math.min(tick, QueueFormat.LATEST / QueueJobs.NUMBERS_PER_MILLI / 2);
   }
 
   void remember(Slice id, long until) {
@@ -667,7 +679,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   private Slice nextId() {
-    lastId = jobs.nextFreeId(lastId);
+    lastId(jobs.nextFreeId(lastId()));
     return text.number(lastId);
   }
 
@@ -960,12 +972,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Makes a job dead and keeps it; or drops it if it has a successor, which needs the id. */
-  void bury(QueueJob job, long now) {
+  void bury(QueueJob job) {
     totals.dead++;
     QueueJob successor = job.successor();
     if (successor == null) {
       jobs.unlink(job);
-      jobs.dead(job, now);
+      jobs.dead(job);
       return;
     }
     Slice heldGroup = holdsGroupIfDead(job) ? job.group(new Slice()) : null;
@@ -1124,7 +1136,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public void digest(ModuleOutput out) {
-    out.writeUnsigned(QueueHasher.ofWhole(this));
+    Hasher sum = new Hasher(false);
+    hash(sum, 0);
+    out.writeUnsigned(sum.takeSum());
   }
 
   @Override
@@ -1177,6 +1191,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   private void showHead(QueueVisitor image, int flags) {
     image.queue(options, lastId, lastDelivery, flags, totals.all());
+    if (jobs.clock != 0) {
+      image.entry(QueueEntry.CLOCK, new Slice(), new Slice(), jobs.clock);
+    }
+    if (inheritedId > lastId) {
+      image.entry(QueueEntry.INHERITED_ID, new Slice(), new Slice().number(inheritedId), 0);
+    }
     if (pauseEnd != 0) {
       image.entry(QueueEntry.PAUSE_END, new Slice(), new Slice(), pauseEnd);
     }

@@ -33,12 +33,6 @@ public interface QueueVisitor {
   /** An optional attribute of the job that came last; its error, if any, came with it. */
   void attribute(JobAttribute attribute, Slice value);
 
-  /** An id that counts as a duplicate until a time. */
-  void remembered(Slice id, long until);
-
-  /** A result that is kept until a time. */
-  void result(Slice id, Slice result, long until);
-
   /** An entry that is kept for a time. */
   void entry(QueueEntry kind, Slice key, Slice value, long time);
 

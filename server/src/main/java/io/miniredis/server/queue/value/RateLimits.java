@@ -2,7 +2,6 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,6 +15,8 @@ import java.util.ArrayDeque;
  * window moves only in {@link #slide}: whether a job can be taken then depends on no clock.
  */
 final class RateLimits {
+  private static final int MAX_EXPIRED_GROUPS = 1000; // at a time
+
   /** The deliveries of one tick. */
   private static final class Burst {
     static final int BYTES = 24 + 8; // with its share of the array
@@ -64,7 +65,7 @@ final class RateLimits {
   long groupFreeAt(QueueOptions options, Slice group, long now) {
     long limit = options.value(QueueOption.GROUPRATE);
     QueueNode entry = limit == 0 ? null : groups.entry(group, now);
-    if (entry == null || PackedRecord.valueLength(entry.record) < limit * Long.BYTES) {
+    if (entry == null || RecentIds.valueLength(entry) < limit * Long.BYTES) {
       return 0;
     }
     long age =
@@ -78,7 +79,7 @@ final class RateLimits {
   /** Counts the delivery of a job. */
   void count(QueueOptions options, QueueJob job, long tick) {
     if (options.value(QueueOption.RATE) > 0) {
-      slide(options, tick - 1); // no timer does it in a replay
+      slide(options, tick - 1);
       add(tick, 1);
     }
     JobGroup group = job.group();
@@ -101,7 +102,7 @@ final class RateLimits {
   private void count(QueueOptions options, Slice group, long tick) {
     long window = options.value(QueueOption.GROUPWINDOW);
     QueueNode old = groups.entry(group, tick - 1);
-    int oldLength = old == null ? 0 : PackedRecord.valueLength(old.record);
+    int oldLength = old == null ? 0 : RecentIds.valueLength(old);
     long until = Math.max(tick + window, old == null ? 0 : old.due);
     ByteBuffer ages = ByteBuffer.allocate(oldLength + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     long kept = Math.min(oldLength, (options.value(QueueOption.GROUPRATE) - 1) * Long.BYTES);
@@ -121,16 +122,16 @@ final class RateLimits {
     return last == null ? 0 : last.tick - 1;
   }
 
+  /** Each move is logged, so a window that holds nothing back moves only when it has passed. */
   long nextDue(QueueOptions options) {
-    return Math.min(nextSlide(options), groups.next());
+    Burst next = isFull(options) ? bursts.peekFirst() : bursts.peekLast();
+    long slide = next == null ? Long.MAX_VALUE : next.tick + options.value(QueueOption.RATEWINDOW);
+    return Math.min(slide, groups.next());
   }
 
-  /**
-   * Removes the windows of groups that have ended, with a limited amount of work. Returns the work
-   * done.
-   */
-  int expire(long now, int max) {
-    return groups.expire(now, max);
+  /** Removes the windows of groups that have ended, with a limited amount of work. */
+  void expireGroups(long now) {
+    groups.expire(now, MAX_EXPIRED_GROUPS);
   }
 
   /**
@@ -140,7 +141,7 @@ final class RateLimits {
    */
   void restore(QueueEntry kind, Slice key, Slice value, long time) {
     if (kind == QueueEntry.GROUP_RATE && value.length() % Long.BYTES == 0) {
-      groups.remember(key, value, time);
+      groups.restore(key, value, time);
     } else if (kind == QueueEntry.RATE && value.isLong() && value.asLong() > 0) {
       add(time, Math.min(value.asLong(), Integer.MAX_VALUE));
     } else {

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -9,7 +10,11 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Recent ids of a queue with an optional value, in order of expiry. */
+/**
+ * Recent ids of a queue with an optional value, in the order of their arrival, in which they also
+ * expire. The value in each record begins with a number that restores this order after a snapshot,
+ * so that all servers evict the same entries.
+ */
 final class RecentIds {
   private static final class Remembered extends QueueNode {
     private static final int OBJECT_BYTES = 32;
@@ -59,10 +64,41 @@ final class RecentIds {
 
   /** Adds an id until a time, which must not be before those of the others. */
   void remember(Slice id, Slice value, long until) {
-    remember(PackedRecord.of(id, value), until);
+    byte[] record =
+        PackedRecord.create(
+            PackedRecord.NO_EXPIRY,
+            id.array(),
+            id.offset(),
+            id.length(),
+            Long.BYTES + value.length());
+    int at = PackedRecord.valueOffset(record);
+    ByteArrayViews.LONG_BE.set(record, at, isEmpty() ? 0L : number(inOrder.before) + 1);
+    value.copyTo(record, at + Long.BYTES);
+    remember(record, until);
   }
 
-  /** As {@link #remember(Slice, Slice, long)}, for a record of both. */
+  /**
+   * Adds an entry as a {@link Visitor} has got it. The entries must be sorted afterwards.
+   *
+   * @throws IllegalArgumentException if it has no number
+   */
+  void restore(Slice id, Slice numberedValue, long until) {
+    if (numberedValue.length() < Long.BYTES) {
+      throw new IllegalArgumentException("an entry has no number");
+    }
+    remember(PackedRecord.of(id, numberedValue), until);
+  }
+
+  private static long number(QueueNode entry) {
+    return (long) ByteArrayViews.LONG_BE.get(entry.record, PackedRecord.valueOffset(entry.record));
+  }
+
+  /** The length of an entry's value, which ends its record. */
+  static int valueLength(QueueNode entry) {
+    return PackedRecord.valueLength(entry.record) - Long.BYTES;
+  }
+
+  /** As {@link #remember(Slice, Slice, long)}, for a record that has its number. */
   void remember(byte[] record, long until) {
     long hash = Hashing.hash(PackedRecord.key(record, text));
     forget(text, hash);
@@ -138,7 +174,7 @@ final class RecentIds {
   /** Points {@code into} at an id's value; null if the id is unknown. */
   @Nullable Slice find(Slice id, long now, Slice into) {
     return byId.find(id) instanceof Remembered r && r.due > now
-        ? PackedRecord.value(r.record, into)
+        ? into.wrap(r.record, r.record.length - valueLength(r), valueLength(r))
         : null;
   }
 
@@ -161,7 +197,7 @@ final class RecentIds {
   }
 
   interface Visitor {
-    void remembered(Slice id, Slice value, long until);
+    void remembered(Slice id, Slice numberedValue, long until);
   }
 
   /** Visits the entries of one step of a scan, and returns the next cursor; 0 at the end. */
@@ -178,9 +214,9 @@ final class RecentIds {
     byId.moved();
   }
 
-  /** Puts ids that came in no order into the order of expiry. */
+  /** Puts ids that came in no order into that of their arrival. */
   void sort() {
-    inOrder.sort();
+    inOrder.sort(RecentIds::number);
   }
 
   private static void show(QueueNode n, Visitor visitor) {

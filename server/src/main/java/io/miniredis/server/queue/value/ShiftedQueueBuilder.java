@@ -47,16 +47,6 @@ final class ShiftedQueueBuilder implements QueueVisitor {
   }
 
   @Override
-  public void remembered(Slice id, long until) {
-    builder.remembered(id, tick(until));
-  }
-
-  @Override
-  public void result(Slice id, Slice result, long until) {
-    builder.result(id, result, tick(until));
-  }
-
-  @Override
   public void entry(QueueEntry kind, Slice key, Slice value, long time) {
     builder.entry(kind, key, value, tick(time));
   }

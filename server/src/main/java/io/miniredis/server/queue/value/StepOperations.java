@@ -144,7 +144,8 @@ public final class StepOperations {
         int index,
         ChildOutcome outcome,
         byte @Nullable [] value) {
-      boolean wakes = queue.flows().settle(parent, index, outcome, value, now(call));
+      boolean wakes =
+          queue.flows().settle(parent, index, outcome, value, loggedNow(call, 1, queue));
       OperationWriter out = begin(call, 1).id(parent).number(index).constant(outcome);
       (value == null ? out : out.text(Slice.of(value))).end();
       return wakes;

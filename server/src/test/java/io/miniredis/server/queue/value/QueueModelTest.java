@@ -154,7 +154,7 @@ class QueueModelTest {
     assertThat(queue.isSpent(real)).isEqualTo(job.deliveries >= 3);
     queue.error(real, random.nextBoolean() ? null : new byte[random.nextInt(20)]);
     if (queue.isSpent(real)) {
-      queue.bury(real, now);
+      queue.bury(real);
       job.state = JobState.DEAD;
     } else {
       long delay = random.nextInt(2) * 5L;

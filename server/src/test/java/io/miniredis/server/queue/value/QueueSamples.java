@@ -96,7 +96,7 @@ public final class QueueSamples {
         queue.done(job, null);
         queue.result(id, Slice.of("result"), now + queue.options().results());
       }
-      case 1 -> queue.bury(job, now);
+      case 1 -> queue.bury(job);
       case 2 -> queue.release(job);
       case 3 -> queue.delay(job, now + 1 + random.nextInt(99), now);
       case 7 -> queue.progress(job, 50, Slice.of("half of it"));

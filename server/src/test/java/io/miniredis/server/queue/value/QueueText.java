@@ -48,16 +48,6 @@ public final class QueueText implements QueueVisitor {
   }
 
   @Override
-  public void remembered(Slice id, long until) {
-    lines.add("remembered " + id + " " + until);
-  }
-
-  @Override
-  public void result(Slice id, Slice result, long until) {
-    lines.add("result " + id + " " + result + " " + until);
-  }
-
-  @Override
   public void entry(QueueEntry kind, Slice key, Slice value, long time) {
     lines.add(kind + " " + key + " " + Arrays.toString(value.toBytes()) + " " + time);
   }
