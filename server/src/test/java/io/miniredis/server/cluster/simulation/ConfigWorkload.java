@@ -100,6 +100,8 @@ final class ConfigWorkload {
           if (reply.equals(OK) && loads == loadsBefore && openLoads == 0) {
             simulation.count("changes of users");
             valid.add(user + " " + password);
+          } else if (reply.startsWith("-") && !reply.contains("the outcome is unknown")) {
+            revoked.add(user + " " + password);
           }
         });
   }
@@ -197,6 +199,30 @@ final class ConfigWorkload {
     change(simulation.anyOf(simulation.members()), ">new <old");
     valid.add("app new");
     revoked.add("app old");
+  }
+
+  /**
+   * A follower that restarts just after {@link #replacePassword} never accepts the old one, though
+   * it passes that in its log.
+   */
+  void restartAfterRevocation(SimulatedNode follower) {
+    follower.crash();
+    if (simulation.oneIn(2)) {
+      follower.storage.wipe(follower.group.members());
+    }
+    follower.start();
+    follower.server().log().applier.lag(2);
+    SimulatedClient intruder = follower.connect();
+    long end = simulation.now() + 1500;
+    while (simulation.now() < end && !follower.server().cluster().isCaughtUp()) {
+      intruder = intruder.isOpen() ? intruder : follower.connect();
+      simulation.require(
+          !intruder.call("AUTH app old").equals(OK),
+          () -> follower + " accepts a revoked password after its restart");
+      simulation.runFor(2);
+    }
+    intruder.disconnect();
+    follower.server().log().applier.lag(0);
   }
 
   /** A shard that misses a revocation accepts the password, but later ends those connections. */

@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.simulation;
 
 import static io.miniredis.server.cluster.simulation.SimulatedClient.CLOSED;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.value.bytes.HashSlot;
 import java.util.ArrayList;
@@ -195,18 +194,35 @@ final class DataWorkload {
   /** Keys beside one with a history. A copy that was left somewhere must not bring them back. */
   private void createOrDelete(Key key) {
     if (created.size() < 5) {
-      String name = "{" + key.name + "}" + nextToken();
-      send(
-          key,
-          "SET " + name + " 1",
-          reply -> {
-            if (reply.equals("+OK")) {
-              created.put(name, key);
-            }
-          });
+      create(key, name -> {});
     } else {
-      String name = simulation.anyOf(List.copyOf(created.keySet()));
-      Key neighbor = requireNonNull(created.remove(name));
+      delete(simulation.anyOf(List.copyOf(created.keySet())));
+    }
+  }
+
+  /** Creates keys that a move of their slot copies, and deletes them while it goes on. */
+  void churn(Key key) {
+    for (int i = 0; i < 4; i++) {
+      create(key, name -> simulation.after(simulation.random.nextInt(200), () -> delete(name)));
+    }
+  }
+
+  private void create(Key neighbor, Consumer<String> onCreated) {
+    String name = neighbor.beside(nextToken());
+    send(
+        neighbor,
+        "SET " + name + " 1",
+        reply -> {
+          if (reply.equals("+OK")) {
+            created.put(name, neighbor);
+            onCreated.accept(name);
+          }
+        });
+  }
+
+  private void delete(String name) {
+    Key neighbor = created.remove(name);
+    if (neighbor != null) {
       send(
           neighbor,
           "DEL " + name,

@@ -60,7 +60,20 @@ final class Operator {
     if (simulation.oneIn(6)) {
       data.bulk.begin(key);
     }
+    data.churn(key);
     move(key.slot(), target);
+    if (simulation.oneIn(3)) {
+      simulation.after(20 + simulation.random.nextInt(40), () -> cancelExport(key.slot()));
+    }
+  }
+
+  /** The target tries again, and still has the keys of its first attempt. */
+  private void cancelExport(int slot) {
+    for (SimulatedNode node : simulation.nodes) {
+      if (node.serves(slot)) {
+        node.send("CLUSTER MIGRATION CANCEL ALL", reply -> {});
+      }
+    }
   }
 
   /** The shard with slot 0 orders the changes of users. */

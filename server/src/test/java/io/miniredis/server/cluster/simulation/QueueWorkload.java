@@ -341,13 +341,12 @@ final class QueueWorkload {
         .values()
         .forEach(it -> requireOrder(delivery, it));
     for (Job next : roots) {
-      require(
-          job.group == null
-              || !job.group.equals(next.group)
-              || next.sentAt < job.putAt
-              || next.firstDeliveredAt > sentAt,
-          job,
-          "is delivered after " + next.name + ", which follows it in its group");
+      if (job.group != null
+          && job.group.equals(next.group)
+          && next.sentAt >= job.putAt
+          && next.firstDeliveredAt <= sentAt) {
+        require(false, job, "is delivered after " + next.name + ", which follows it in its group");
+      }
     }
     job.id = id;
     job.firstDeliveredAt = Math.min(job.firstDeliveredAt, ++moment);

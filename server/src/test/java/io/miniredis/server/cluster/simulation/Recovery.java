@@ -58,7 +58,11 @@ final class Recovery {
 
     failOverUnderLoad(simulation.anyOf(simulation.groups));
     replaceUnfitLeader(simulation.anyOf(simulation.groups));
+    SimulatedGroup group = simulation.anyOf(simulation.groups);
+    restoreRedundancy(group);
     config.replacePassword();
+    config.restartAfterRevocation(simulation.anyOf(simulation.followers(group)));
+    awaitHealthy();
     if (simulation.shape.hasSlots() && simulation.oneIn(2)) {
       revokeWithoutShard();
     }

@@ -55,13 +55,11 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     return description;
   }
 
-  /** Durations are rounded to what a run does not last. */
+  /** Durations are rounded to what a run does not last. Only a leader ends a spacing. */
   @Override
   public String normalize(String replies) {
-    // only a leader moves the window of a rate limit, and logs that when it matters
     return DURATION
-        .matcher(
-            hasTimers ? replies.replaceAll(" throttled :[01]| waits-for [a-z-]+", "") : replies)
+        .matcher(hasTimers ? replies.replace(" waits-for isolation", "") : replies)
         .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
   }
 
@@ -141,6 +139,13 @@ final class ScratchQueues implements ReplayWorkload.Subject {
           + number;
     }
     deliveries.remove(index);
+    if (index > 0
+        && deliveries.get(index - 1).group(1).equals(delivery.group(1))
+        && simulation.oneIn(4)) {
+      MatchResult second = deliveries.remove(index - 1);
+      return ("Q.DONE " + job + " " + second.group(2) + maybe("RESULT " + payload()))
+          + (number + " " + second.group(3) + maybe("REPEATABLE"));
+    }
     String children =
         " INTO " + (simulation.oneIn(4) ? main : other) + rarely("GROUP h") + " VALUES 2 x y";
     if (hasTimers && simulation.oneIn(3)) {
