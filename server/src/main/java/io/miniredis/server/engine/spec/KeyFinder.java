@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.spec;
 
+import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.List;
@@ -68,6 +69,11 @@ public final class KeyFinder {
     }
     switch (key.find()) {
       case RANGE -> {
+        String word = key.keyword();
+        if (word != null && key.begin() == KeySpec.Begin.INDEX) {
+          findEach(key, word, begin, args);
+          return;
+        }
         if (key.endsAtOption()) {
           for (int i = begin; i < argc && (i == begin || values(key, args, i) < 0); i++) {
             add(key, i);
@@ -140,6 +146,20 @@ public final class KeyFinder {
       i += 1 + values;
     }
     return i < args.argc() - 1 ? i + 1 : 0;
+  }
+
+  private void findEach(KeySpec key, String word, int first, Arguments args) {
+    add(key, first);
+    for (int i = first + 1; i < args.argc() - 1; i++) {
+      int values = values(key, args, i);
+      if (args.argIs(i, word)) {
+        add(key, ++i);
+      } else if (values != KeySpec.Option.COUNTED) {
+        i += Math.max(0, values);
+      } else if (args.arg(++i).isLong()) {
+        i += MoreMath.clamp(args.arg(i).asLong(), 0, args.argc() - i);
+      }
+    }
   }
 
   private void findLast(KeySpec key, Arguments args) {

@@ -34,7 +34,10 @@ public record KeySpec(
     List<Option> options) {
 
   /** An option that comes before the keyword: the word, and how many values follow it. */
-  public record Option(String word, int values) {}
+  public record Option(String word, int values) {
+    /** In place of {@code values}: a number follows the word, and then that many values. */
+    public static final int COUNTED = Integer.MAX_VALUE;
+  }
 
   /** The access to a key: the flags RO, RW, OW and RM. */
   public enum Access {
@@ -174,6 +177,14 @@ public record KeySpec(
   }
 
   /**
+   * Finds a further key after each later occurrence of this word, where it is not the value of one
+   * of these options. COMMAND INFO cannot express that, and shows the first key alone.
+   */
+  public KeySpec andEachAfter(String word, Option... known) {
+    return new KeySpec(access, uses, begin, index, word, Find.RANGE, 0, 1, 0, 0, 0, List.of(known));
+  }
+
+  /**
    * Finds one key of an unknown place: it follows the last occurrence of this word, where it is not
    * the value of one of these options. Only COMMAND GETKEYS and the like know it.
    */
@@ -193,12 +204,12 @@ public record KeySpec(
 
   /** Whether the keys are always at the same arguments, counted from the front or the end. */
   boolean isFixed() {
-    return begin == Begin.INDEX && find == Find.RANGE && !endsAtOption();
+    return begin == Begin.INDEX && find == Find.RANGE && options.isEmpty();
   }
 
   /** Whether the keys continue until an option comes. */
   boolean endsAtOption() {
-    return begin == Begin.INDEX && !options.isEmpty();
+    return begin == Begin.INDEX && !options.isEmpty() && keyword == null;
   }
 
   private static KeySpec at(@Nullable Access access, int index, Use... uses) {
