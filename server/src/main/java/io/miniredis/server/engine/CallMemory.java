@@ -164,6 +164,16 @@ public final class CallMemory {
     return !isFull() || limiter.budget().hasReserveLeft();
   }
 
+  /** The bytes left for such data, including those that a cache would evict for it. */
+  public long available() {
+    return limiter.budget().available();
+  }
+
+  /** The bytes that data may take: the lower one of {@code maxmemory} and {@link #heapLimit}. */
+  public long limit() {
+    return limiter.budget().limit();
+  }
+
   /** Whether the server is about to refuse writes for lack of memory, or does so already. */
   public boolean isNearlyFull() {
     return limiter.credit().isNearlyFull();

@@ -27,4 +27,9 @@ public enum MaxmemoryPolicy {
   public boolean leastRecentlyModified() {
     return this == VOLATILE_LRM || this == ALLKEYS_LRM;
   }
+
+  /** Whether the policy evicts only keys that have an expiry. */
+  public boolean isVolatile() {
+    return name().startsWith("VOLATILE");
+  }
 }

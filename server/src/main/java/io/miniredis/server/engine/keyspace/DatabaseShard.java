@@ -420,6 +420,9 @@ public final class DatabaseShard {
     long now = entry.heapBytes();
     countChangeOf(entry.accounted);
     bytes += now - entry.accounted;
+    if (pinnedKeys.size(false) > 0 && entry.value instanceof PinnedValue) {
+      pinnedKeys.valueBytes += now - entry.accounted;
+    }
     entry.accounted = now;
     link(entry, entry.value.linkedHash());
     labels.update(entry);
@@ -657,6 +660,12 @@ public final class DatabaseShard {
     return (expiringOnly ? expiries.size() : table.size())
         - pinnedKeys.size(expiringOnly)
         - protectedKeys.saved(expiringOnly);
+  }
+
+  /** The bytes of these keys, estimated from the average of all keys that are not pinned. */
+  long evictableBytes(boolean expiringOnly) {
+    int unpinned = table.size() - pinnedKeys.size(false);
+    return unpinned <= 0 ? 0 : (bytes - pinnedKeys.valueBytes) / unpinned * evictable(expiringOnly);
   }
 
   private boolean isEvictable(int address) {

@@ -10,6 +10,10 @@ final class PinnedKeys {
 
   private final Set<KeyEntry> keys = new LinkedHashSet<>();
   private int expiring;
+
+  /** The heap of the keys with their values, which their database counts. */
+  long valueBytes;
+
   private long lastId; // the highest of any value that was removed
 
   /**
@@ -26,6 +30,7 @@ final class PinnedKeys {
   void remove(KeyEntry entry, boolean expires) {
     if (entry.value instanceof PinnedValue value && keys.remove(entry)) {
       expiring -= expires ? 1 : 0;
+      valueBytes -= entry.accounted;
       lastId = Math.max(lastId, value.lastId());
     }
   }
@@ -47,5 +52,6 @@ final class PinnedKeys {
     keys.clear();
     expiring = 0;
     lastId = 0;
+    valueBytes = 0;
   }
 }

@@ -251,6 +251,16 @@ public final class Shard {
     return counted - before;
   }
 
+  /** An estimate of the bytes that eviction can free; may be asked without the lock. */
+  public long evictableBytes(boolean expiringOnly) {
+    long bytes = 0;
+    for (int i = 0; i < used; i++) {
+      DatabaseShard k = databases[i];
+      bytes += k == null ? 0 : k.evictableBytes(expiringOnly);
+    }
+    return bytes;
+  }
+
   /** The bytes of the last {@link #recount}; may be asked without the lock. */
   public long counted() {
     return counted;

@@ -77,7 +77,7 @@ public final class MemoryBudget {
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
   volatile long maxmemory;
-  private volatile boolean policyEvicts;
+  private volatile MaxmemoryPolicy policy = MaxmemoryPolicy.NOEVICTION;
   private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
   private final List<LongSupplier> workingParts = new CopyOnWriteArrayList<>();
   private final AtomicLong taken = new AtomicLong(); // reserved, and not counted yet
@@ -122,8 +122,7 @@ public final class MemoryBudget {
   /** Takes the limit from the configuration, now and whenever it changes. */
   public void follow(Config config) {
     config.follow(Settings.MAXMEMORY, this::setMaxmemory);
-    config.follow(
-        Settings.MAXMEMORY_POLICY, policy -> policyEvicts = policy != MaxmemoryPolicy.NOEVICTION);
+    config.follow(Settings.MAXMEMORY_POLICY, next -> policy = next);
   }
 
   private void setMaxmemory(long bytes) {
@@ -242,7 +241,7 @@ public final class MemoryBudget {
 
   /** Whether the settings let keys be evicted. */
   public boolean isCache() {
-    return maxmemory > 0 && policyEvicts;
+    return maxmemory > 0 && policy != MaxmemoryPolicy.NOEVICTION;
   }
 
   /** The setting {@code maxmemory}; 0 if it is not set. */
@@ -307,11 +306,27 @@ public final class MemoryBudget {
    * sixteenth of the limit. Full disks have a reserve of their own.
    */
   public boolean hasReserveLeft() {
-    return excess() < Math.min(limit() / 16, limits.reserve()) && disk.hasReserveLeft();
+    return excess() < reserve() && disk.hasReserveLeft();
+  }
+
+  private long reserve() {
+    return Math.min(limit() / 16, limits.reserve());
+  }
+
+  /**
+   * The bytes left for data that may use the reserve, including those that a cache would evict for
+   * it; negative beyond the reserve.
+   */
+  public long available() {
+    long bytes = reserve() - excess();
+    for (int i = 0; i < shards.length && isCache(); i++) {
+      bytes += shards[i].evictableBytes(policy.isVolatile());
+    }
+    return bytes;
   }
 
   /** The lower one of {@code maxmemory} and {@link #heapLimit}. */
-  long limit() {
+  public long limit() {
     long max = maxmemory;
     return max == 0 ? limits.data() : Math.min(max, limits.data());
   }
