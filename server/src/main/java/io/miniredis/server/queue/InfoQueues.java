@@ -71,7 +71,11 @@ final class InfoQueues {
         + ",total_dead="
         + queue.died()
         + ",total_stale="
-        + queue.stale();
+        + queue.stale()
+        + ",gathers_waiting="
+        + queue.gathersWaiting()
+        + ",no_worker="
+        + queue.noWorker();
   }
 
   /** The key, with {@code \xNN} for each byte that does not belong into a line of UTF-8. */

@@ -46,7 +46,8 @@ class InfoQueuesTest {
         .contains(
             "# Queues\r\nqueues:2\r\n",
             "queue0:db=0,waiting=2,oldest_waiting_ms=2500,delayed=1,leased=1,suspended=0,dead=1,total_put=6,"
-                + "total_done=1,total_failed=2,total_expired=0,total_dead=1,total_stale=0,key=mail\r\n",
+                + "total_done=1,total_failed=2,total_expired=0,total_dead=1,total_stale=0,"
+                + "gathers_waiting=0,no_worker=0,key=mail\r\n",
             "queue1:db=3,waiting=0,oldest_waiting_ms=0,delayed=0,",
             ",key=a,b\r\n");
   }

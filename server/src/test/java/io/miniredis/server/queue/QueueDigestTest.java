@@ -42,7 +42,11 @@ class QueueDigestTest extends ChangeLogTestBase {
           a successor      | Q.GET q; Q.PUT q ? ID a REPLACE                         | x | y
           progress         | Q.GET q; Q.PROGRESS q a ?                               | 5 | 6
           an error         | Q.GET q; Q.FAIL q a DEAD ERROR ?                        | x | y
-          a step           | Q.GET q; Q.APPLY q STEP a s ?                           | x | y
+          a step           | Q.GET q; Q.APPLY q STEP a s ? 1                         | x | y
+          its time         | Q.GET q; Q.APPLY q STEP a s x ?                         | 4102444800000 | 4102444800001
+          a failed one     | Q.GET q; Q.APPLY q STEP a x v 1; Q.APPLY q STEP a y v 1; Q.FAIL q a DEAD STEP ? | x | y
+          a sent value     | Q.SEND q a s ?                                          | x | y
+          a timeout        | Q.GET q; Q.APPLY q AWAIT a s 1 ?                        | 4102444800000 | 4102444800001
           a sleep          | Q.GET q; Q.APPLY q SLEEP a s 5 ?                        | 4102444800000 | 4102444800001
           a finished job   | Q.GET q CONSUMER ?; Q.DONE q a                          | x | y
           a result         | Q.GET q; Q.DONE q a RESULT ?                            | x | y

@@ -7,6 +7,8 @@ import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobOutcome;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
@@ -136,13 +138,26 @@ final class DeadLetters {
   /**
    * Moves a dead letter back to the queue that it comes from, created if absent. Returns false if
    * that queue is shut down, or its key has another type.
+   *
+   * @param from the step from which it runs again, or null
    */
   static boolean sendBack(
-      Call call, QueueValue letters, QueueJob letter, JobOrigin origin, @Nullable Slice payload) {
+      Call call,
+      QueueValue letters,
+      QueueJob letter,
+      JobOrigin origin,
+      @Nullable Slice payload,
+      @Nullable JobStep from) {
     Call other = call.linked(origin.key());
     QueueValue target = target(other);
     if (target == null || target == letters) {
       return false;
+    }
+    if (letter.state() == JobState.SUSPENDED) {
+      Flows.wake(call, letters, letter);
+    }
+    if (from != null) {
+      QueueOperations.REWIND.apply(call, letters, letter, from);
     }
     if (CommandOperations.sendBack(call, letters, letter, other, target, payload).hasFlow()) {
       Flows.reportOnly(other, target);

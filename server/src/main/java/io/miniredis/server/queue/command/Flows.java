@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.ChildOutcome;
+import io.miniredis.server.queue.value.DeferredGather;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.JobParent;
@@ -14,8 +15,8 @@ import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -24,26 +25,15 @@ import org.jspecify.annotations.Nullable;
  * cancels orphans. It follows these links on the authority of the user who has gathered.
  */
 final class Flows {
-  /** The milliseconds between two checks of a parent that its children still exist. */
-  static final long CHECK_MILLIS = 10_000;
+  /** The time without a delivery after which a queue that nobody waits for has no worker. */
+  private static final long NO_WORKER_MILLIS = 10_000;
 
   /** The work that a command does at once for removed jobs; the timer does the rest. */
   private static final int AT_ONCE = 1000;
 
   private static final int MAX_ERROR_LENGTH = 256;
 
-  /** A result of this length needs less memory than the end of its job frees. */
-  private static final int FREE_RESULT_LENGTH = 128;
-
-  private static final byte[] TOO_LARGE =
-      ascii("with its result, the steps of its parent would exceed " + JobFlow.MAX_SIZE + " bytes");
-  private static final byte[] NO_MEMORY = ascii("the server had no memory left for its result");
-
   private Flows() {}
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
-  }
 
   /**
    * Ends a command that may have ended jobs of the queue at an argument, after it has logged its
@@ -119,37 +109,101 @@ final class Flows {
 
   private static void accept(
       Call call, QueueValue queue, QueueJob parent, byte[] from, QueueFlows.Report report) {
-    JobChildren children = Objects.requireNonNull(parent.flow().open());
     QueueJob child = report.child();
     int index = child.flow().index();
+    ChildOutcome known = outcomeIn(parent, from, child);
     ChildOutcome outcome = report.outcome();
-    if (index >= children.count()
-        || !Arrays.equals(children.queue(), from)
-        || children.id(index) != child.id(call.scratch()).asLong()
-        || children.outcome(index) == outcome
-        || children.outcome(index) == ChildOutcome.DONE
-        || (outcome == ChildOutcome.UNFINISHED && parent.state() != JobState.SUSPENDED)) {
+    if (!mayChange(known)
+        || known == outcome
+        || (outcome == ChildOutcome.UNFINISHED && !parent.flow().awaitsChildren())) {
       return;
     }
-    byte[] result = report.result();
-    byte[] refusal = result == null ? null : refusal(call, parent, child, result.length);
-    if (refusal != null) {
-      store(call, queue, parent, index, ChildOutcome.DEAD, refusal);
+    if (outcome == ChildOutcome.DONE) {
+      storeResult(call, queue, parent, index, report.result());
     } else {
-      byte[] value = outcome == ChildOutcome.DEAD ? errorOf(call, child) : result;
-      store(call, queue, parent, index, outcome, value);
+      store(
+          call,
+          queue,
+          parent,
+          index,
+          outcome,
+          outcome == ChildOutcome.DEAD ? errorOf(call, child) : null);
     }
   }
 
-  /** Why a parent has no room for a result; null if it has. */
-  private static byte @Nullable [] refusal(Call call, QueueJob parent, QueueJob child, int length) {
-    if (length > 0 && parent.flow().size() + length > JobFlow.MAX_SIZE) {
-      return TOO_LARGE;
-    }
-    boolean grows = length > FREE_RESULT_LENGTH + child.payload(call.scratch()).length();
-    return (grows && !call.memory().hasReserveLeft()) || !call.memory().hasRoom(length)
-        ? NO_MEMORY
+  /** What a parent knows of a job of the queue {@code from}; null if that is not its child. */
+  private static @Nullable ChildOutcome outcomeIn(
+      @Nullable QueueJob parent, byte[] from, QueueJob child) {
+    JobChildren children = parent == null ? null : parent.flow().open();
+    int index = child.flow().index();
+    return children != null
+            && index < children.count()
+            && Arrays.equals(children.queue(index), from)
+            && children.id(index) == child.id(new Slice()).asLong()
+        ? children.outcome(index)
         : null;
+  }
+
+  private static boolean mayChange(@Nullable ChildOutcome known) {
+    return known != null && known != ChildOutcome.DONE && known != ChildOutcome.TIMEOUT;
+  }
+
+  /**
+   * The job whose open gather has put a child, be it a dead letter by now; null if there is none.
+   */
+  private static @Nullable QueueJob parentOf(Call call, QueueJob child) {
+    JobParent link = child.origin() == null ? child.flow().parent() : null;
+    QueueValue queue = link == null ? null : linked(call, link.queue());
+    if (link == null || queue == null) {
+      return null;
+    }
+    QueueJob parent = queue.flows().parent(link.token());
+    byte[] key = queue.deadLetterKey();
+    QueueValue letters = parent != null || key.length == 0 ? null : linked(call, key);
+    return letters == null ? parent : letters.flows().parent(link.token());
+  }
+
+  /**
+   * Throws OOM if the parents of jobs of the queue at argument 1 cannot take their result for now.
+   */
+  static void admitResult(Call call, QueueValue queue, List<QueueJob> jobs, int length) {
+    long bytes = 0;
+    for (int i = 0; i < jobs.size() && length > FlowAdmission.FREE_LENGTH; i++) {
+      QueueJob child = jobs.get(i);
+      QueueJob parent = parentOf(call, child);
+      if (parent != null && refusal(call, parent, length) == null) {
+        call.memory().reserveWorking(length);
+        bytes += length - child.payload(call.scratch()).length();
+        FlowAdmission.admitStore(call, queue, child, bytes);
+      }
+    }
+  }
+
+  /** Whether the parent of a job that is done has its result, so that the history needs no copy. */
+  static boolean hasPassedOn(Call call, QueueJob job) {
+    QueueJob parent = parentOf(call, job);
+    return parent != null && outcomeIn(parent, call.arg(1).toBytes(), job) == ChildOutcome.DONE;
+  }
+
+  /** Why a parent will never have room for a result; null if it may. */
+  static @Nullable String refusal(Call call, QueueJob parent, int length) {
+    if (length > 0 && parent.flow().size() + length > JobFlow.MAX_SIZE) {
+      return "with its result, the steps of its parent would exceed " + JobFlow.MAX_SIZE + " bytes";
+    }
+    return length > FlowAdmission.FREE_LENGTH
+        ? FlowAdmission.neverFits(call, parent, length)
+        : null;
+  }
+
+  /** Stores that a child is done, or dead if its result is too large. */
+  static void storeResult(
+      Call call, QueueValue queue, QueueJob parent, int index, byte @Nullable [] result) {
+    String refusal = result == null ? null : refusal(call, parent, result.length);
+    if (refusal == null) {
+      store(call, queue, parent, index, ChildOutcome.DONE, result);
+    } else {
+      store(call, queue, parent, index, ChildOutcome.DEAD, Slice.of(refusal).toBytes());
+    }
   }
 
   /** The start of the first line of a job's error. */
@@ -172,7 +226,8 @@ final class Flows {
       int index,
       ChildOutcome outcome,
       byte @Nullable [] value) {
-    boolean wakes = QueueOperations.CHILD.apply(call, queue, parent, index, outcome, value);
+    long now = call.monotonicMillis().now();
+    boolean wakes = QueueOperations.CHILD.apply(call, queue, parent, index, outcome, now, value);
     call.changed(1, wakes ? QueueEvents.READY : QueueEvents.STEP);
   }
 
@@ -180,87 +235,115 @@ final class Flows {
 
   private static int cancelOrphans(Call call, int key, QueueValue queue, int max) {
     QueueFlows flows = queue.flows();
-    int[] left = {max};
-    QueueFlows.Orphans next = flows.nextOrphans();
-    while (next != null && left[0] > 0 && call.hasLocked(next.children().queue())) {
-      QueueFlows.Orphans orphans = next;
+    int left = max;
+    for (QueueFlows.Orphans orphans = flows.nextOrphans();
+        orphans != null
+            && left > 0
+            && orphans.children().queues().stream().allMatch(call::hasLocked);
+        orphans = flows.nextOrphans()) {
       byte[] from = call.arg(key).toBytes();
-      call.onLinked(
-          orphans.children().queue(), other -> left[0] = cancel(other, from, orphans, left[0]));
-      if (left[0] > 0) {
-        left[0]--;
-        QueueOperations.DISOWN.apply(call, key, queue, orphans.children().token());
+      JobChildren children = orphans.children();
+      for (int next; left > 0 && (next = orphans.next()) >= 0; left--) {
+        int index = next;
+        call.onLinked(children.queue(index), other -> cancel(other, from, children, index));
+      }
+      if (left > 0) {
+        left--;
+        QueueOperations.DISOWN.apply(call, key, queue, children.token());
         call.changed(key, QueueEvents.STEP);
       }
-      next = flows.nextOrphans();
     }
-    return max - left[0];
+    return max - left;
   }
 
-  /**
-   * Cancels up to {@code max} orphans in the queue at argument 1, whose timer then cancels theirs.
-   * Returns what is left of that number, which is 0 unless all are cancelled.
-   */
-  private static int cancel(Call call, byte[] from, QueueFlows.Orphans orphans, int max) {
+  /** Cancels an orphan in the queue at argument 1, whose timer then cancels its children. */
+  private static void cancel(Call call, byte[] from, JobChildren children, int index) {
     QueueValue queue = queueOrNull(call);
-    int left = max;
-    boolean changed = false;
-    for (int index; queue != null && left > 0 && (index = orphans.next()) >= 0; left--) {
-      QueueJob child = child(queue, from, orphans.children(), index);
-      if (child != null && child.state() != JobState.DEAD) {
-        QCancel.cancel(call, queue, child);
-        changed = true;
-      }
-    }
-    if (changed) {
+    QueueJob child = queue == null ? null : child(queue, from, children, index);
+    if (queue != null && child != null && child.state() != JobState.DEAD) {
+      QCancel.cancel(call, queue, child);
       call.changed(1, QueueEvents.CANCEL);
     }
-    return left;
+  }
+
+  /** Ends the wait of a suspended job of the queue at argument 1. */
+  static void wake(Call call, QueueValue queue, QueueJob job) {
+    QueueOperations.WAKE.apply(call, 1, queue, job, call.monotonicMillis().now());
+    call.changed(1, QueueEvents.READY);
   }
 
   /**
-   * Handles the timer of a suspended job of the queue at argument 1: ends its sleep, or gives up
-   * its first children if they have vanished. As long as one exists, the job has to wait anyway.
+   * Handles the timer of a suspended job of the queue at argument 1: ends its wait at the deadline,
+   * and until then checks the queues that it waits for.
    *
    * @return the work done, beyond that for any timer
    */
   static int wakeOrCheck(Call call, QueueValue queue, QueueJob job, int max) {
     long now = call.monotonicMillis().now();
-    JobChildren children = job.flow().open();
-    if (children == null || children.unfinished() == 0) {
-      QueueOperations.WAKE.apply(call, 1, queue, job);
-      call.changed(1, QueueEvents.READY);
+    if (job.deadline() <= now) {
+      wake(call, queue, job);
       return 0;
     }
-    int[] n = {0};
-    byte[] from = call.arg(1).toBytes();
-    call.onLinked(
-        children.queue(),
-        other -> {
-          QueueValue theirs = queueOrNull(other);
-          if (theirs != null && theirs.hasFlowWork()) {
-            return; // a report may be on its way
-          }
-          for (int i = children.nextUnfinished(0); i >= 0 && n[0] < max; n[0]++) {
-            QueueJob child = theirs == null ? null : child(theirs, from, children, i);
-            if (child == null) {
-              store(call, queue, job, i, ChildOutcome.LOST, null);
-            } else if (child.state() == JobState.DEAD) { // as after a RESTORE of one of the queues
-              store(call, queue, job, i, ChildOutcome.DEAD, errorOf(call, child));
-            } else {
-              break;
-            }
-            i = children.nextUnfinished(i + 1);
-          }
-        });
+    int n = giveUpVanished(call, queue, job, max);
     if (job.state() == JobState.SUSPENDED) {
-      queue.reschedule(job, n[0] == max ? now : nextCheck(call), now); // not logged: any time does
+      queue.reschedule(
+          job, n == max ? now : QueueFlows.nextTimer(job, call.monotonicMillis()), now);
+      Objects.requireNonNull(queue.flowIndex()).noWorker(job, queueWithoutWorker(call, job));
     }
-    return n[0];
+    return n;
   }
 
-  static long nextCheck(Call call) {
-    return call.monotonicMillis().nextCheck(CHECK_MILLIS);
+  /**
+   * Gives up the first children of a job if they have vanished, and returns their number. As long
+   * as one exists, the job has to wait anyway.
+   */
+  private static int giveUpVanished(Call call, QueueValue queue, QueueJob job, int max) {
+    JobChildren children = job.flow().open();
+    if (children == null) {
+      return 0;
+    }
+    int n = 0;
+    byte[] from = call.arg(1).toBytes();
+    for (int i = children.nextUnfinished(0); i >= 0 && n < max; n++) {
+      QueueValue theirs = linked(call, children.queue(i));
+      QueueJob child = theirs == null ? null : child(theirs, from, children, i);
+      if (theirs != null && theirs.hasFlowWork()) {
+        break; // a report may be on its way
+      } else if (child == null) {
+        store(call, queue, job, i, ChildOutcome.LOST, null);
+      } else if (child.state() == JobState.DEAD) { // as after a RESTORE of one of the queues
+        store(call, queue, job, i, ChildOutcome.DEAD, errorOf(call, child));
+      } else {
+        break;
+      }
+      i = children.nextUnfinished(i + 1);
+    }
+    return n;
+  }
+
+  private static byte @Nullable [] queueWithoutWorker(Call call, QueueJob job) {
+    DeferredGather deferred = job.flow().deferred();
+    Slice full = deferred == null ? null : deferred.fullQueue();
+    JobChildren children = job.flow().open();
+    List<byte[]> awaited = children == null ? List.of() : children.awaitedQueues();
+    boolean[] found = {false};
+    for (byte[] key : full == null ? awaited : List.of(full.toBytes())) {
+      call.onLinked(key, other -> found[0] = hasNoWorker(other));
+      if (found[0]) {
+        return key;
+      }
+    }
+    return null;
+  }
+
+  /** Whether the queue at argument 1 has ready jobs that nobody works on or asks for. */
+  private static boolean hasNoWorker(Call call) {
+    QueueValue queue = queueOrNull(call);
+    return queue != null
+        && queue.canGet()
+        && queue.count(JobState.LEASED) == 0
+        && call.monotonicMillis().now() - queue.lastTick() >= NO_WORKER_MILLIS
+        && call.block().waiting(1, QueueValue.TYPE, QueueValue.GET) == 0;
   }
 
   /** A child of a parent in the queue {@code from}; null if its id is free, or another job's. */
@@ -279,6 +362,17 @@ final class Flows {
   /** The queue at argument 1; null if the key is absent or has another type. */
   static @Nullable QueueValue queueOrNull(Call call) {
     return call.peek(1) instanceof QueueValue queue ? queue : null;
+  }
+
+  /**
+   * The queue of a linked key, to be read; null if there is none, or no link leads there any more.
+   */
+  static @Nullable QueueValue linked(Call call, byte[] key) {
+    @Nullable QueueValue[] found = {null};
+    if (call.hasLocked(key)) {
+      call.onLinked(key, other -> found[0] = queueOrNull(other));
+    }
+    return found[0];
   }
 
   // ---- commands for steps

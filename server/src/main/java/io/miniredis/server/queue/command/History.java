@@ -131,6 +131,17 @@ final class History {
     }
   }
 
+  /**
+   * Evicts more finished jobs than have just been added, if the server is nearly full. The children
+   * of flows take no room in a backlog, so theirs could fill the memory between two timed checks.
+   */
+  static void yieldToFlows(Call call, QueueValue queue, int added) {
+    int dispensable = queue.history().dispensableFinished();
+    if (dispensable > 0 && call.memory().isNearlyFull()) {
+      evictFinished(call, queue, (int) Math.min(dispensable, 8L * added));
+    }
+  }
+
   /** Evicts up to {@code count} finished jobs, the oldest first. */
   static void evictFinished(Call call, QueueValue queue, int count) {
     Slice id = queue.oldestFinished();

@@ -3,9 +3,11 @@ package io.miniredis.server.queue.command;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.DeferredGather;
 import io.miniredis.server.queue.value.FinishedJob;
 import io.miniredis.server.queue.value.JobAttempt;
 import io.miniredis.server.queue.value.JobChildren;
+import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.JobGroup;
 import io.miniredis.server.queue.value.JobHeaders;
 import io.miniredis.server.queue.value.JobOrigin;
@@ -42,10 +44,11 @@ final class JobReply {
     map.put("deliveries", job.deliveries());
     map.put("priority", job.priority());
     map.put("put", job.putAt());
+    long due = job.state() == JobState.SUSPENDED ? job.deadline() : job.due();
     map.put(
         "due-in",
-        job.isTimed() && !job.flow().awaitsChildren()
-            ? Math.max(0, job.due() - call.monotonicMillis().now())
+        job.isTimed() && due != JobStep.NEVER
+            ? Math.max(0, due - call.monotonicMillis().now())
             : -1);
     map.put("error", job.error());
     JobGroup group = job.group();
@@ -72,7 +75,10 @@ final class JobReply {
       map.put("origin-deliveries", origin.deliveries());
       map.put("origin-id", origin.idOf(job));
     }
-    flow(map, job);
+    flow(call, map, job);
+    if (job.state() == JobState.SUSPENDED) {
+      suspension(map, job.flow());
+    }
     QueueConsumer consumer = job.consumer();
     if (consumer != null) {
       map.put("consumer", consumer.name());
@@ -83,9 +89,11 @@ final class JobReply {
 
   /**
    * Writes parent-queue and parent-id of a child. A job with steps has their number and the name of
-   * the last; if that is a gather, also children, children-unfinished and children-failed.
+   * the last; if that is a gather, also children, children-unfinished and children-failed. A dead
+   * one may have failed-step, and any may have sent: the names of values that it has not awaited
+   * yet.
    */
-  private static void flow(ReplyMap map, QueueJob job) {
+  private static void flow(Call call, ReplyMap map, QueueJob job) {
     JobParent parent = job.flow().parent();
     if (parent != null) {
       map.put("parent-queue", parent.queue());
@@ -101,6 +109,39 @@ final class JobReply {
       map.put("children", children.count());
       map.put("children-unfinished", children.unfinished());
       map.put("children-failed", children.failed());
+    }
+    JobStep failed = job.flow().failed();
+    if (failed != null) {
+      map.put("failed-step", failed.name());
+    }
+    if (!job.flow().sent().isEmpty()) {
+      map.key("sent").array(job.flow().sent().size());
+      job.flow().sent().forEach(value -> bulk(call.reply(), Slice.of(value.name())));
+    }
+  }
+
+  /** Writes waits-for, and waits-in with the name of the step; perhaps full-queue and no-worker. */
+  private static void suspension(ReplyMap map, JobFlow flow) {
+    DeferredGather deferred = flow.deferred();
+    JobStep last = flow.last();
+    if (deferred != null) {
+      map.put("waits-for", deferred.fullQueue() == null ? "memory" : "maxsize");
+      map.put("waits-in", deferred.name());
+      if (deferred.fullQueue() != null) {
+        map.put("full-queue", deferred.fullQueue());
+      }
+    } else if (last != null) {
+      map.put(
+          "waits-for",
+          switch (last.type()) {
+            case GATHER -> "children";
+            case SLEEP -> "sleep";
+            case AWAIT, VALUE -> "value";
+          });
+      map.put("waits-in", last.name());
+    }
+    if (flow.noWorker() != null) {
+      map.put("no-worker", flow.noWorker());
     }
   }
 
@@ -132,6 +173,9 @@ final class JobReply {
     map.put("finished", call.monotonicMillis().toEpochMillis(job.finishedAt()));
     if (!job.group().isEmpty()) {
       map.put("group", job.group());
+    }
+    if (!job.steps().isEmpty()) {
+      map.put("steps", job.steps().size());
     }
     if (!job.consumer().isEmpty()) {
       map.put("consumer", job.consumer());

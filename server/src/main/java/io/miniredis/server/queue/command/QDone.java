@@ -18,15 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Acknowledges leased jobs, all or none, and replies with their number. RESULT stores a result for
- * Q.RESULT. DELIVERY, with a number for each id, requires that the job has not been delivered
- * again, and suffices also after the end of the lease. The ids end at the first option, from the
- * second id on.
+ * Q.RESULT, or that of a child with its parent. DELIVERY, with a number for each id, requires that
+ * the job has not been delivered again, and suffices also after the end of the lease. The ids end
+ * at the first option, from the second id on.
  *
  * <p>With REPEATABLE a job that this delivery has completed already counts as acknowledged, as long
  * as the history has it. So a client can repeat a command whose reply was lost.
  *
  * <p>Checked in this order: the options in their order, that the queue exists (NOQUEUE) and is one,
- * and that all jobs are leased (NOTLEASED names the others).
+ * that all jobs are leased (NOTLEASED names the others), and that their parents can take the result
+ * now (OOM).
  */
 final class QDone implements Command {
   private static final int FIRST = 2;
@@ -90,6 +91,9 @@ final class QDone implements Command {
     if (result > 0 && named.jobs.size() > 1) {
       call.memory().reserveWorking((named.jobs.size() - 1L) * call.length(result)); // a copy each
     }
+    if (result > 0) {
+      Flows.admitResult(call, queue, named.jobs, call.length(result));
+    }
     call.reply().integer(end - FIRST);
     if (!named.jobs.isEmpty()) {
       complete(call, queue, named.jobs, result);
@@ -109,12 +113,17 @@ final class QDone implements Command {
         ResultWaiters.wake(call, jobs.get(i));
       }
     }
-    if (result > 0) {
+    boolean endsFlows = jobs.get(0).hasFlow() || queue.hasFlowWork();
+    Flows.settle(call, 1, queue);
+    if (endsFlows) {
+      History.yieldToFlows(call, queue, jobs.size());
+      jobs.removeIf(job -> result > 0 && Flows.hasPassedOn(call, job));
+    }
+    if (result > 0 && !jobs.isEmpty()) {
       QueueOperations.RESULT.apply(call, queue, call.arg(result), resultUntil(call, queue), jobs);
       History.evictResults(call, queue, (long) jobs.size() * call.length(result));
     }
     jobs.clear();
-    Flows.settle(call, 1, queue);
     call.changed(1, QueueEvents.DONE);
   }
 

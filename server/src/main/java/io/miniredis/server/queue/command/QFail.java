@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
@@ -15,7 +16,8 @@ import io.miniredis.server.value.bytes.Slice;
  * others, {@code delayed} for DELAY milliseconds or by the queue's BACKOFF and JITTER, {@code dead}
  * after MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once,
  * or if a put with REPLACE RESET takes its place. ERROR stores the reason for Q.JOB: a line, and
- * perhaps a stack trace, of at most 8 KiB together.
+ * perhaps a stack trace, of at most 8 KiB together. STEP names the gather whose failure this is, so
+ * that Q.RETRY can tell whether it would recur.
  *
  * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, or with DELAY waits
  * that long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered
@@ -28,7 +30,9 @@ import io.miniredis.server.value.bytes.Slice;
 final class QFail implements Command {
   static final CommandSpec Q_FAIL =
       CommandSpec.queue(
-              "Q.FAIL", -3, "key id [DELAY ms] [ERROR text] [DEAD | RELEASE] [DELIVERY n]")
+              "Q.FAIL",
+              -3,
+              "key id [DELAY ms] [ERROR text] [STEP name] [DEAD | RELEASE] [DELIVERY n]")
           .updates(1)
           .fast()
           .followsLinks()
@@ -47,6 +51,9 @@ final class QFail implements Command {
       release(call, queue, job, options.delay);
       return;
     }
+    if (options.step > 0) {
+      QueueArguments.step(job, call.arg(options.step));
+    }
     Slice error =
         options.error > 0 ? History.affordableError(call, call.arg(options.error)) : new Slice();
     History.failedAttempt(call, queue, job, error);
@@ -54,6 +61,10 @@ final class QFail implements Command {
       QueueOperations.ERROR.apply(call, queue, job, error);
     }
     if (options.dead || queue.isSpent(job)) {
+      if (options.step > 0 && job.successor() == null) {
+        QueueOperations.ATTRIBUTE.apply(
+            call, 1, queue, job, JobAttribute.FAILED_STEP, call.arg(options.step));
+      }
       DeadLetters.deadLetter(call, queue, job, false);
       call.reply().simple("dead");
       Flows.settle(call, 1, queue);

@@ -11,6 +11,9 @@ final class QFailOptions {
   /** Index of the text, or 0. */
   int error;
 
+  /** Index of the name of the step that has failed, or 0. */
+  int step;
+
   boolean dead;
   boolean release;
 
@@ -31,6 +34,8 @@ final class QFailOptions {
         o.delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
       } else if (options.option("ERROR")) {
         o.error = options.value();
+      } else if (options.option("STEP")) {
+        o.step = options.value();
       } else if (options.option("DELIVERY")) {
         QueueArguments.integer(call, options.value(), "DELIVERY");
         o.delivery = options.value();
@@ -40,6 +45,9 @@ final class QFailOptions {
     }
     if (o.release && (o.dead || o.error > 0)) {
       throw QueueErrors.RELEASE;
+    }
+    if (o.release && o.step > 0) {
+      throw QueueArguments.unexpected(call.arg(o.step - 1));
     }
     return o;
   }

@@ -2,36 +2,48 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
-import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.command.QGatherOptions.Section;
 import io.miniredis.server.queue.value.ChildOutcome;
 import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.DeferredGather;
+import io.miniredis.server.queue.value.FinishedJob;
+import io.miniredis.server.queue.value.FlowIndex;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobOrigin;
+import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
+import io.miniredis.server.queue.value.QueueFlows;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the children of a leased job, all or none, and suspends the job until none of them is
- * unfinished. They inherit its headers, ignore MAXSIZE, and may use the reserve of a full server.
+ * unfinished. They inherit its headers, its priority where their queue has priorities, and its
+ * group where that does not order them. TIMEOUT cancels those that are unfinished by then.
  *
- * <p>Replies with {@code suspended}, which ends the delivery, or with {@code leased} if there is
- * nothing to wait for, as when a later delivery repeats the command. After Q.RETRY of the dead job,
- * it repeats the children that have failed: it retries dead ones, also from their dead-letter
- * queue, and puts the others again. An obsolete job is released as by Q.SLEEP.
+ * <p>While a queue of the children is at its MAXSIZE or memory is short, the job is suspended
+ * without them, and gathers again when {@link FlowAdmission} has woken it.
+ *
+ * <p>Replies with the state of the job. That is {@code leased} if there is nothing to wait for, as
+ * when a later delivery repeats the command; any other has ended the delivery. After Q.RETRY of the
+ * dead job, it repeats the children that have failed: it retries dead ones, also from their
+ * dead-letter queue, and puts the others again. An obsolete job is released as by Q.SLEEP.
  *
  * <p>Checked in this order: the arguments, the right to put the children (NOPERM), as in Q.STEP,
  * that a repetition has the same children, the type of their queue, that it is not shut down
@@ -41,16 +53,10 @@ import org.jspecify.annotations.Nullable;
 final class QGather implements Command {
   private static final int NAME = 3;
   private static final int DELIVERY = 5;
-  private static final int INTO = 7;
 
   /** The heap of a child beyond its texts, or its records in the log. */
-  private static final long CHILD_OVERHEAD = 320;
+  private static final long CHILD_OVERHEAD = 480;
 
-  private static final CommandError TOO_MANY =
-      CommandError.of(
-          "ERR a step can gather at most "
-              + JobChildren.MAX_COUNT
-              + " children: let each child gather a part of them");
   private static final CommandError NO_LEASES =
       CommandError.of(
           "ERR the queue of the children has LEASE 0, so they would be done before they have run");
@@ -63,11 +69,17 @@ final class QGather implements Command {
               "Q.GATHER",
               -10,
               "key id name DELIVERY n INTO destination [GROUP name] [PRIORITY p]"
-                  + " VALUES count [payload [payload ...]]")
+                  + " [HEADER name value [HEADER name value ...]] VALUES count [payload [payload ...]]"
+                  + " [INTO destination [argument [argument ...]]] [TIMEOUT ms]")
           .keys(
               KeySpec.readWrite(1, KeySpec.Use.ACCESS, KeySpec.Use.UPDATE),
-              KeySpec.readWrite(INTO, KeySpec.Use.ACCESS, KeySpec.Use.INSERT))
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.MOVABLEKEYS) // not adjacent
+              KeySpec.readWrite(
+                      QGatherOptions.INTO,
+                      KeySpec.Use.ACCESS,
+                      KeySpec.Use.INSERT,
+                      KeySpec.Use.INCOMPLETE)
+                  .andEachAfter("INTO", QGatherOptions.WORDS))
+          .flags(CommandFlag.WRITE)
           .followsLinks()
           .docs(
               "0.1.0",
@@ -80,171 +92,322 @@ final class QGather implements Command {
     this.warning = warning;
   }
 
-  /** The indexes of the arguments for the children; 0 for an absent option. */
-  private record Children(int group, int priority, int first, int count) {
-    static Children parse(Call call) {
-      Flows.checkDelivery(call, DELIVERY);
-      if (!call.argIs(INTO - 1, "INTO")) {
-        throw QueueArguments.unexpected(call.arg(INTO - 1));
-      }
-      int group = 0;
-      int priority = 0;
-      OptionReader options = call.options(INTO + 1);
-      while (options.hasNext()) {
-        if (options.option("GROUP")) {
-          group = options.value();
-          QueueArguments.id(call, group);
-        } else if (options.option("PRIORITY")) {
-          priority = options.value();
-          QueueArguments.integer(call, priority, "PRIORITY");
-        } else if (options.option("VALUES")) {
-          int first = options.value() + 1;
-          if (call.longArg(first - 1) != call.argc() - first) {
-            break;
-          }
-          if (call.argc() - first > JobChildren.MAX_COUNT) {
-            throw TOO_MANY;
-          }
-          return new Children(group, priority, first, call.argc() - first);
-        } else {
-          throw QueueArguments.unexpected(options.word());
-        }
-      }
-      throw QMPut.COUNT;
-    }
-  }
-
-  @Override
-  public boolean mayUseReserve(Call call) {
-    return true;
-  }
-
   @Override
   public void execute(Call call) {
-    Children wanted = Children.parse(call);
-    call.permissions().require(Right.PUT_JOBS, call.arg(INTO));
+    Flows.checkDelivery(call, DELIVERY);
+    QGatherOptions wanted = new QGatherOptions(call);
     QueueValue queue = QueueArguments.existing(call);
     QueueJob job = QueueArguments.held(call, queue, 2, DELIVERY);
     JobStep step = job.flow().step(call.arg(NAME));
-    long size = step == null ? JobChildren.size(call.length(INTO), wanted.count) : 0;
-    Flows.checkStep(call, job, JobStep.Type.GATHER, size);
-    JobChildren former = step == null ? null : step.children();
-    if (former != null && !job.flow().repeats(former)) {
+    Flows.checkStep(call, job, JobStep.Type.GATHER, JobChildren.size(wanted.queues, wanted.count));
+    long digest = wanted.digest(call);
+    JobChildren stored = step == null ? null : step.children();
+    JobChildren former = stored != null && stored.digest() == digest ? stored : null;
+    if (stored != null && former == null && !stored.isReplaceable()) {
+      throw otherChildren(call, stored);
+    }
+    if (former != null && !former.retries()) {
       call.reply().simple(JobState.LEASED.label());
-      return;
-    }
-    if (Flows.releaseIfObsolete(call, queue, job)) {
-      return;
-    }
-    check(call, queue, job, wanted, former);
-    reserve(call, job, wanted);
-    long token = call.randomness().generator().nextLong() ^ job.delivery();
-    long[] ids = new long[wanted.count];
-    if (wanted.count > 0) {
-      JobParent parent = new JobParent(call.arg(1), call.arg(2), token);
-      putChildren(call, job, wanted, former, parent, ids);
-    }
-    long check = Flows.nextCheck(call);
-    QueueOperations.GATHER.apply(
-        call, queue, job, call.arg(NAME), call.arg(INTO), token, ids, check);
-    call.reply().simple(job.state().label());
-    Flows.settle(call, 1, queue);
-    call.changed(1, wanted.count > 0 ? QueueEvents.SUSPEND : QueueEvents.STEP);
-  }
-
-  private static void check(
-      Call call, QueueValue queue, QueueJob job, Children wanted, @Nullable JobChildren former) {
-    if (former != null
-        && (former.count() != wanted.count || !call.arg(INTO).contentEquals(former.queue()))) {
-      throw CommandError.of(
-          "ERR the step "
-              + call.arg(NAME)
-              + " has gathered "
-              + former.count()
-              + " children in "
-              + Slice.of(former.queue())
-              + ", and its retry must name the same: store their payloads in an earlier step");
-    }
-    QueueValue target = call.find(INTO, QueueValue.TYPE);
-    if (target != null && target.isShutDown()) {
-      throw QueueErrors.SHUT_DOWN;
-    }
-    if (target != null && target.options().lease() == 0) {
-      throw NO_LEASES;
-    }
-    if (wanted.priority > 0
-        && (target == null || target.options().order() != QueueOrder.PRIORITY)) {
-      throw QueueErrors.NO_PRIORITIES;
-    }
-    Slice group =
-        target == queue && wanted.group > 0 && queue.options().ordersGroups()
-            ? job.group(new Slice())
-            : null;
-    if (group != null && group.contentEquals(call.arg(wanted.group))) {
-      throw DEADLOCK;
+    } else if (!Flows.releaseIfObsolete(call, queue, job)) {
+      new Gather(call, queue, job, wanted, former).run(digest);
+      call.reply().simple(job.state().label());
+      Flows.settle(call, 1, queue);
+      call.changed(1, wanted.count > 0 ? QueueEvents.SUSPEND : QueueEvents.STEP);
     }
   }
 
-  private static void reserve(Call call, QueueJob job, Children wanted) {
-    byte[] headers = job.headers();
-    long shared = CHILD_OVERHEAD + (headers == null ? 0 : headers.length);
-    call.memory().reserve(wanted.count * (shared + call.length(1) + call.length(2)));
-    long group = wanted.group == 0 ? 0 : call.length(wanted.group);
-    call.memory().reserveEffects(wanted.count * (shared + 3L * call.length(INTO) + group));
+  private static CommandError otherChildren(Call call, JobChildren stored) {
+    return CommandError.of(
+        "ERR the step "
+            + call.arg(NAME)
+            + " has gathered "
+            + stored.count()
+            + " children"
+            + (stored.count() == 0 ? "" : " in " + Slice.of(stored.queue(0)))
+            + ", and now names other payloads, queues or another order: compute them in an earlier"
+            + " step. To gather the new ones, retry the dead job with Q.RETRY ... FROM "
+            + call.arg(NAME));
   }
 
-  /** Puts the children that are not done, and notes their ids. */
-  private void putChildren(
-      Call call,
-      QueueJob job,
-      Children wanted,
-      @Nullable JobChildren former,
-      JobParent parent,
-      long[] ids) {
-    Call other = call.linked(call.arg(INTO).toBytes());
-    QueueValue found = Flows.queueOrNull(other);
-    QueueValue target = found == null ? QCreate.implicitly(other, warning) : found;
-    if (former != null) {
-      takeBackLetters(other, target, former);
+  /** A gather that is new, or repeats the failed children of a former one. */
+  private final class Gather {
+    private final Call call;
+    private final QueueValue queue;
+    private final QueueJob job;
+    private final QGatherOptions wanted;
+    private final @Nullable JobChildren former;
+    private final @Nullable DeferredGather deferred;
+    private final long now;
+    private final long started;
+    private final long deadline;
+    private final long[] ids;
+
+    /** The results of children that were retried by themselves, after their outcome was final. */
+    private final Map<Integer, byte @Nullable []> doneMeanwhile = new LinkedHashMap<>();
+
+    Gather(
+        Call call,
+        QueueValue queue,
+        QueueJob job,
+        QGatherOptions wanted,
+        @Nullable JobChildren former) {
+      this.call = call;
+      this.queue = queue;
+      this.job = job;
+      this.wanted = wanted;
+      this.former = former;
+      DeferredGather last = job.flow().deferred();
+      deferred = last != null && last.name().contentEquals(call.arg(NAME)) ? last : null;
+      now = call.monotonicMillis().now();
+      long end =
+          wanted.timeout == 0
+              ? JobStep.NEVER
+              : call.monotonicMillis().after(wanted.timeout) - job.putAt();
+      started = deferred == null ? now - job.putAt() : deferred.started();
+      deadline = deferred == null ? end : deferred.deadline();
+      ids = new long[wanted.count];
+      Arrays.setAll(ids, i -> former == null ? 0 : former.id(i));
     }
-    long priority = wanted.priority == 0 ? 0 : call.longArg(wanted.priority);
-    long now = call.monotonicMillis().now();
-    byte[] headers = job.headers();
-    for (int i = 0; i < ids.length; i++) {
-      if (former != null && former.outcome(i) == ChildOutcome.DONE) {
-        continue;
+
+    void run(long digest) {
+      wanted.sections.forEach(this::check);
+      long overhead = wanted.sections.stream().mapToLong(this::overhead).sum();
+      long bytes = overhead + wanted.sections.stream().mapToLong(this::payloadBytes).sum();
+      boolean isLate = now - job.putAt() >= deadline;
+      DeferredGather wait = isLate || wanted.count == 0 ? null : waitFor(bytes);
+      if (wait != null) {
+        QueueOperations.DEFER.apply(call, queue, job, wait);
+        return;
       }
-      QueueJob child = former == null ? null : Flows.child(target, parent.queue(), former, i);
-      if (child == null) {
-        Slice payload = call.arg(wanted.first + i);
-        child =
-            QueueOperations.PUT.apply(other, target, null, payload, call.time(), 0, priority, now);
-        ids[i] = target.lastId();
-        if (wanted.group > 0) {
-          QueueOperations.ATTRIBUTE.apply(
-              other, 1, target, child, JobAttribute.GROUP, call.arg(wanted.group));
+      long token =
+          isLate && former != null
+              ? former.token()
+              : call.randomness().generator().nextLong() ^ job.delivery();
+      if (!isLate) {
+        call.memory().reserve(overhead);
+        call.memory().reserveEffects(overhead);
+        putChildren(token);
+      }
+      ChildOutcome rest = isLate ? ChildOutcome.TIMEOUT : ChildOutcome.UNFINISHED;
+      int childBytes = (int) (bytes / Math.max(1, wanted.count));
+      JobChildren children =
+          new JobChildren(
+              wanted.queues,
+              wanted.queueIndexes,
+              ids,
+              i -> isDone(i) ? ChildOutcome.DONE : rest,
+              token,
+              digest,
+              childBytes);
+      QueueOperations.GATHER.apply(
+          call, queue, job, call.arg(NAME), children, started, deadline, now);
+      doneMeanwhile.forEach((index, result) -> Flows.storeResult(call, queue, job, index, result));
+    }
+
+    private boolean isDone(int index) {
+      return former != null && former.outcome(index) == ChildOutcome.DONE;
+    }
+
+    private IntStream missing(Section section) {
+      return IntStream.range(section.first(), section.end()).filter(i -> !isDone(i));
+    }
+
+    private void check(Section section) {
+      QueueValue target = call.find(section.key(), QueueValue.TYPE);
+      if (target != null && target.isShutDown()) {
+        throw QueueErrors.SHUT_DOWN;
+      }
+      if (target != null && target.options().lease() == 0) {
+        throw NO_LEASES;
+      }
+      if (section.priority() > 0 && !hasPriorities(target)) {
+        throw QueueErrors.NO_PRIORITIES;
+      }
+      Slice group =
+          target == queue && section.group() > 0 && queue.options().ordersGroups()
+              ? job.group(new Slice())
+              : null;
+      if (group != null && group.contentEquals(call.arg(section.group()))) {
+        throw DEADLOCK;
+      }
+    }
+
+    /** The heap of a section's children beyond their payloads, or their records in the log. */
+    private long overhead(Section section) {
+      byte[] headers = section.packHeaders(call, job.headers());
+      long texts =
+          call.length(1)
+              + call.length(2)
+              + 3L * call.length(section.key())
+              + group(section).length();
+      return missing(section).count()
+          * (CHILD_OVERHEAD + texts + (headers == null ? 0 : headers.length));
+    }
+
+    private long payloadBytes(Section section) {
+      return missing(section).mapToLong(i -> section.payload(call, i).length()).sum();
+    }
+
+    /** What the gather must wait for; null if there is room. */
+    private @Nullable DeferredGather waitFor(long bytes) {
+      FlowAdmission.checkFits(call, job, bytes);
+      Slice name = Slice.of(call.arg(NAME).toBytes());
+      if (!FlowAdmission.admitsChildren(call, queue, job, bytes)) {
+        return new DeferredGather(name, null, 0, 0, bytes, started, deadline);
+      }
+      int[] counts = new int[wanted.queues.size()];
+      wanted.sections.forEach(
+          section -> missing(section).forEach(i -> counts[wanted.queueIndexes[i]]++));
+      FlowIndex flows = queue.flowIndex();
+      for (int i = 0; i < counts.length; i++) {
+        Slice key = Slice.of(wanted.queues.get(i));
+        QueueValue target = counts[i] == 0 ? null : Flows.linked(call, wanted.queues.get(i));
+        if (target != null) {
+          long delivered = deliveredBeforeWait(i, target);
+          boolean othersFirst = deferred == null && flows != null && flows.waitsForQueue(key);
+          if (othersFirst
+              || FlowAdmission.isFull(
+                  target, FlowAdmission.isShared(call, job, key), 0, delivered)) {
+            return new DeferredGather(name, key, counts[i], delivered, bytes, started, deadline);
+          }
         }
-        if (headers != null) {
-          QueueOperations.ATTRIBUTE.apply(
-              other, 1, target, child, JobAttribute.HEADERS, Slice.of(headers));
+      }
+      return null;
+    }
+
+    /**
+     * A queue before the one that the job has waited for has had room since, which -1 stands for.
+     */
+    private long deliveredBeforeWait(int position, QueueValue target) {
+      Slice waitedFor = deferred == null ? null : deferred.fullQueue();
+      for (int i = position;
+          deferred != null && waitedFor != null && i < wanted.queues.size();
+          i++) {
+        if (waitedFor.contentEquals(wanted.queues.get(i))) {
+          return i == position ? deferred.delivered() : -1;
         }
-      } else {
-        ids[i] = child.id(call.scratch()).asLong();
-        if (child.state() == JobState.DEAD) {
+      }
+      return target.totals().delivered();
+    }
+
+    /** The group that a section names, or else that of the nearest ancestor with one; or empty. */
+    private Slice group(Section section) {
+      Slice group =
+          section.group() > 0 ? call.arg(section.group(), new Slice()) : job.group(new Slice());
+      JobParent above = job.flow().parent();
+      return group != null ? group : above == null ? new Slice() : Slice.of(above.group());
+    }
+
+    private long priority(Section section) {
+      if (section.priority() > 0) {
+        return call.longArg(section.priority());
+      }
+      JobParent above = job.flow().parent();
+      return above == null || hasPriorities(queue) ? job.priority() : above.priority();
+    }
+
+    /** Puts the children that are not done, and notes their ids. */
+    private void putChildren(long token) {
+      JobChildren failed = former;
+      if (failed != null) {
+        call.forEachLinked(wanted.queues, other -> takeBackLetters(other, failed));
+      }
+      JobParent above = job.flow().parent();
+      Slice root = above == null ? call.arg(1, new Slice()) : Slice.of(above.root());
+      for (Section section : wanted.sections) {
+        byte[] key = wanted.queues.get(wanted.queueIndexes[section.first()]);
+        boolean isShared = FlowAdmission.isShared(call, job, Slice.of(key));
+        JobParent parent =
+            new JobParent(
+                call.arg(1, new Slice()),
+                job.id(new Slice()),
+                token,
+                root,
+                QueueFlows.numberOf(job),
+                group(section),
+                priority(section),
+                isShared);
+        if (missing(section).findAny().isPresent()) {
+          call.onLinked(key, other -> putSection(other, section, parent));
+        }
+      }
+    }
+
+    private void putSection(Call other, Section section, JobParent parent) {
+      QueueValue found = Flows.queueOrNull(other);
+      QueueValue target = found == null ? QCreate.implicitly(other, warning) : found;
+      byte[] headers = section.packHeaders(call, job.headers());
+      boolean joinsGroup =
+          section.group() > 0 || (parent.group().length > 0 && !target.options().ordersGroups());
+      long[] adopted = new long[section.count()];
+      for (int i : missing(section).toArray()) {
+        QueueJob child = former == null ? null : Flows.child(target, parent.queue(), former, i);
+        if (child == null && wasDoneMeanwhile(target, i)) {
+          continue;
+        }
+        if (child == null) {
+          child =
+              QueueOperations.PUT.apply(
+                  other,
+                  target,
+                  null,
+                  section.payload(call, i),
+                  call.time(),
+                  0,
+                  parent.priority(),
+                  now);
+          ids[i] = target.lastId();
+          if (joinsGroup) {
+            QueueOperations.ATTRIBUTE.apply(
+                other, 1, target, child, JobAttribute.GROUP, Slice.of(parent.group()));
+          }
+          if (headers != null) {
+            QueueOperations.ATTRIBUTE.apply(
+                other, 1, target, child, JobAttribute.HEADERS, Slice.of(headers));
+          }
+        } else if (child.state() == JobState.DEAD) {
           CommandOperations.retry(other, target, child, null);
         }
+        adopted[i - section.first()] = ids[i];
       }
+      QueueOperations.ADOPT.apply(other, target, parent, section.first(), adopted);
+      other.changed(1, QueueEvents.PUT);
     }
-    QueueOperations.ADOPT.apply(other, target, parent, ids);
-    other.changed(1, QueueEvents.PUT);
+
+    /** Looks for a dead child in the history of its queue, and notes its result if it is done. */
+    private boolean wasDoneMeanwhile(QueueValue target, int index) {
+      JobStep step = job.flow().last();
+      if (former == null || step == null || former.outcome(index) != ChildOutcome.DEAD) {
+        return false;
+      }
+      Slice id = new Slice().number(ids[index]);
+      FinishedJob finished = target.finished(id, now);
+      Slice result = target.result(id, now, new Slice());
+      if (finished == null
+          || finished.outcome() != JobOutcome.DONE
+          || finished.putAt() - job.putAt()
+              > step.summary().ended() + 1 // in a new queue of that key
+          || (result != null && Flows.refusal(call, job, result.length()) != null)) {
+        return false;
+      }
+      doneMeanwhile.put(index, result == null ? null : result.toBytes());
+      return true;
+    }
+  }
+
+  private static boolean hasPriorities(@Nullable QueueValue queue) {
+    return queue != null && queue.options().order() == QueueOrder.PRIORITY;
   }
 
   /** Returns failed children from the dead-letter queue, so that they keep their own steps. */
-  private static void takeBackLetters(Call call, QueueValue queue, JobChildren children) {
-    byte[] key = queue.deadLetterKey();
-    Call other = key.length == 0 ? null : call.linked(key);
+  private static void takeBackLetters(Call call, JobChildren children) {
+    QueueValue queue = Flows.queueOrNull(call);
+    Call other =
+        queue == null || queue.deadLetterKey().length == 0
+            ? null
+            : call.linked(queue.deadLetterKey());
     QueueValue letters = other == null ? null : Flows.queueOrNull(other);
-    if (other == null || letters == null) {
+    if (queue == null || other == null || letters == null) {
       return;
     }
     for (QueueJob letter : letters.flows().letters(children.token())) {
@@ -253,7 +416,7 @@ final class QGather implements Command {
           && QRetry.isIdle(letter)
           && call.arg(1).contentEquals(origin.key())
           && queue.find(origin.idOf(letter)) == null
-          && DeadLetters.sendBack(other, letters, letter, origin, null)) {
+          && DeadLetters.sendBack(other, letters, letter, origin, null, null)) {
         other.changed(1, QueueEvents.RETRY);
       }
     }

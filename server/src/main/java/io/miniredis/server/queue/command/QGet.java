@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>WITHLEASE adds the milliseconds of the lease to each job, and WITHHEADERS then an array with
  * the names and values of its headers, and WITHISOLATION then the ordinal of its {@link
  * JobIsolation}, and WITHGROUP then its group or nil. CONSUMER is the {@linkplain ConsumerName
- * name} for Q.CONSUMERS. A job that RATE, its group or its isolation holds back counts as absent.
+ * name} for Q.CONSUMERS. A job that RATE, its group, its isolation or {@link FlowAdmission} holds
+ * back counts as absent.
  *
  * <p>DONE acknowledges the previous job first, as Q.DONE does: a worker needs one command a job.
  * That happens once, also if the client then blocks. Every reply but NOTLEASED, NOQUEUE and those
@@ -104,8 +105,9 @@ final class QGet implements Command {
     int drained = 0;
     for (int key = 1; key <= options.keys; key++) {
       QueueValue queue = key == 1 ? first : call.find(key, QueueValue.TYPE);
-      if (queue != null && !othersFirst && hasJobs(call, key, queue)) {
-        take(call, options, key, queue);
+      QueueJob job = queue == null || othersFirst ? null : next(call, key, queue);
+      if (queue != null && job != null) {
+        take(call, options, key, queue, job);
         return;
       }
       drained += queue != null && queue.isDrained() ? 1 : 0;
@@ -154,7 +156,8 @@ final class QGet implements Command {
   }
 
   /** Takes jobs from the first keys that have any. */
-  private void take(Call call, QGetOptions options, int first, QueueValue firstQueue) {
+  private void take(
+      Call call, QGetOptions options, int first, QueueValue firstQueue, QueueJob firstJob) {
     for (int key = first + 1; key <= options.keys && options.count > 1; key++) {
       call.find(key, QueueValue.TYPE); // an error must come before any job is taken
     }
@@ -166,10 +169,13 @@ final class QGet implements Command {
         key++) {
       QueueValue queue = key == first ? firstQueue : call.find(key, QueueValue.TYPE);
       int before = n;
-      while (queue != null
-          && (n == 0 && key == first
-              || (n < options.count && mayTakeMore(call, n) && hasJobs(call, key, queue)))) {
-        n += take(call, options, key, queue, options.count - n, undo);
+      while (queue != null && n < options.count && (n == 0 || mayTakeMore(call, n))) {
+        QueueJob job = n == 0 ? firstJob : next(call, key, queue);
+        if (job == null) {
+          break;
+        }
+        long max = FlowAdmission.isUnlimited(call, queue) ? options.count - n : 1;
+        n += take(call, options, key, queue, job, max, undo);
       }
       if (queue != null && n > before) {
         Flows.settle(call, key, queue);
@@ -183,13 +189,12 @@ final class QGet implements Command {
   }
 
   /**
-   * Whether a job can be taken. Stale ones are dropped, in case their timers are late. Groups at
+   * The next job to take, or null. Stale ones are dropped, in case their timers are late. Groups at
    * their rate limit are throttled.
    */
-  private static boolean hasJobs(Call call, int key, QueueValue queue) {
-    for (QueueJob first = queue.first();
-        first != null && first.hasConditions();
-        first = queue.first()) {
+  private static @Nullable QueueJob next(Call call, int key, QueueValue queue) {
+    QueueJob first = FlowAdmission.next(call, key, queue);
+    for (; first != null && first.hasConditions(); first = FlowAdmission.next(call, key, queue)) {
       long now = call.monotonicMillis().now();
       if (first.isStale(now)) {
         QueueTimedWork.dropStale(call, key, queue, first);
@@ -202,7 +207,7 @@ final class QGet implements Command {
       // its timer may be late
       QueueTimedWork.relaxLimits(call, key, queue, call.monotonicMillis().now());
     }
-    return queue.canGet();
+    return queue.isOpen() ? first : null;
   }
 
   /** Throttles the group of a job if it has reached its rate limit. Returns whether it has. */
@@ -228,12 +233,13 @@ final class QGet implements Command {
         && queue.groupFreeAt(queue.next(), now) == 0;
   }
 
-  /** Takes one to {@code max} jobs from a queue that has some; returns their number. */
+  /** Takes a job and the next ones, at most {@code max} in all; returns their number. */
   private int take(
       Call call,
       QGetOptions options,
       int key,
       QueueValue queue,
+      QueueJob first,
       long max,
       @Nullable QueueGetUndo undo) {
     long lease = options.lease < 0 ? queue.options().lease() : options.lease;
@@ -262,7 +268,7 @@ final class QGet implements Command {
         }
         checked = call.reply().size();
       }
-      QueueJob job = queue.next();
+      QueueJob job = n == 0 ? first : queue.next();
       delivery.add(job);
       if (lease == 0) {
         ResultWaiters.wake(call, key, job);

@@ -53,6 +53,7 @@ final class QInfo implements Command {
     }
     reply.put("crash-loses", crashLoss.get());
     QueueInfoReply.groups(reply, queue);
+    QueueInfoReply.flows(reply, queue);
     reply.end();
   }
 }

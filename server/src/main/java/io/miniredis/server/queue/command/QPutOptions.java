@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of Q.PUT and Q.MPUT, and the wait for room in the queue. */
 final class QPutOptions {
-  private static final CommandError HEADERS =
+  static final CommandError HEADERS =
       CommandError.of(
           "ERR the headers of a job must have at most " + JobHeaders.MAX_BYTES + " bytes");
 

@@ -5,17 +5,22 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,21 +29,42 @@ import org.jspecify.annotations.Nullable;
  * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
  * job that is not retried keeps its own.
  *
- * <p>Checked in this order: the option, for PAYLOAD the right to put jobs (NOPERM), that the queue
+ * <p>With FROM, a dead job runs that step and the later ones again. Without it, a job that has died
+ * of a gather whose outcomes are final stays dead, since it would die the same way: if no other job
+ * is retried, the reply is an error that says so.
+ *
+ * <p>Checked in this order: the options, for PAYLOAD the right to put jobs (NOPERM), that the queue
  * exists (NOQUEUE) and is one, that it was not shut down with IMMEDIATE (QUEUESHUTDOWN), since no
  * client could take the jobs, that the user may put jobs into the queues of all these letters
  * (NOPERM), that there is room for the payload (OOM).
  */
 final class QRetry implements Command {
   static final CommandSpec Q_RETRY =
-      CommandSpec.queue("Q.RETRY", -3, "key <id [PAYLOAD payload] | ALL>")
+      CommandSpec.queue("Q.RETRY", -3, "key <id [FROM step] [PAYLOAD payload] | ALL>")
           .updates(1)
           .locksAll() // letters come from any queue
           .docs("0.1.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
 
   @Override
   public void execute(Call call) {
-    Slice payload = newPayload(call);
+    Slice payload = null;
+    Slice step = null;
+    OptionReader options = call.options(3);
+    while (options.hasNext()) {
+      if (payload == null && options.option("PAYLOAD")) {
+        payload = call.arg(options.value(), new Slice());
+      } else if (step == null && options.option("FROM")) {
+        step = call.arg(options.value(), new Slice());
+      } else {
+        throw CommandError.SYNTAX;
+      }
+    }
+    if (call.argc() > 3 && call.argIs(2, "ALL")) {
+      throw CommandError.SYNTAX;
+    }
+    if (payload != null) {
+      call.permissions().require(Right.PUT_JOBS, call.arg(1));
+    }
     QueueValue queue = QueueArguments.existing(call);
     if (queue.isEmptied()) {
       throw QueueErrors.SHUT_DOWN;
@@ -53,12 +79,16 @@ final class QRetry implements Command {
       jobs.add(job);
     }
     checkOrigins(call, jobs);
+    JobStep from = step == null || job == null ? null : stepOfDead(job, step);
+    if (from == null && !call.isReplayed()) {
+      leaveOutFutile(call, jobs);
+    }
     if (payload != null && job != null) {
       call.memory().admitGrowth(payload.length());
     }
     int n = 0;
     for (QueueJob each : jobs) {
-      if (retry(call, queue, each, payload)) {
+      if (retry(call, queue, each, payload, from)) {
         n++;
       }
     }
@@ -86,15 +116,35 @@ final class QRetry implements Command {
     jobs.addAll(holding);
   }
 
-  private static @Nullable Slice newPayload(Call call) {
-    if (call.argc() == 3) {
-      return null;
+  private static JobStep stepOfDead(QueueJob job, Slice name) {
+    if (job.state() != JobState.DEAD && job.origin() == null) {
+      throw CommandError.of("ERR FROM needs a dead job, and this one is " + job.state().label());
     }
-    if (call.argc() != 5 || !call.argIs(3, "PAYLOAD") || call.argIs(2, "ALL")) {
-      throw CommandError.SYNTAX;
+    return QueueArguments.step(job, name);
+  }
+
+  /** Removes the jobs that would die the same way; throws if those are all. */
+  private static void leaveOutFutile(Call call, List<QueueJob> jobs) {
+    QueueJob first = jobs.isEmpty() ? null : jobs.get(0);
+    jobs.removeIf(QRetry::isFutile);
+    if (first != null && jobs.isEmpty()) {
+      Slice step = Slice.of(Objects.requireNonNull(first.flow().failed()).name());
+      throw CommandError.of(
+          "ERR the job would fail the same way, since later steps rely on the failed children of "
+              + step
+              + ". To repeat those children and the later steps, send Q.RETRY "
+              + call.arg(1)
+              + " "
+              + first.id(new Slice())
+              + " FROM "
+              + step);
     }
-    call.permissions().require(Right.PUT_JOBS, call.arg(1));
-    return call.arg(4);
+  }
+
+  private static boolean isFutile(QueueJob job) {
+    JobStep failed = job.flow().failed();
+    JobChildren children = failed == null ? null : failed.children();
+    return children != null && children.failed() > 0 && children != job.flow().open();
   }
 
   private static void checkOrigins(Call call, List<QueueJob> jobs) {
@@ -113,21 +163,34 @@ final class QRetry implements Command {
     }
   }
 
-  /** Whether neither a worker nor a child of a job is at work, so that it can be retried. */
+  /** Whether a job neither runs nor waits for anything but the time, so that it can be retried. */
   static boolean isIdle(QueueJob job) {
-    return job.state() != JobState.LEASED && !job.flow().awaitsChildren();
+    return job.state() == JobState.SUSPENDED
+        ? job.flow().waitsIn(JobStep.Type.SLEEP)
+        : job.state() != JobState.LEASED;
   }
 
-  private static boolean retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
+  private static boolean retry(
+      Call call, QueueValue queue, QueueJob job, @Nullable Slice payload, @Nullable JobStep from) {
     JobOrigin origin = job.origin();
     if (!isIdle(job)) {
       return false;
     }
     if (origin != null) {
-      return DeadLetters.sendBack(call, queue, job, origin, payload);
+      return DeadLetters.sendBack(call, queue, job, origin, payload, from);
     }
     if (job.state() == JobState.READY) {
       return false;
+    }
+    if (job.state() == JobState.SUSPENDED) {
+      Flows.wake(call, queue, job);
+      if (payload != null) {
+        QueueOperations.UPDATE.apply(call, queue, job, payload, 0, job.priority());
+      }
+      return true;
+    }
+    if (from != null) {
+      QueueOperations.REWIND.apply(call, queue, job, from);
     }
     CommandOperations.retry(call, queue, job, payload);
     return true;

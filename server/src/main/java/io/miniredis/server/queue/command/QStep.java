@@ -11,10 +11,12 @@ import io.miniredis.server.queue.value.QueueValue;
 
 /**
  * Stores the value of a named step with a leased job, or overwrites it, and replies OK. Later
- * deliveries read it with Q.STEPS. It may use the reserve of a full server.
+ * deliveries read it with Q.STEPS. It may use the reserve of a full server. OOM means that it can
+ * be stored later.
  *
  * <p>Checked in this order: DELIVERY, that the queue exists (NOQUEUE) and is one, that this
- * delivery holds the job (NOTLEASED), the name, the type of a step of that name, the job's limits.
+ * delivery holds the job (NOTLEASED), the name, the type of a step of that name, the job's limits,
+ * the memory.
  */
 final class QStep implements Command {
   private static final int VALUE = 4;
@@ -25,6 +27,7 @@ final class QStep implements Command {
           .updates(1)
           .denyOom()
           .fast()
+          .followsLinks()
           .docs("0.1.0", "O(1)", "Stores the value of a step of a leased job.");
 
   @Override
@@ -38,7 +41,12 @@ final class QStep implements Command {
     QueueValue queue = QueueArguments.existing(call);
     QueueJob job = QueueArguments.held(call, queue, 2, DELIVERY);
     Flows.checkStep(call, job, JobStep.Type.VALUE, call.length(VALUE));
-    QueueOperations.STEP.apply(call, queue, job, call.arg(3), call.arg(VALUE));
+    JobStep old = job.flow().step(call.arg(3));
+    long growth = call.length(VALUE) - (old == null ? 0 : old.value().length);
+    FlowAdmission.checkFits(call, job, growth);
+    FlowAdmission.admitStore(call, queue, job, growth);
+    long now = call.monotonicMillis().now();
+    QueueOperations.STEP.apply(call, queue, job, call.arg(3), call.arg(VALUE), now);
     call.reply().simple("OK");
     call.changed(1, QueueEvents.STEP);
   }

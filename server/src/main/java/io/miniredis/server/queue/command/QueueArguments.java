@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOption;
@@ -217,6 +218,18 @@ final class QueueArguments {
       throw notLeased(call.arg(id).toString());
     }
     return job;
+  }
+
+  /** The step of a job with a name; throws if there is none. */
+  static JobStep step(QueueJob job, Slice name) {
+    JobStep step = job.flow().step(name);
+    if (step == null) {
+      throw CommandError.of(
+          "ERR the job has no step "
+              + OperationReader.shortened(name)
+              + ": Q.STEPS lists its steps");
+    }
+    return step;
   }
 
   /** The tick from which the time limit of a job's delivery counts. */

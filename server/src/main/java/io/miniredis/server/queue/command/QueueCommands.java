@@ -15,6 +15,7 @@ public final class QueueCommands {
     return List.of(
         command(QAlter.Q_ALTER, new QAlter()),
         command(QApply.Q_APPLY, new QApply()),
+        command(QAwait.Q_AWAIT, new QAwait()),
         command(QCancel.Q_CANCEL, new QCancel()),
         command(QCheck.Q_CHECK, new QCheck()),
         command(QConsumers.Q_CONSUMERS, new QConsumers()),
@@ -42,6 +43,7 @@ public final class QueueCommands {
         command(QPause.Q_RESUME, QPause::qResume),
         command(QRetry.Q_RETRY, new QRetry()),
         command(QScan.Q_SCAN, new QScan()),
+        command(QSend.Q_SEND, new QSend()),
         command(QShutdown.Q_SHUTDOWN, new QShutdown()),
         command(QSleep.Q_SLEEP, new QSleep()),
         command(QStep.Q_STEP, new QStep()),

@@ -2,6 +2,7 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.FlowIndex;
 import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueJob;
@@ -83,6 +84,15 @@ final class QueueInfoReply {
     }
     putUnlessZero(map, "dead-letters", DeadLetters.count(call, queue));
     putUnlessZero(map, "letters", queue.letters());
+  }
+
+  /** Writes gathers-waiting and no-worker, which count suspended jobs, unless they are 0. */
+  static void flows(ReplyMap map, QueueValue queue) {
+    FlowIndex flows = queue.flowIndex();
+    if (flows != null) {
+      putUnlessZero(map, "gathers-waiting", flows.deferredGathers());
+      putUnlessZero(map, "no-worker", flows.withoutWorker());
+    }
   }
 
   private static void putUnlessZero(ReplyMap map, String name, int count) {

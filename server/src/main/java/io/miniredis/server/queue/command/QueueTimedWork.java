@@ -63,6 +63,10 @@ final class QueueTimedWork implements TimedWork {
       call.changed(1, QueueEvents.RESUME);
     }
     relaxLimits(call, 1, queue, now);
+    if (FlowAdmission.check(call, queue, now)) {
+      QueueOperations.SLIDE.apply(call, queue, now); // to wake the consumers
+      call.changed(1, QueueEvents.READY);
+    }
     int n = History.sweep(call, queue, now, max);
     n += queue.turn(now, max - n);
     n += DeadLetters.discard(call, queue, max - n);

@@ -11,7 +11,9 @@ public enum ChildOutcome {
   /** The child was removed before it was done: cancelled, purged or dropped by a shutdown. */
   CANCELLED,
   /** The child has vanished with its queue, which was deleted, renamed or replaced. */
-  LOST;
+  LOST,
+  /** The gather has timed out before the child ended, which cancels it. */
+  TIMEOUT;
 
   /** The name in replies. */
   public String label() {

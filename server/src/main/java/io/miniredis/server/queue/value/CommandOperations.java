@@ -85,7 +85,7 @@ public final class CommandOperations {
 
   // ---- logged as Q.RETRY of one job, whatever the command
 
-  /** Makes a dead, delayed or sleeping job ready, which must be no dead letter. */
+  /** Makes a dead or delayed job ready, which must be no dead letter. */
   public static void retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
     if (payload != null) {
       queue.payload(job, payload);

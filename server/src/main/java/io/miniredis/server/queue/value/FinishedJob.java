@@ -4,6 +4,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ public record FinishedJob(
     Slice group,
     Slice error,
     JobProgress progress,
-    List<JobAttempt> attempts) {
+    List<JobAttempt> attempts,
+    List<JobStep.Summary> steps) {
   private static final int HEAD = 5 * Long.BYTES + 1 + Integer.BYTES + 5 * Short.BYTES;
   private static final int MAX_ERROR_LENGTH = 1024;
   private static final int NO_ATTEMPT = -1;
@@ -44,8 +46,10 @@ public record FinishedJob(
    * Packs a job that is about to leave its queue.
    *
    * @param order a number that orders the records of one millisecond, too
+   * @param budget the bytes of the whole history, of which steps may take half; 0 for no limit
    */
-  static byte[] pack(QueueJob job, JobOutcome outcome, long now, long until, long order) {
+  static byte[] pack(
+      QueueJob job, JobOutcome outcome, long now, long until, long order, long budget) {
     boolean taken = outcome == JobOutcome.DONE && job.state != JobState.LEASED;
     boolean running = job.state == JobState.LEASED && outcome != JobOutcome.MOVED;
     QueueConsumer holder = job.consumer;
@@ -59,8 +63,10 @@ public record FinishedJob(
     Slice progress =
         details == null || details.progress == null ? NOTHING : details.progress.text();
     Slice attempts = details == null ? NOTHING : upTo(details.attempts, Short.MAX_VALUE);
+    Slice steps = job.flow().hasBegun() ? packSteps(job, now, budget) : NOTHING;
     int length =
         HEAD
+            + steps.length()
             + consumer.length()
             + group.length()
             + error.length()
@@ -82,7 +88,24 @@ public record FinishedJob(
     put(out, error);
     put(out, progress);
     put(out, attempts);
+    out.put(steps.array(), steps.offset(), steps.length());
     return record;
+  }
+
+  private static Slice packSteps(QueueJob job, long now, long budget) {
+    List<JobStep.Summary> kept = new ArrayList<>();
+    int size = 0;
+    for (JobStep step : job.flow().steps()) {
+      JobStep.Summary summary = step.summary();
+      if (budget > 0 && size + summary.size() > budget / 2) {
+        break;
+      }
+      kept.add(summary);
+      size += summary.size();
+    }
+    ByteBuffer out = ByteBuffer.allocate(size);
+    kept.forEach(step -> step.pack(out, now - job.putAt()));
+    return Slice.of(out.array());
   }
 
   private static Slice upTo(byte @Nullable [] bytes, int max) {
@@ -133,6 +156,10 @@ public record FinishedJob(
     if (lastMillis != NO_ATTEMPT) {
       attempts.add(new JobAttempt(finishedAt - lastMillis - putAt, lastMillis, ""));
     }
+    List<JobStep.Summary> steps = new ArrayList<>();
+    while (in.hasRemaining()) {
+      steps.add(JobStep.Summary.unpack(in));
+    }
     return new FinishedJob(
         id,
         outcome,
@@ -144,7 +171,8 @@ public record FinishedJob(
         group,
         error,
         progress.isEmpty() ? JobProgress.NONE : JobProgress.parse(progress),
-        attempts);
+        attempts,
+        steps);
   }
 
   private static Slice text(ByteBuffer in) {

@@ -36,5 +36,13 @@ public enum JobAttribute {
   /** The packed {@link JobParent} of a child, with its index. */
   PARENT,
   /** A packed {@link JobStep}; a job has one for each of its steps, in their order. */
-  STEP
+  STEP,
+  /** The {@linkplain JobFlow#number number} of the flow that the job has begun. */
+  FLOW,
+  /** A value that the job has not awaited yet, packed as a {@link JobStep}. */
+  SENT,
+  /** The packed {@link DeferredGather}. */
+  DEFERRED,
+  /** The name of the step with whose failure the job has died. */
+  FAILED_STEP
 }

@@ -3,47 +3,106 @@ package io.miniredis.server.queue.value;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The children of one gather, in the order of their payloads, with their outcomes. Results are kept
- * here, since the history of the children's queue forgets them.
+ * The children of one gather, in the order of their payloads, with their outcomes. Their results
+ * are kept here alone, and are released with the parent.
  */
 public final class JobChildren {
   public static final int MAX_COUNT = 10_000;
 
-  private static final int SIZE_OF_CHILD = Long.BYTES + 1 + Integer.BYTES;
+  private static final int SIZE_OF_CHILD = Long.BYTES + Short.BYTES + 1 + Integer.BYTES;
 
-  private static final int OBJECT_BYTES = 64 + 3 * 24;
+  private static final int OBJECT_BYTES = 88 + 5 * 24;
   private static final int NO_VALUE = -1;
   private static final ChildOutcome[] OUTCOMES = ChildOutcome.values();
 
-  private final byte[] queue;
+  /** What the next gather of the same name does. */
+  enum Phase {
+    /** Nothing; but outcomes may still change, as when a dead child is retried. */
+    OPEN,
+    /** Nothing, and a later step has relied on the outcomes. */
+    FINAL,
+    /** It repeats the children that have failed, since the dead parent was retried. */
+    RETRIED,
+    /** The same after a retry from this step, which also accepts other children. */
+    REWOUND
+  }
+
+  private final List<byte[]> queues;
+  private final short[] queueIndexes;
   private final long[] ids;
   private final byte[] outcomes;
   private final byte[] @Nullable [] values;
-  private long token;
+  private final long token;
+  private final long digest;
+  private final int childBytes;
+  private final int keysSize;
+  Phase phase = Phase.OPEN;
   private int unfinished;
   private int failed;
-  private boolean retries;
+  private int timedOut;
   private long valuesSize;
   private long valuesBytes;
 
-  /** Creates unfinished children without ids. */
-  JobChildren(Slice queue, int count) {
-    if (count < 0 || count > MAX_COUNT) {
-      throw new IllegalArgumentException("a step has " + count + " children");
+  /**
+   * Creates children without results. The arrays have an element for each, and are not copied.
+   *
+   * @param queueIndexes positions in {@code queues}
+   * @param childBytes the heap that a child takes in its queue, on average
+   */
+  public JobChildren(
+      List<byte[]> queues,
+      short[] queueIndexes,
+      long[] ids,
+      IntFunction<ChildOutcome> outcome,
+      long token,
+      long digest,
+      int childBytes) {
+    this.queues = List.copyOf(queues);
+    this.queueIndexes = queueIndexes;
+    this.ids = ids;
+    this.token = token;
+    this.digest = digest;
+    this.childBytes = childBytes;
+    keysSize = keysSize(queues);
+    outcomes = new byte[ids.length];
+    values = new byte[ids.length][];
+    unfinished = ids.length;
+    for (int i = 0; i < ids.length; i++) {
+      Objects.checkIndex(queueIndexes[i], queues.size());
+      set(i, outcome.apply(i), null);
     }
-    this.queue = queue.toBytes();
-    ids = new long[count];
-    outcomes = new byte[count];
-    values = new byte[count][];
-    unfinished = count;
   }
 
-  /** The key of their queue. Must not be changed. */
-  public byte[] queue() {
-    return queue;
+  /** The keys of their queues, each once. Must not be changed. */
+  public List<byte[]> queues() {
+    return queues;
+  }
+
+  /** The key of a child's queue: an element of {@link #queues}. */
+  public byte[] queue(int index) {
+    return queues.get(queueIndexes[index]);
+  }
+
+  /** The keys of the queues that have unfinished children. */
+  public List<byte[]> awaitedQueues() {
+    BitSet awaited = new BitSet();
+    for (int i = nextUnfinished(0); i >= 0; i = nextUnfinished(i + 1)) {
+      awaited.set(queueIndexes[i]);
+    }
+    return awaited.stream().mapToObj(queues::get).toList();
+  }
+
+  /** A hash of their queues and payloads, in their order. */
+  public long digest() {
+    return digest;
   }
 
   /**
@@ -68,11 +127,25 @@ public final class JobChildren {
   }
 
   /** Whether the next gather repeats the failed children, since the dead parent was retried. */
-  boolean retries() {
-    return retries && failed > 0;
+  public boolean retries() {
+    return (phase == Phase.RETRIED || phase == Phase.REWOUND) && failed > 0;
   }
 
-  /** The automatic id of a child. */
+  /** Whether the next gather may name other children, which then replace these. */
+  public boolean isReplaceable() {
+    return phase == Phase.REWOUND;
+  }
+
+  JobStep.Outcome outcome() {
+    if (unfinished > 0) {
+      return JobStep.Outcome.WAITING;
+    } else if (timedOut > 0) {
+      return JobStep.Outcome.TIMEOUT;
+    }
+    return failed > 0 ? JobStep.Outcome.FAILED : JobStep.Outcome.DONE;
+  }
+
+  /** The automatic id of a child; 0 if the gather has timed out before it was put. */
   public long id(int index) {
     return ids[index];
   }
@@ -106,19 +179,18 @@ public final class JobChildren {
     return -1;
   }
 
-  void retry() {
-    retries = true;
+  /** Takes the results of the children that were done before the gather was repeated. */
+  void keepResults(JobChildren former) {
+    for (int i = 0; i < Math.min(count(), former.count()); i++) {
+      if (outcome(i) == ChildOutcome.DONE) {
+        set(i, ChildOutcome.DONE, former.value(i));
+      }
+    }
   }
 
-  /** Begins to wait for children under a new token. An id of 0 leaves a child as it is. */
-  void start(long newToken, long[] newIds) {
-    token = newToken;
-    retries = false;
-    for (int i = 0; i < ids.length; i++) {
-      if (newIds[i] != 0) {
-        ids[i] = newIds[i];
-        set(i, ChildOutcome.UNFINISHED, null);
-      }
+  void timeOut() {
+    for (int i = nextUnfinished(0); i >= 0; i = nextUnfinished(i + 1)) {
+      set(i, ChildOutcome.TIMEOUT, null);
     }
   }
 
@@ -132,6 +204,7 @@ public final class JobChildren {
   private void tally(int index, int sign) {
     unfinished += outcome(index) == ChildOutcome.UNFINISHED ? sign : 0;
     failed += outcome(index).isFailure() ? sign : 0;
+    timedOut += outcome(index) == ChildOutcome.TIMEOUT ? sign : 0;
     byte[] value = values[index];
     if (value != null) {
       valuesSize += (long) sign * value.length;
@@ -141,36 +214,56 @@ public final class JobChildren {
 
   /** Returns a copy without the results. */
   JobChildren withoutValues() {
-    JobChildren copy = new JobChildren(Slice.of(queue), ids.length);
-    copy.start(token, ids);
-    for (int i = 0; i < ids.length; i++) {
-      copy.set(i, outcome(i), null);
-    }
-    return copy;
+    return new JobChildren(queues, queueIndexes, ids, this::outcome, token, digest, childBytes);
   }
 
   /** The length of {@link #pack}, which is the same on every server. */
   long size() {
-    return size(queue.length, ids.length) + valuesSize;
+    return size(keysSize, ids.length) + valuesSize;
   }
 
   /** What a gather adds to the size of its job's steps before it has results. */
-  public static long size(int keyLength, int count) {
-    return 2L * Integer.BYTES + Long.BYTES + 1 + keyLength + (long) SIZE_OF_CHILD * count;
+  public static long size(List<byte[]> queues, int count) {
+    return size(keysSize(queues), count);
+  }
+
+  private static long size(int keysSize, int count) {
+    return 3L * Integer.BYTES + 2 * Long.BYTES + 1 + keysSize + (long) SIZE_OF_CHILD * count;
+  }
+
+  private static int keysSize(List<byte[]> queues) {
+    return queues.stream().mapToInt(key -> Integer.BYTES + key.length).sum();
   }
 
   long bytes() {
     return OBJECT_BYTES
-        + HeapSize.ofBytes(queue.length)
+        + keysSize
+        + queues.size() * HeapSize.ofBytes(0)
         + (long) SIZE_OF_CHILD * ids.length
         + valuesBytes;
   }
 
+  /** The heap that the unfinished children take in their queues, about. */
+  long unfinishedBytes() {
+    return (long) unfinished * childBytes;
+  }
+
+  Slice pack() {
+    ByteBuffer out = ByteBuffer.allocate((int) size());
+    pack(out);
+    return Slice.of(out.array());
+  }
+
   void pack(ByteBuffer out) {
-    JobStep.putText(out, queue);
-    out.putInt(ids.length).putLong(token).put((byte) (retries ? 1 : 0));
+    out.putInt(queues.size());
+    queues.forEach(key -> JobStep.putText(out, key));
+    out.putInt(ids.length);
     for (int i = 0; i < ids.length; i++) {
-      out.putLong(ids[i]).put(outcomes[i]);
+      out.putShort(queueIndexes[i]).putLong(ids[i]);
+    }
+    out.putLong(token).putLong(digest).putInt(childBytes).put((byte) phase.ordinal());
+    for (int i = 0; i < ids.length; i++) {
+      out.put(outcomes[i]);
       byte[] value = values[i];
       if (value == null) {
         out.putInt(NO_VALUE);
@@ -181,11 +274,28 @@ public final class JobChildren {
   }
 
   static JobChildren unpack(ByteBuffer in) {
-    JobChildren children = new JobChildren(JobStep.text(in), in.getInt());
-    children.token = in.getLong();
-    children.retries = in.get() != 0;
-    for (int i = 0; i < children.count(); i++) {
-      children.ids[i] = in.getLong();
+    List<byte[]> queues = new ArrayList<>();
+    for (int left = in.getInt(); left > 0; left--) {
+      queues.add(JobStep.text(in).toBytes());
+    }
+    int count = Objects.checkIndex(in.getInt(), MAX_COUNT + 1);
+    short[] queueIndexes = new short[count];
+    long[] ids = new long[count];
+    for (int i = 0; i < count; i++) {
+      queueIndexes[i] = in.getShort();
+      ids[i] = in.getLong();
+    }
+    JobChildren children =
+        new JobChildren(
+            queues,
+            queueIndexes,
+            ids,
+            i -> ChildOutcome.UNFINISHED,
+            in.getLong(),
+            in.getLong(),
+            in.getInt());
+    children.phase = Phase.values()[in.get()];
+    for (int i = 0; i < count; i++) {
       ChildOutcome outcome = OUTCOMES[in.get()];
       int length = in.getInt();
       children.set(i, outcome, length == NO_VALUE ? null : JobStep.text(in, length).toBytes());

@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,21 @@ public final class JobFlow {
   /** Of the jobs that have neither steps nor a parent. */
   static final JobFlow NONE = new JobFlow();
 
-  private static final int OBJECT_BYTES = 48;
+  private static final int OBJECT_BYTES = 88 + 96; // with its entries in the indexes
   private static final int MAP_BYTES = 136;
 
   @Nullable JobParent parent;
   int index;
+  long number; // of a root; 0 until it has begun
+  @Nullable DeferredGather deferred;
+  @Nullable JobStep failed;
+
+  // Each server's own, for its FlowIndex:
+  FlowIndex.@Nullable Ticket ticket;
+  long quietSince;
+  byte @Nullable [] noWorker;
+
+  private @Nullable Map<String, JobStep> sent; // values that the job has not awaited yet
   private @Nullable Map<String, JobStep> steps;
   private @Nullable JobStep last;
   private long size;
@@ -35,6 +46,52 @@ public final class JobFlow {
   /** The position among the children of the parent's step, from 0. */
   public int index() {
     return index;
+  }
+
+  /**
+   * Orders the flows of one queue by age: the number of the delivery in which their root, the job
+   * without a parent, has begun its first step. 0 if the job is in no flow yet.
+   */
+  public long number() {
+    return parent == null ? number : parent.flow;
+  }
+
+  /** Whether the job has reached a step. */
+  public boolean hasBegun() {
+    return last != null || deferred != null;
+  }
+
+  /** The gather that waits for room; it stays after the job has woken, until its next wait. */
+  public @Nullable DeferredGather deferred() {
+    return deferred;
+  }
+
+  /** The step with whose failure the job has died, if its worker has named one. */
+  public @Nullable JobStep failed() {
+    return failed;
+  }
+
+  /** The key of a queue that the job waits for, and that had no worker at the last check. */
+  public byte @Nullable [] noWorker() {
+    return noWorker;
+  }
+
+  /** The values that were sent before the job awaits them. Must not be changed. */
+  public Collection<JobStep> sent() {
+    return sent == null ? List.of() : sent.values();
+  }
+
+  public boolean wasSent(Slice name) {
+    return sent != null && sent.containsKey(name.toString());
+  }
+
+  /** Whether the newest step is of a type, and has not ended. */
+  public boolean waitsIn(JobStep.Type type) {
+    return last != null && last.type() == type && isWaiting();
+  }
+
+  boolean isWaiting() {
+    return last != null && last.outcome() == JobStep.Outcome.WAITING;
   }
 
   /** In the order in which they were {@linkplain #put added}. Must not be changed. */
@@ -56,12 +113,8 @@ public final class JobFlow {
    * later steps have relied on those of an earlier gather.
    */
   public @Nullable JobChildren open() {
-    return last == null ? null : last.children();
-  }
-
-  /** Whether the next gather of these children repeats those that have failed. */
-  public boolean repeats(@Nullable JobChildren children) {
-    return children != null && children == open() && children.retries();
+    JobChildren children = last == null ? null : last.children();
+    return children == null || children.phase == JobChildren.Phase.FINAL ? null : children;
   }
 
   /** Whether a child is unfinished, so that the job is suspended. */
@@ -89,9 +142,9 @@ public final class JobFlow {
     JobStep old = step(name);
     if (old != null && old.type() != type) {
       throw new IllegalArgumentException(
-          "the step " + name + " is a " + old.type().label() + ", not a " + type.label());
+          "the step " + name + " is " + old.type().withArticle() + ", not " + type.withArticle());
     }
-    if (old == null && steps().size() >= MAX_STEPS) {
+    if (old == null && !wasSent(name) && steps().size() + sent().size() >= MAX_STEPS) {
       throw new IllegalArgumentException("a job can have at most " + MAX_STEPS + " steps");
     }
     long growth = name.length() + valueSize - (old == null ? 0 : old.size());
@@ -118,15 +171,63 @@ public final class JobFlow {
       tally(old, -1);
     }
     tally(step, 1);
-    if (old == null && last != null && step.type() == JobStep.Type.VALUE && repeats(open())) {
+    JobChildren open = open();
+    if (old != null || last == null || open == null) {
+      last = old == null || old == last ? step : last;
+    } else if (step.type() == JobStep.Type.VALUE && open.retries()) {
       steps.remove(last.key());
       steps.put(last.key(), last);
-    } else if (old == null || old == last) {
+    } else {
+      open.phase = JobChildren.Phase.FINAL;
       last = step;
     }
+    failed = failed == old ? null : failed;
   }
 
-  /** Counts the newest step out before its children change (-1), and in again afterwards (1). */
+  void addSent(JobStep value) {
+    removeSent(value.key());
+    if (sent == null) {
+      sent = new LinkedHashMap<>();
+    }
+    sent.put(value.key(), value);
+    tally(value, 1);
+  }
+
+  @Nullable JobStep removeSent(String name) {
+    JobStep value = sent == null ? null : sent.remove(name);
+    if (value != null) {
+      tally(value, -1);
+      sent = sent().isEmpty() ? null : sent;
+    }
+    return value;
+  }
+
+  /**
+   * Removes a step and all later ones. But a gather with failed children keeps those that are done.
+   */
+  void rewind(JobStep from) {
+    JobChildren children = from.children();
+    boolean keeps = children != null && children.failed() > 0;
+    boolean reached = false;
+    last = null;
+    for (Iterator<JobStep> all = steps().iterator(); all.hasNext(); ) {
+      JobStep step = all.next();
+      reached |= step == from;
+      if (!reached || (step == from && keeps)) {
+        last = step;
+      } else {
+        all.remove();
+        tally(step, -1);
+      }
+    }
+    if (children != null) {
+      children.phase = JobChildren.Phase.REWOUND;
+    }
+    steps = last == null ? null : steps;
+    failed = null;
+  }
+
+  /** Counts the newest step out before it changes (-1), and in again afterwards (1). */
   void tallyLast(int sign) {
     if (last != null) {
       tally(last, sign);
@@ -143,12 +244,19 @@ public final class JobFlow {
     last = null;
     size = 0;
     stepsBytes = 0;
+    sent = null;
+    deferred = null;
+    failed = null;
+    number = 0;
   }
 
   long bytes() {
     return OBJECT_BYTES
         + (parent == null ? 0 : parent.bytes())
-        + (steps == null ? 0 : MAP_BYTES + stepsBytes);
+        + (deferred == null ? 0 : deferred.bytes())
+        + (steps == null ? 0 : MAP_BYTES)
+        + (sent == null ? 0 : MAP_BYTES)
+        + stepsBytes;
   }
 
   /** Visits the attributes from which another job gets the same flow. */
@@ -156,6 +264,16 @@ public final class JobFlow {
     if (parent != null) {
       visitor.accept(JobAttribute.PARENT, parent.pack(index));
     }
+    if (number != 0) {
+      visitor.accept(JobAttribute.FLOW, new Slice().number(number));
+    }
     steps().forEach(step -> visitor.accept(JobAttribute.STEP, step.pack()));
+    sent().forEach(value -> visitor.accept(JobAttribute.SENT, value.pack()));
+    if (deferred != null) {
+      visitor.accept(JobAttribute.DEFERRED, deferred.pack());
+    }
+    if (failed != null) {
+      visitor.accept(JobAttribute.FAILED_STEP, Slice.of(failed.name()));
+    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * it returns to the front of the line. In other groups it returns to the end, and the line follows
  * the order of the queue. Jobs that have lost a lease have a line and an offer of their own, so
  * that their {@linkplain SuspectJobs isolation} holds up only an ordered group.
+ *
+ * <p>{@link StartedJobs} go first in the line of a group that is not ordered, and take the place of
+ * its offer, so that the group neither gains nor loses a turn.
  *
  * <p>Nothing here reads a clock, so a replica arrives at the same offers.
  */
@@ -153,7 +157,8 @@ final class JobGroups {
   void ready(JobMembership member, boolean isNext) {
     boolean first = isNext || (jobs.options().ordersGroups() && hasTurn(member));
     JobLine line = member.group.lineOf(member.job);
-    if (first || lineOrder() == QueueOrder.LIFO) {
+    boolean offersStarted = line.offered != null && line.offered.isStarted();
+    if (first || (lineOrder() == QueueOrder.LIFO && !offersStarted)) {
       withdraw(line);
     }
     enqueue(member, line, first);
@@ -195,6 +200,11 @@ final class JobGroups {
   void prioritize(JobMembership member, QueueJob.Prioritized job, long priority) {
     JobGroup group = member.group;
     group.lineOf(job).prioritize(job, priority);
+    settle(group, null);
+  }
+
+  /** Makes the offer of a group anew, after the flow of one of its ready jobs has changed. */
+  void reconsider(JobGroup group) {
     settle(group, null);
   }
 
@@ -251,8 +261,21 @@ final class JobGroups {
 
   private void settle(JobLine line, boolean open, @Nullable QueueJob arrived) {
     QueueOrder order = lineOrder();
-    QueueJob next = line.next(order);
+    boolean isOrdered = jobs.options().ordersGroups();
+    QueueJob next = isOrdered ? line.next(order) : line.nextByProgress(order);
     QueueJob offered = line.offered;
+    if (open
+        && !isOrdered
+        && offered != null
+        && next != null
+        && StartedJobs.overtakes(next, offered)) {
+      QueueNode successor = offered.after;
+      long number = offered.due;
+      withdraw(line);
+      takeOffer(line, next);
+      jobs.offerBefore(successor, next, number);
+      return;
+    }
     if (!open
         || (order == QueueOrder.PRIORITY
             && offered != null
@@ -260,14 +283,17 @@ final class JobGroups {
             && next.priority() < offered.priority())) {
       withdraw(line);
     }
-    JobMembership member = open && line.offered == null && next != null ? next.member() : null;
-    if (member != null) {
-      jobs.beforeChange(member.job);
-      line.remove(member.job);
-      line.offered = member.job;
-      move(member, Place.OFFERED);
-      jobs.offer(member.job, member.job == arrived);
+    if (open && line.offered == null && next != null) {
+      takeOffer(line, next);
+      jobs.offer(next, next == arrived);
     }
+  }
+
+  private void takeOffer(JobLine line, QueueJob job) {
+    jobs.beforeChange(job);
+    line.remove(job);
+    line.offered = job;
+    move(Objects.requireNonNull(job.member()), Place.OFFERED);
   }
 
   private void updateBacklog(JobGroup group) {
@@ -300,7 +326,8 @@ final class JobGroups {
       return;
     }
     boolean prioritizes = former.ordersGroups() && lineOrder() == QueueOrder.PRIORITY;
-    List<JobGroup> affected = select(group -> prioritizes || group.mayWait());
+    List<JobGroup> affected =
+        select(group -> prioritizes || group.mayWait() || group.line.hasStarted());
     affected.sort(BY_BACKLOG); // the order of their offers is the same on a replica
     for (JobGroup group : affected) {
       if (rate && group.hold != null) {

@@ -127,12 +127,14 @@ public final class JobHistory {
   }
 
   /** Keeps the facts of a job that is about to leave the queue. */
-  void finish(QueueJob job, JobOutcome outcome, long now, long until) {
+  void finish(QueueJob job, JobOutcome outcome, long now, QueueOptions options) {
+    long until = now + options.results();
+    long budget = options.value(QueueOption.HISTORYBYTES);
     RecentIds table = finished();
     table.expire(now, 2);
     long last = table.isEmpty() ? 0 : FinishedJob.order(table.inOrder().before.record);
     long order = Math.max(last + 1, now * QueueJobs.NUMBERS_PER_MILLI);
-    table.remember(FinishedJob.pack(job, outcome, now, until, order), until);
+    table.remember(FinishedJob.pack(job, outcome, now, until, order, budget), until);
   }
 
   /**

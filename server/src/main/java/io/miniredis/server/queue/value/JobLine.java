@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
  * which this is the head.
  */
 final class JobLine extends QueueNode {
-  private static final int OBJECT_BYTES = 40;
+  private static final int OBJECT_BYTES = 48;
 
   @Nullable QueueJob offered;
   private @Nullable QueueHeap heap; // the list by priority, in a priority queue
+  private @Nullable StartedJobs started;
 
   JobLine() {
     super(NO_RECORD);
@@ -34,6 +35,24 @@ final class JobLine extends QueueNode {
     };
   }
 
+  /** As {@link #next}, with started jobs first. */
+  @Nullable QueueJob nextByProgress(QueueOrder order) {
+    return started == null ? next(order) : started.before(next(order));
+  }
+
+  boolean hasStarted() {
+    return started != null;
+  }
+
+  /** Notes a job of the list if it is started. */
+  void rank(QueueJob job) {
+    started = job.isStarted() ? StartedJobs.with(started, job) : started;
+  }
+
+  void unrank(QueueJob job) {
+    started = started == null ? null : started.without(job);
+  }
+
   /** Adds a job at the front or the end, and changes its number as far as that requires. */
   void add(QueueJob job, boolean atFront) {
     if (!isAlone()) {
@@ -49,6 +68,7 @@ final class JobLine extends QueueNode {
 
   private void insert(QueueJob job, QueueNode successor) {
     successor.precededBy(job);
+    rank(job);
     if (job instanceof QueueJob.Prioritized prioritized) {
       if (heap == null) {
         heap = new QueueHeap();
@@ -59,6 +79,7 @@ final class JobLine extends QueueNode {
 
   void remove(QueueJob job) {
     job.leave();
+    unrank(job);
     if (heap != null && job instanceof QueueJob.Prioritized prioritized) {
       heap.remove(prioritized);
     }

@@ -4,21 +4,72 @@ import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
 
-/** The job that has gathered a child. Siblings share one instance. */
+/**
+ * The job that has gathered a child, and what the child inherits from it. Siblings share one
+ * instance.
+ */
 public final class JobParent {
-  private static final int OBJECT_BYTES = 40;
+  private static final int OBJECT_BYTES = 72;
 
   private final byte[] queue;
   private final byte[] id;
   private final long token;
+  private final byte[] root;
+  private final byte[] group;
+  private final long priority;
+  final long flow;
   final long queueHash;
+  final long rootHash;
 
-  public JobParent(Slice queue, Slice id, long token) {
+  /**
+   * Whether the child is in the queue of its parent or its root, among flows that have not begun.
+   */
+  final boolean sharesQueue;
+
+  /**
+   * Describes the parent of children.
+   *
+   * @param root see {@link #root}
+   * @param flow see {@link JobFlow#number}
+   * @param group empty for none
+   */
+  public JobParent(
+      Slice queue,
+      Slice id,
+      long token,
+      Slice root,
+      long flow,
+      Slice group,
+      long priority,
+      boolean sharesQueue) {
     this.queue = queue.toBytes();
     this.id = id.toBytes();
     this.token = token;
+    this.root = root.contentEquals(queue) ? this.queue : root.toBytes();
+    this.flow = flow;
+    this.group = group.isEmpty() ? QueueNode.NO_RECORD : group.toBytes();
+    this.priority = priority;
+    this.sharesQueue = sharesQueue;
     queueHash = Hashing.hash(queue);
+    rootHash = Hashing.hash(root);
+  }
+
+  /** The key of the queue of the job that has begun the flow. Must not be changed. */
+  public byte[] root() {
+    return root;
+  }
+
+  /** The group to pass on, even if the child's own queue had no use for it; empty for none. */
+  public byte[] group() {
+    return group;
+  }
+
+  /** The priority to pass on, likewise. */
+  public long priority() {
+    return priority;
   }
 
   /** The key of its queue. Must not be changed. */
@@ -37,21 +88,45 @@ public final class JobParent {
   }
 
   long bytes() {
-    return OBJECT_BYTES + HeapSize.ofBytes(queue.length) + HeapSize.ofBytes(id.length);
+    return OBJECT_BYTES
+        + HeapSize.ofBytes(queue.length)
+        + HeapSize.ofBytes(id.length)
+        + (rootHash == queueHash ? 0 : HeapSize.ofBytes(root.length))
+        + (group.length == 0 ? 0 : HeapSize.ofBytes(group.length));
   }
 
   /** The value of {@link JobAttribute#PARENT} for one of the children. */
   Slice pack(int index) {
-    ByteBuffer out = ByteBuffer.allocate(3 * Integer.BYTES + Long.BYTES + queue.length + id.length);
-    out.putInt(index).putLong(token);
-    JobStep.putText(out, queue);
+    int texts = queue.length + id.length + root.length + group.length;
+    ByteBuffer out = ByteBuffer.allocate(5 * Integer.BYTES + 3 * Long.BYTES + 1 + texts);
+    JobStep.putText(out.putInt(index), queue);
     JobStep.putText(out, id);
+    JobStep.putText(out.putLong(token), root);
+    JobStep.putText(out.putLong(flow), group);
+    out.putLong(priority).put((byte) (sharesQueue ? 1 : 0));
     return Slice.of(out.array());
   }
 
-  /** Reads what {@link #pack} has written after the index. */
-  static JobParent unpack(ByteBuffer in) {
-    long token = in.getLong();
-    return new JobParent(JobStep.text(in), JobStep.text(in), token);
+  /**
+   * Reads what {@link #pack} has written: the index, and the parent.
+   *
+   * @throws IllegalArgumentException if the bytes are invalid
+   */
+  static Map.Entry<Integer, JobParent> unpack(Slice packed) {
+    return JobStep.parse(
+        packed,
+        in -> Map.entry(Objects.checkIndex(in.getInt(), JobChildren.MAX_COUNT), unpack(in)));
+  }
+
+  private static JobParent unpack(ByteBuffer in) {
+    return new JobParent(
+        JobStep.text(in),
+        JobStep.text(in),
+        in.getLong(),
+        JobStep.text(in),
+        in.getLong(),
+        JobStep.text(in),
+        in.getLong(),
+        in.get() != 0);
   }
 }

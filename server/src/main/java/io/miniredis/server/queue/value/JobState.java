@@ -12,7 +12,7 @@ public enum JobState {
   LEASED,
   /** Failed permanently: it has reached the maximum number of deliveries, or failed with DEAD. */
   DEAD,
-  /** Sleeps or waits for its children, without a lease: see {@link QueueFlows}. */
+  /** Waits in a step, without a lease: see {@link QueueFlows}. */
   SUSPENDED;
 
   private final String label = name().toLowerCase(Locale.ROOT);

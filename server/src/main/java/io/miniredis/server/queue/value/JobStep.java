@@ -9,18 +9,45 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A named step of a job: a stored value, a sleep, or the children that it has gathered. */
+/**
+ * A named step of a job: a stored value, a sleep, the children that it has gathered, or a value
+ * that it awaits. Its times are milliseconds after the put of its job, so they move with that.
+ */
 public final class JobStep {
   public static final int MAX_NAME_LENGTH = 512;
 
-  private static final int OBJECT_BYTES = 32 + 56; // with its entry in the map of its job
-  private static final int HEAD = 1 + 2 * Integer.BYTES;
+  /** The deadline of a wait without a timeout. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private static final int OBJECT_BYTES = 56 + 56; // with its entry in the map of its job
+  private static final int HEAD = 2 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
   /** What a step stores. */
   public enum Type {
     VALUE,
     SLEEP,
-    GATHER;
+    GATHER,
+    AWAIT;
+
+    /** The name in replies. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    String withArticle() {
+      return (this == AWAIT ? "an " : "a ") + label();
+    }
+  }
+
+  /** How a step has ended. */
+  public enum Outcome {
+    WAITING,
+    DONE,
+    /** A child has failed. */
+    FAILED,
+    TIMEOUT,
+    /** Its job has left the queue while it waited. */
+    CANCELLED;
 
     /** The name in replies. */
     public String label() {
@@ -28,16 +55,63 @@ public final class JobStep {
     }
   }
 
+  /**
+   * A step without its values, as the history keeps it.
+   *
+   * @param ended meaningless while it waits
+   */
+  public record Summary(
+      Slice name, Type type, Outcome outcome, long started, long ended, int children, int failed) {
+    int size() {
+      return 2 + 2 * Long.BYTES + 3 * Integer.BYTES + name.length();
+    }
+
+    /** Packs the step of a job that leaves its queue, at a time after its put. */
+    void pack(ByteBuffer out, long at) {
+      boolean waits = outcome == Outcome.WAITING;
+      putText(out, name.toBytes());
+      out.put((byte) type.ordinal()).put((byte) (waits ? Outcome.CANCELLED : outcome).ordinal());
+      out.putLong(started).putLong(waits ? at : ended).putInt(children).putInt(failed);
+    }
+
+    static Summary unpack(ByteBuffer in) {
+      Slice name = text(in);
+      Type type = Type.values()[in.get()];
+      Outcome outcome = Outcome.values()[in.get()];
+      return new Summary(name, type, outcome, in.getLong(), in.getLong(), in.getInt(), in.getInt());
+    }
+  }
+
   private final String name;
   private final Type type;
-  private final byte[] value;
   private final @Nullable JobChildren children;
+  final long started;
+  final long deadline;
+  byte[] value = QueueNode.NO_RECORD;
+  long ended;
+  private Outcome outcome = Outcome.WAITING; // that of a gather follows from its children
 
-  JobStep(Slice name, Type type, Slice value, @Nullable JobChildren children) {
+  /** Creates a step that waits. */
+  JobStep(Slice name, Type type, long started, long deadline, @Nullable JobChildren children) {
     this.name = name.toString();
     this.type = type;
-    this.value = value.toBytes();
+    this.started = started;
+    this.ended = started;
+    this.deadline = deadline;
     this.children = children;
+  }
+
+  /** Creates a step that is done. */
+  static JobStep of(Slice name, Type type, byte[] value, long started, long ended) {
+    JobStep step = new JobStep(name, type, started, NEVER, null);
+    step.value = value;
+    step.end(Outcome.DONE, ended);
+    return step;
+  }
+
+  void end(Outcome how, long at) {
+    outcome = how;
+    ended = at;
   }
 
   /** One character per byte. */
@@ -53,6 +127,10 @@ public final class JobStep {
     return type;
   }
 
+  public Outcome outcome() {
+    return children == null ? outcome : children.outcome();
+  }
+
   /** The value, or the milliseconds of a sleep in decimal digits. Must not be changed. */
   public byte[] value() {
     return value;
@@ -61,6 +139,12 @@ public final class JobStep {
   /** Null unless this is a gather. */
   public @Nullable JobChildren children() {
     return children;
+  }
+
+  public Summary summary() {
+    int count = children == null ? 0 : children.count();
+    int failed = children == null ? 0 : children.failed();
+    return new Summary(Slice.of(name()), type, outcome(), started, ended, count, failed);
   }
 
   long size() {
@@ -74,11 +158,13 @@ public final class JobStep {
         + (children == null ? 0 : children.bytes());
   }
 
-  /** The value of {@link JobAttribute#STEP}. */
+  /** The value of {@link JobAttribute#STEP} and {@link JobAttribute#SENT}. */
   Slice pack() {
-    ByteBuffer out = ByteBuffer.allocate(HEAD + (int) size()).put((byte) type.ordinal());
+    ByteBuffer out = ByteBuffer.allocate(HEAD + (int) size());
+    out.put((byte) type.ordinal()).put((byte) outcome().ordinal());
     putText(out, name());
     putText(out, value);
+    out.putLong(started).putLong(ended).putLong(deadline);
     if (children != null) {
       children.pack(out);
     }
@@ -87,12 +173,20 @@ public final class JobStep {
 
   static JobStep unpack(ByteBuffer in) {
     Type type = Type.values()[in.get()];
+    Outcome outcome = Outcome.values()[in.get()];
     Slice name = text(in);
     Slice value = text(in);
     if (type == Type.SLEEP && !value.isLong()) {
       throw new IllegalArgumentException("a sleep has no duration");
     }
-    return new JobStep(name, type, value, type == Type.GATHER ? JobChildren.unpack(in) : null);
+    long started = in.getLong();
+    long ended = in.getLong();
+    long deadline = in.getLong();
+    JobChildren children = type == Type.GATHER ? JobChildren.unpack(in) : null;
+    JobStep step = new JobStep(name, type, started, deadline, children);
+    step.value = value.toBytes();
+    step.end(outcome, ended);
+    return step;
   }
 
   /**

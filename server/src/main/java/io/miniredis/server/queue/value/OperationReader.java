@@ -7,6 +7,7 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,7 @@ public final class OperationReader {
     /** Leased, or still held by a consumer after the end of its lease. */
     HELD("leased job"),
     DEAD("dead job"),
-    /** Suspended, and not for its children. */
-    SLEEPING("sleeping job"),
+    SUSPENDED("suspended job"),
     /** The job that was put last with its id, which may be the successor of a leased one. */
     NEWEST("job");
 
@@ -51,7 +51,7 @@ public final class OperationReader {
         case DELAYED -> job.state() == JobState.DELAYED;
         case LEASED -> job.state() == JobState.LEASED;
         case HELD -> job.isHeld();
-        case SLEEPING -> job.state() == JobState.SUSPENDED && !job.flow().awaitsChildren();
+        case SUSPENDED -> job.state() == JobState.SUSPENDED;
         case DEAD -> job.state() == JobState.DEAD;
       };
     }
@@ -134,6 +134,15 @@ public final class OperationReader {
       throw invalid("must have from " + minLength + " to " + maxLength + " bytes");
     }
     return text;
+  }
+
+  /** Unpacks the next argument, with a parser that throws an IllegalArgumentException. */
+  <T> T packed(Function<Slice, T> parser) {
+    try {
+      return parser.apply(word());
+    } catch (IllegalArgumentException e) {
+      throw invalid("is invalid");
+    }
   }
 
   /** A text that is valid until the next argument is read. */

@@ -1,9 +1,9 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of a queue that have steps or a parent. A job is suspended while it sleeps, or while one
- * of its children is unfinished, and becomes ready when none is.
+ * The jobs of a queue that have steps or a parent. A job is suspended while it sleeps, awaits a
+ * value, has unfinished children, or has no room for them.
  *
  * <p>Parents and children are in different keys, and a value cannot reach another key. So {@link
  * QueueJobs} tells this class of every job that ends, dies or revives, for whatever reason, and
@@ -34,9 +34,12 @@ import org.jspecify.annotations.Nullable;
  * periodically that it still has a child to wait for.
  */
 public final class QueueFlows {
-  private static final int OBJECT_BYTES = 320; // with its empty collections
+  private static final int OBJECT_BYTES = 640; // with its empty collections
   private static final int ENTRY_BYTES = 72;
   private static final int KEPT_REPORTS = 16;
+
+  /** The milliseconds between two checks of a parent that its children still exist. */
+  private static final long CHECK_MILLIS = 10_000;
 
   /** A child whose outcome may have changed. */
   public static final class Report {
@@ -68,7 +71,9 @@ public final class QueueFlows {
     }
   }
 
-  /** The children of a job that was removed or replaced while it waited for them. */
+  /**
+   * The children of a job that was removed or replaced while it waited for them, or has timed out.
+   */
   public static final class Orphans {
     private final JobChildren children;
     private int next;
@@ -90,6 +95,7 @@ public final class QueueFlows {
   }
 
   private final QueueJobs jobs;
+  private final FlowIndex index = new FlowIndex();
   private final Map<Long, QueueJob> parents = new HashMap<>(); // by the token of the open gather
   private final Map<Long, Orphans> orphans = new LinkedHashMap<>();
   private ArrayDeque<Report> reports = new ArrayDeque<>();
@@ -109,36 +115,141 @@ public final class QueueFlows {
         + orphansBytes;
   }
 
+  FlowIndex index() {
+    return index;
+  }
+
   // ---- steps
 
-  /** Stores the value of a step, which {@link JobFlow#check} has accepted. */
-  void store(QueueJob job, Slice name, Slice value) {
-    put(job, new JobStep(name, JobStep.Type.VALUE, value, null));
+  /** Stores the value of a step, which {@link JobFlow#check} has accepted, at a tick. */
+  void store(QueueJob job, Slice name, Slice value, long at) {
+    JobStep old = job.flow().step(name);
+    JobStep last = job.flow().last();
+    long delivered = job.deliveredAt() - job.putAt();
+    long started =
+        old != null ? old.started : last == null ? delivered : Math.max(delivered, last.ended);
+    put(
+        job,
+        JobStep.of(
+            name,
+            JobStep.Type.VALUE,
+            value.toBytes(),
+            started,
+            Math.max(started, at - job.putAt())));
   }
 
   /** Stores a sleep, and suspends its leased job until a tick. */
-  void sleep(QueueJob job, Slice name, long millis, long until, long now) {
-    put(job, new JobStep(name, JobStep.Type.SLEEP, new Slice().number(millis), null));
-    jobs.suspend(job, until, now);
+  void sleep(QueueJob job, Slice name, long millis, long until, MonotonicMillis ticks) {
+    long deadline = until - job.putAt();
+    JobStep step = new JobStep(name, JobStep.Type.SLEEP, deadline - millis, deadline, null);
+    step.value = new Slice().number(millis).toBytes();
+    waitIn(job, step, until, ticks);
   }
 
   /**
-   * Stores a gather or repeats the open one, and suspends its leased job if it has children.
+   * Ends the delivery of a leased job, which then waits for a value unless that was sent already.
    *
-   * @param ids of the children to wait for; 0 for those that are done already
-   * @param check the tick at which the job first checks that they exist
+   * @param until a tick; 0 for no timeout
    */
-  void gather(QueueJob job, Slice name, Slice queue, long token, long[] ids, long check, long now) {
-    if (job.flow().step(name) == null) {
-      JobChildren children = new JobChildren(queue, ids.length);
-      put(job, new JobStep(name, JobStep.Type.GATHER, new Slice(), children));
+  void await(QueueJob job, Slice name, long at, long until, MonotonicMillis ticks) {
+    long deadline = until == 0 ? JobStep.NEVER : until - job.putAt();
+    JobStep step = new JobStep(name, JobStep.Type.AWAIT, at - job.putAt(), deadline, null);
+    change(
+        job,
+        flow -> {
+          JobStep sent = flow.removeSent(step.key());
+          if (sent != null) {
+            step.value = sent.value;
+            step.end(JobStep.Outcome.DONE, step.started);
+          }
+        });
+    waitIn(job, step, at, ticks);
+  }
+
+  /** Passes a value to the step that waits for it, or keeps it until the job reaches that step. */
+  void send(QueueJob job, Slice name, Slice value, long at) {
+    long after = at - job.putAt();
+    JobStep waiting = job.flow().step(name);
+    JobStep done =
+        JobStep.of(
+            name,
+            JobStep.Type.AWAIT,
+            value.toBytes(),
+            waiting == null ? after : waiting.started,
+            after);
+    if (waiting == null) {
+      change(job, flow -> flow.addSent(done));
+    } else {
+      put(job, done);
+      ready(job, at);
     }
-    unindex(job);
-    changeOpen(job, children -> children.start(token, ids));
-    index(job);
-    if (job.flow().awaitsChildren()) {
-      jobs.suspend(job, check, now);
+  }
+
+  /**
+   * Stores a gather or repeats the open one, and ends the delivery of its job if it has children.
+   */
+  void gather(QueueJob job, JobStep step, long at, MonotonicMillis ticks) {
+    JobChildren children = Objects.requireNonNull(step.children());
+    JobChildren former = job.flow().open();
+    if (former != null) {
+      children.keepResults(former);
     }
+    step.ended = at - job.putAt();
+    if (children.count() == 0) {
+      put(job, step);
+    } else {
+      waitIn(job, step, at, ticks);
+    }
+  }
+
+  /** Lets a leased job wait for room, or changes what a suspended one waits for. */
+  void defer(QueueJob job, DeferredGather gather, MonotonicMillis ticks) {
+    change(
+        job,
+        flow -> {
+          begin(job);
+          flow.deferred = gather;
+        });
+    jobs.suspend(job, nextTimer(job, ticks), ticks.now());
+  }
+
+  private void waitIn(QueueJob job, JobStep step, long at, MonotonicMillis ticks) {
+    put(job, step);
+    jobs.suspend(job, nextTimer(job, ticks), ticks.now());
+    if (!job.flow().isWaiting()) {
+      ready(job, at);
+    }
+  }
+
+  /** The tick at which this server next looks at a suspended job. It is not logged. */
+  public static long nextTimer(QueueJob job, MonotonicMillis ticks) {
+    boolean needsOthers = job.flow().awaitsChildren() || job.flow().deferred != null;
+    return Math.min(
+        job.deadline(), ticks.nextCheck(needsOthers ? CHECK_MILLIS : QueueOptions.MAX_MILLIS));
+  }
+
+  /** Ends the wait of a suspended job at a tick. For children or a value, that is a timeout. */
+  void wake(QueueJob job, long at) {
+    if (job.flow().isWaiting()) {
+      leaveChildren(job);
+      changeLast(
+          job,
+          step -> {
+            JobChildren children = step.children();
+            if (children != null) {
+              children.timeOut();
+            }
+            boolean slept = step.type() == JobStep.Type.SLEEP;
+            step.end(slept ? JobStep.Outcome.DONE : JobStep.Outcome.TIMEOUT, at - job.putAt());
+          });
+    }
+    ready(job, at);
+  }
+
+  private void ready(QueueJob job, long at) {
+    jobs.unlink(job);
+    jobs.clock = at;
+    jobs.ready(job, at);
   }
 
   /** The job whose open gather has a token, or null. */
@@ -148,21 +259,39 @@ public final class QueueFlows {
 
   /** Stores the outcome of a child. Returns whether that has made the parent ready. */
   boolean settle(
-      QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value, long now) {
-    changeOpen(parent, children -> children.set(index, outcome, value));
-    boolean wakes = parent.state == JobState.SUSPENDED && !parent.flow().awaitsChildren();
+      QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value, long at) {
+    boolean waited = parent.flow().awaitsChildren();
+    changeLast(
+        parent,
+        step -> {
+          Objects.requireNonNull(step.children()).set(index, outcome, value);
+          step.ended = at - parent.putAt();
+        });
+    boolean wakes = waited && !parent.flow().awaitsChildren();
     if (wakes) {
-      jobs.unlink(parent);
-      jobs.ready(parent, now);
+      ready(parent, at);
     }
     return wakes;
   }
 
   /** Lets the next gather of a job that was dead repeat the children that have failed. */
   void retry(QueueJob job) {
-    if (job.flow().open() != null) {
-      changeOpen(job, JobChildren::retry);
-    }
+    change(
+        job,
+        flow -> {
+          JobChildren open = flow.open();
+          if (open != null && open.phase == JobChildren.Phase.OPEN) {
+            open.phase = JobChildren.Phase.RETRIED;
+          }
+          flow.deferred = null;
+          flow.failed = null;
+        });
+  }
+
+  /** Lets a job run a step and the later ones again. A late consumer can no longer store any. */
+  void rewind(QueueJob job, JobStep from) {
+    change(job, flow -> flow.rewind(from));
+    job.delivery = 0;
   }
 
   /** Lets a job start over, without its steps. Its unfinished children are cancelled. */
@@ -172,24 +301,56 @@ public final class QueueFlows {
   }
 
   private void put(QueueJob job, JobStep step) {
-    unindex(job);
-    change(job, flow -> flow.put(step));
-    index(job);
+    change(
+        job,
+        flow -> {
+          begin(job);
+          flow.put(step);
+          flow.deferred = step.type() == JobStep.Type.VALUE ? flow.deferred : null;
+        });
   }
 
-  private void changeOpen(QueueJob job, Consumer<JobChildren> change) {
+  private static void begin(QueueJob job) {
+    if (job.flow().parent == null) {
+      job.flow().number = numberOf(job);
+    }
+  }
+
+  /** The {@linkplain JobFlow#number number} that the flow of a held job has, or is about to get. */
+  public static long numberOf(QueueJob job) {
+    return job.flow().number() == 0 ? Math.max(1, job.delivery) : job.flow().number();
+  }
+
+  private void changeLast(QueueJob job, Consumer<JobStep> change) {
     change(
         job,
         flow -> {
           flow.tallyLast(-1);
-          change.accept(Objects.requireNonNull(flow.open()));
+          change.accept(Objects.requireNonNull(flow.last()));
           flow.tallyLast(1);
         });
   }
 
   private void change(QueueJob job, Consumer<JobFlow> change) {
-    change.accept(flowOf(jobs.beginChange(job)));
-    jobs.endChange(job);
+    JobChildren before = job.flow().open();
+    jobs.changeFlow(job, details -> change.accept(flowOf(details)));
+    JobChildren open = job.flow().open();
+    if (before != null && before != open) {
+      parents.remove(before.token(), job);
+    }
+    if (open != null && open != before) {
+      parents.put(open.token(), job);
+      open.queues().forEach(this::link);
+    }
+    Slice fullQueue = fullQueue(job);
+    if (fullQueue != null) {
+      link(fullQueue.toBytes());
+    }
+  }
+
+  private static @Nullable Slice fullQueue(QueueJob job) {
+    DeferredGather deferred = job.flow().deferred;
+    return deferred == null ? null : deferred.fullQueue();
   }
 
   private JobFlow flowOf(JobDetails details) {
@@ -201,29 +362,16 @@ public final class QueueFlows {
     return details.flow;
   }
 
-  private void index(QueueJob job) {
-    JobChildren open = job.flow().open();
-    if (open != null) {
-      parents.put(open.token(), job);
-      link(open.queue());
-    }
-  }
-
-  private void unindex(QueueJob job) {
-    JobChildren open = job.flow().open();
-    if (open != null) {
-      parents.remove(open.token(), job);
-    }
-  }
-
   // ---- children
 
   /** Makes a job the child of another. */
   void adopt(QueueJob child, JobParent parent, int index) {
-    JobFlow flow = flowOf(jobs.beginChange(child));
-    flow.parent = parent;
-    flow.index = index;
-    jobs.endChange(child);
+    change(
+        child,
+        flow -> {
+          flow.parent = parent;
+          flow.index = index;
+        });
     linkedHash = merge(linkedHash, parent.queueHash);
   }
 
@@ -246,6 +394,11 @@ public final class QueueFlows {
   void ended(QueueJob job, JobOutcome outcome) {
     report(job, outcome);
     leaveChildren(job);
+    JobChildren open = job.flow().open();
+    if (open != null) {
+      parents.remove(open.token(), job);
+    }
+    index.remove(job);
     size--;
   }
 
@@ -289,7 +442,6 @@ public final class QueueFlows {
   }
 
   private void leaveChildren(QueueJob job) {
-    unindex(job);
     JobChildren open = job.flow().open();
     if (open != null && open.unfinished() > 0) {
       addOrphans(open.withoutValues());
@@ -300,7 +452,7 @@ public final class QueueFlows {
     forgetOrphans(children.token());
     orphans.put(children.token(), new Orphans(children));
     orphansBytes += children.bytes();
-    link(children.queue());
+    children.queues().forEach(this::link);
   }
 
   public @Nullable Orphans nextOrphans() {
@@ -335,7 +487,9 @@ public final class QueueFlows {
   }
 
   void forEachLink(Value.LinkVisitor visitor) {
-    orphans.values().forEach(each -> visitor.link(Slice.of(each.children.queue()), false));
+    for (Orphans each : orphans.values()) {
+      each.children.queues().forEach(key -> visitor.link(Slice.of(key), false));
+    }
     if (size > 0) {
       jobs.forEach(
           job -> {
@@ -345,7 +499,11 @@ public final class QueueFlows {
               visitor.link(Slice.of(parent.queue()), false);
             }
             if (open != null) {
-              visitor.link(Slice.of(open.queue()), true);
+              open.queues().forEach(key -> visitor.link(Slice.of(key), true));
+            }
+            Slice fullQueue = fullQueue(job);
+            if (fullQueue != null) {
+              visitor.link(fullQueue, true);
             }
           });
     }
@@ -355,9 +513,7 @@ public final class QueueFlows {
 
   void show(QueueVisitor image) {
     for (Orphans each : orphans.values()) {
-      ByteBuffer out = ByteBuffer.allocate((int) each.children.size());
-      each.children.pack(out);
-      image.entry(QueueEntry.ORPHANS, new Slice(), Slice.of(out.array()), 0);
+      image.entry(QueueEntry.ORPHANS, new Slice(), each.children.pack(), 0);
     }
   }
 
@@ -365,24 +521,51 @@ public final class QueueFlows {
     addOrphans(JobStep.parse(packed, JobChildren::unpack));
   }
 
-  void restoreStep(QueueJob job, Slice packed) {
-    JobStep step = JobStep.parse(packed, JobStep::unpack);
-    JobChildren children = step.children();
-    boolean isSuspended = job.state == JobState.SUSPENDED && !job.isHeld();
-    if (job.flow().step(Slice.of(step.name())) != null
-        || job.flow().awaitsChildren()
-        || (children != null && children.unfinished() > 0 && !isSuspended)) {
-      throw new IllegalArgumentException("a job has a step that does not fit its state");
+  /**
+   * Sets an attribute that {@link JobFlow#show} has shown.
+   *
+   * @throws IllegalArgumentException if it is invalid, or does not fit the job
+   */
+  void restore(QueueJob job, JobAttribute attribute, Slice value) {
+    switch (attribute) {
+      case PARENT -> {
+        Map.Entry<Integer, JobParent> read = JobParent.unpack(value);
+        require(job.id(new Slice()).isLong(), attribute);
+        adopt(job, read.getValue(), read.getKey());
+      }
+      case FLOW -> {
+        require(value.isLong() && value.asLong() > 0, attribute);
+        change(job, flow -> flow.number = value.asLong());
+      }
+      case STEP -> {
+        JobStep step = JobStep.parse(value, JobStep::unpack);
+        boolean mayWait =
+            job.state == JobState.SUSPENDED && !job.isHeld() && job.flow().deferred == null;
+        require(
+            job.flow().step(Slice.of(step.name())) == null && !job.flow().isWaiting(), attribute);
+        require(step.outcome() != JobStep.Outcome.WAITING || mayWait, attribute);
+        put(job, step);
+      }
+      case SENT -> {
+        JobStep sent = JobStep.parse(value, JobStep::unpack);
+        change(job, flow -> flow.addSent(sent));
+      }
+      case DEFERRED -> {
+        DeferredGather deferred = JobStep.parse(value, DeferredGather::unpack);
+        require(job.flow().number() != 0 && !job.flow().isWaiting(), attribute);
+        change(job, flow -> flow.deferred = deferred);
+      }
+      case FAILED_STEP -> {
+        require(job.flow().step(value) != null, attribute);
+        change(job, flow -> flow.failed = flow.step(value));
+      }
+      default -> throw new IllegalArgumentException(attribute + " is no attribute of a flow");
     }
-    put(job, step);
   }
 
-  void restoreParent(QueueJob job, Slice packed) {
-    Map.Entry<Integer, JobParent> read =
-        JobStep.parse(packed, in -> Map.entry(in.getInt(), JobParent.unpack(in)));
-    if (read.getKey() < 0 || !job.id(new Slice()).isLong()) {
-      throw new IllegalArgumentException("a job that cannot be a child has a parent");
+  private static void require(boolean fits, JobAttribute attribute) {
+    if (!fits) {
+      throw new IllegalArgumentException("the attribute " + attribute + " does not fit its job");
     }
-    adopt(job, read.getValue(), read.getKey());
   }
 }

@@ -43,7 +43,7 @@ final class QueueHasher implements QueueVisitor {
     out.begin(seed).add(JOB).add(job.id(text)).add(job.payload(text));
     out.add(job.state().ordinal()).add(job.priority()).add(job.putAt());
     out.add(job.deliveries()).add(job.delivery());
-    if (!job.flow().awaitsChildren()) {
+    if (job.state() != JobState.SUSPENDED) {
       out.add(job.due());
     }
     byte[] error = job.error();

@@ -204,6 +204,24 @@ public class QueueJob extends QueueNode {
     return flow() != JobFlow.NONE;
   }
 
+  /** Whether the job is one of the {@link StartedJobs} while it is ready. */
+  final boolean isStarted() {
+    JobFlow flow = flow();
+    return flow != JobFlow.NONE
+        && origin() == null
+        && (flow.hasBegun() || (flow.parent != null && flow.parent.sharesQueue));
+  }
+
+  /** The tick at which the wait of a suspended job ends, or {@link JobStep#NEVER}. */
+  public final long deadline() {
+    DeferredGather deferred = flow().deferred;
+    JobStep last = flow().last();
+    long after = deferred != null ? deferred.deadline() : last == null ? 0 : last.deadline;
+    return after == JobStep.NEVER
+        ? after
+        : MoreMath.clamp(putAt() + after, 0, OperationReader.LATEST);
+  }
+
   public final JobIsolation isolation() {
     JobDetails d = details;
     return d == null ? JobIsolation.NONE : d.isolation;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
  * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
  * a linked list. Ready jobs that have lost a lease are with the {@link SuspectJobs}, and those that
- * wait for their group with the {@link JobGroups}.
+ * wait for their group with the {@link JobGroups}. {@link StartedJobs} go first.
  */
 final class QueueJobs {
   static final long NUMBERS_PER_MILLI = 1000; // more than are possible
@@ -25,6 +25,8 @@ final class QueueJobs {
   private JobIndex byId = new JobIndex();
   private final QueueNode ready = QueueNode.end();
   private final @Nullable QueueHeap heap; // in a priority queue
+  private @Nullable StartedJobs started;
+  private QueueNode passed = ready; // up to here, the list has only jobs of flows
   private final QueueNode dead = QueueNode.end();
   private final int[] counts = new int[JobState.values().length];
   private int scheduled;
@@ -58,6 +60,10 @@ final class QueueJobs {
   void options(QueueOptions changed) {
     QueueOptions former = options;
     options = changed;
+    if (groups != null && flows != null && former.ordersGroups() != changed.ordersGroups()) {
+      started = null;
+      new JobPager(JobState.READY, 0, Long.MAX_VALUE, this::rank).walk(ready, true);
+    }
     if (groups != null) {
       groups.optionsChanged(former);
     }
@@ -120,7 +126,7 @@ final class QueueJobs {
 
   /** The next job to take, or null. */
   @Nullable QueueJob first() {
-    QueueJob first = first(ready, heap);
+    QueueJob first = started == null ? first(ready, heap) : started.before(first(ready, heap));
     SuspectJobs s = suspects;
     QueueJob suspect = s == null ? null : first(s.ready, s.heap);
     if (s == null || suspect == null || !s.admits(suspect, spread())) {
@@ -129,7 +135,40 @@ final class QueueJobs {
     return first == null || comesBefore(suspect, first) ? suspect : first;
   }
 
+  /** See {@link QueueValue#firstOutsideFlows}. */
+  @Nullable QueueJob firstOutsideFlows() {
+    while (passed.after instanceof QueueJob job) {
+      if (job.flow().number() == 0) {
+        return job;
+      }
+      passed = job;
+    }
+    return null;
+  }
+
+  /** See {@link QueueValue#deliverableFor}. */
+  @Nullable QueueJob deliverableFor(QueueJob wanted) {
+    JobGroup group = wanted.waitsForGroup() ? wanted.group() : null;
+    if (group != null && group.waitsFor(options) != null) {
+      return null;
+    }
+    QueueJob job = group != null && options.ordersGroups() ? group.lineOf(wanted).offered : wanted;
+    SuspectJobs s = suspects;
+    return job != null && s != null && job.isSuspect() && !s.admits(job, spread()) ? null : job;
+  }
+
+  /**
+   * Whether a ready job goes before those of the queue that have not begun. In an ordered group it
+   * still has its turn; in any other, it waits for the next turn of its group.
+   */
+  private boolean goesFirst(QueueJob job) {
+    return job.isStarted() && (job.member() == null || options.ordersGroups());
+  }
+
   private boolean comesBefore(QueueJob job, QueueJob other) {
+    if (job.priority() == other.priority() && (goesFirst(job) || goesFirst(other))) {
+      return goesFirst(job) && (!goesFirst(other) || StartedJobs.overtakes(job, other));
+    }
     return switch (order) {
       case FIFO -> job.due < other.due;
       case LIFO -> job.due > other.due;
@@ -151,7 +190,11 @@ final class QueueJobs {
     TimerWheel w = wheel;
     if (state == JobState.READY) {
       int max = (int) Math.min(count(state), start + count);
-      forEachReady(ready, heap, max, page);
+      forEachReady(
+          ready,
+          heap,
+          max,
+          started == null ? page : new JobPager(state, 0, max, started.mergingInto(page)));
       if (suspects != null) {
         forEachReady(suspects.ready, suspects.heap, max, page);
       }
@@ -319,6 +362,9 @@ final class QueueJobs {
     leaveGroup(job);
     if (job.hasFlow()) {
       flows().ended(job, outcome);
+    }
+    if (flows != null) {
+      flows.index().resumeDeliveries();
     }
   }
 
@@ -640,12 +686,12 @@ final class QueueJobs {
         details(job, details -> details.limits = limits);
       }
       case RESET -> reset(job);
-      case PARENT -> flows().restoreParent(inQueue(job), value);
-      case STEP -> flows().restoreStep(inQueue(job), value);
+      case PARENT, STEP, FLOW, SENT, DEFERRED, FAILED_STEP ->
+          flows().restore(inQueue(job), attribute, value);
       case ORIGIN -> {
         JobOrigin origin = JobOrigin.parse(value);
         countLetter(job, -1);
-        details(job, details -> details.origin = origin);
+        changeFlow(job, details -> details.origin = origin);
         countLetter(job, 1);
       }
     }
@@ -676,7 +722,7 @@ final class QueueJobs {
       unlink(job);
       isolate(job, isolation);
       readyList(job).precededBy(job);
-      addToHeap(job);
+      enlisted(job);
     } else {
       isolate(job, isolation);
     }
@@ -809,12 +855,6 @@ final class QueueJobs {
   }
 
   private void details(QueueJob job, Consumer<JobDetails> change) {
-    change.accept(beginChange(job));
-    endChange(job);
-  }
-
-  /** Returns the details of a job, which the caller may change until {@link #endChange}. */
-  JobDetails beginChange(QueueJob job) {
     beforeChange(job);
     bytes -= job.bytes();
     JobDetails details = job.details;
@@ -822,11 +862,55 @@ final class QueueJobs {
       details = new JobDetails();
       job.details = details;
     }
-    return details;
+    change.accept(details);
+    bytes += job.bytes();
   }
 
-  void endChange(QueueJob job) {
-    bytes += job.bytes();
+  /** Changes the details by which {@link StartedJobs} and the {@link FlowIndex} order a job. */
+  void changeFlow(QueueJob job, Consumer<JobDetails> change) {
+    boolean isListed = job.state == JobState.READY && !job.isAlone();
+    JobGroup group = isListed ? job.group() : null;
+    JobLine line = group != null && job.waitsForGroup() ? group.lineOf(job) : null;
+    if (line != null) {
+      line.unrank(job);
+    } else if (isListed) {
+      unrank(job);
+    }
+    unindex(job);
+    details(job, change);
+    index(job);
+    if (line != null) {
+      line.rank(job);
+    } else if (isListed) {
+      rank(job);
+    }
+    if (group != null) {
+      groups().reconsider(group);
+    }
+  }
+
+  private void index(QueueJob job) {
+    if (flows != null) {
+      flows.index().add(job);
+    }
+  }
+
+  private void unindex(QueueJob job) {
+    if (flows != null) {
+      flows.index().remove(job);
+    }
+  }
+
+  private void rank(QueueJob job) {
+    if (goesFirst(job) && !job.isSuspect()) {
+      started = StartedJobs.with(started, job);
+    }
+  }
+
+  private void unrank(QueueJob job) {
+    if (started != null) {
+      started = started.without(job);
+    }
   }
 
   /** Stops the timer of a job's expiry. */
@@ -878,6 +962,10 @@ final class QueueJobs {
   }
 
   private void leaveList(QueueJob job) {
+    unrank(job);
+    if (job == passed) {
+      passed = job.before;
+    }
     QueueHeap h = heapFor(job);
     if (h != null && job.state == JobState.READY && !((QueueJob.Prioritized) job).isOut()) {
       h.remove((QueueJob.Prioritized) job);
@@ -905,14 +993,15 @@ final class QueueJobs {
         suspects == null ? ready.before.due : Math.max(ready.before.due, suspects.ready.before.due);
     job.due = Math.max(last + 1, job.due);
     readyList(job).precededBy(job);
-    addToHeap(job);
+    enlisted(job);
   }
 
   private void prepend(QueueJob job) {
     QueueJob oldest = oldestReady();
     job.due = oldest == null ? job.due : oldest.due - 1;
     readyList(job).after.precededBy(job);
-    addToHeap(job);
+    passed = job.flow().number() == 0 ? ready : passed;
+    enlisted(job);
   }
 
   /**
@@ -926,6 +1015,13 @@ final class QueueJobs {
     } else {
       append(job);
     }
+  }
+
+  /** Adds the offer of a group at the place, and with the number, of one that it has withdrawn. */
+  void offerBefore(QueueNode successor, QueueJob job, long number) {
+    job.due = number;
+    successor.precededBy(job);
+    enlisted(job);
   }
 
   private QueueNode readyList(QueueJob job) {
@@ -965,7 +1061,9 @@ final class QueueJobs {
     }
   }
 
-  private void addToHeap(QueueJob job) {
+  /** Notes a job that has joined a list of ready jobs. */
+  private void enlisted(QueueJob job) {
+    rank(job);
     QueueHeap h = heapFor(job);
     if (h != null) {
       h.add((QueueJob.Prioritized) job);
@@ -1043,7 +1141,7 @@ final class QueueJobs {
     }
     (state == JobState.READY ? ready : dead).precededBy(job);
     if (state == JobState.READY) {
-      addToHeap(job);
+      enlisted(job);
     }
   }
 
@@ -1071,7 +1169,12 @@ final class QueueJobs {
     }
     counts[job.state.ordinal()]--;
     countLease(job, false);
-    job.state = state;
+    boolean reindexes = state != job.state || state == JobState.READY; // as a new job is
+    if (reindexes) {
+      unindex(job);
+      job.state = state;
+      index(job);
+    }
     countLease(job, true);
     job.throttled &= state == JobState.DELAYED;
     counts[state.ordinal()]++;

@@ -6,6 +6,8 @@ import io.miniredis.server.value.PinnedValue;
  * The metrics of a queue for monitoring: jobs by state, and counters since its creation.
  *
  * @param oldestMillis how long the first of the waiting jobs could have been taken, or 0
+ * @param gathersWaiting the suspended jobs whose gather waits for memory or for a full queue
+ * @param noWorker the suspended jobs that wait for a queue without a worker
  * @param busySince the tick of the last delivery to a worker that renews its leases and holds some,
  *     or 0
  */
@@ -17,6 +19,8 @@ public record QueueMetrics(
     long delayed,
     long leased,
     long suspended,
+    long gathersWaiting,
+    long noWorker,
     long dead,
     long put,
     long done,
@@ -28,6 +32,7 @@ public record QueueMetrics(
     implements PinnedValue.Metrics {
   static QueueMetrics of(int database, byte[] key, QueueValue queue, long now) {
     QueueStats totals = queue.totals();
+    FlowIndex flows = queue.flowIndex();
     return new QueueMetrics(
         database,
         key,
@@ -36,6 +41,8 @@ public record QueueMetrics(
         queue.count(JobState.DELAYED),
         queue.count(JobState.LEASED),
         queue.count(JobState.SUSPENDED),
+        flows == null ? 0 : flows.deferredGathers(),
+        flows == null ? 0 : flows.withoutWorker(),
         queue.count(JobState.DEAD),
         totals.put(),
         totals.done(),
@@ -61,6 +68,8 @@ public record QueueMetrics(
         delayed + other.delayed,
         leased + other.leased,
         suspended + other.suspended,
+        gathersWaiting + other.gathersWaiting,
+        noWorker + other.noWorker,
         dead + other.dead,
         put + other.put,
         done + other.done,

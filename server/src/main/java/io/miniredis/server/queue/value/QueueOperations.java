@@ -185,7 +185,9 @@ public final class QueueOperations {
           in.call().permissions().require(in.call().arg(1), true, true);
           in.call().permissions().require(Right.PUT_JOBS, origin);
         }
-        if ((name == JobAttribute.PARENT || name == JobAttribute.STEP)
+        if ((name == JobAttribute.PARENT
+                || name == JobAttribute.STEP
+                || name == JobAttribute.DEFERRED)
             && !in.call().permissions().mayAccessPrefix(new Slice(), true)) {
           throw in.error("only a user who may write all keys can set " + name);
         }
@@ -591,9 +593,26 @@ public final class QueueOperations {
   /** A job is suspended until a time. */
   public static final StepOperations.Sleep SLEEP = register(new StepOperations.Sleep());
 
-  /** The sleep of a job is over. */
-  public static final OfJob WAKE =
-      register(new OfJob("WAKE", QueueEvents.READY, Jobs.SLEEPING, QueueValue::retry));
+  /** A job waits for a value. */
+  public static final StepOperations.Await AWAIT = register(new StepOperations.Await());
+
+  /** A job gets a value that it waits for, now or later. */
+  public static final StepOperations.Send SEND = register(new StepOperations.Send());
+
+  /** A job waits for room for its children. */
+  public static final StepOperations.Defer DEFER = register(new StepOperations.Defer());
+
+  /** The sleep of a job is over, its wait has timed out, or there is room for its children. */
+  public static final OfJobAndTime WAKE =
+      register(
+          new OfJobAndTime(
+              "WAKE id at",
+              QueueEvents.READY,
+              Jobs.SUSPENDED,
+              (queue, job, at, now) -> queue.flows().wake(job, at)));
+
+  /** A job forgets a step and the later ones. */
+  public static final StepOperations.Rewind REWIND = register(new StepOperations.Rewind());
 
   /** Jobs become the children of a job in any queue. */
   public static final StepOperations.Adopt ADOPT = register(new StepOperations.Adopt());

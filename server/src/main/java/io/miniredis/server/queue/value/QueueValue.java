@@ -199,7 +199,17 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Whether a job can be taken. */
   public boolean canGet() {
-    return !paused && first() != null && !isThrottled() && !isFull();
+    return isOpen() && first() != null && !isShortOfMemory();
+  }
+
+  /** Whether neither a pause, nor RATE, nor MAXLEASED holds back all deliveries. */
+  public boolean isOpen() {
+    return !paused && !isThrottled() && !isFull();
+  }
+
+  /** Whether memory was too short for any of the ready jobs, when a consumer last asked. */
+  public boolean isShortOfMemory() {
+    return jobs.flows != null && jobs.flows.index().holdsDeliveries();
   }
 
   private boolean isFull() {
@@ -217,6 +227,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       return WaitReason.RATE;
     } else if (isFull()) {
       return WaitReason.LEASE;
+    } else if (first() != null) {
+      return WaitReason.MEMORY;
     }
     return jobs.oldestReady() == null ? WaitReason.GROUP : WaitReason.ISOLATION;
   }
@@ -406,6 +418,19 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return jobs.first();
   }
 
+  /** The oldest ready job that is in no flow, and does not wait for its group; or null. */
+  public @Nullable QueueJob firstOutsideFlows() {
+    return jobs.firstOutsideFlows();
+  }
+
+  /**
+   * The job to deliver out of order so that a ready job gets on: itself, or the one before it in an
+   * ordered group. Null if its group or its isolation holds it back.
+   */
+  public @Nullable QueueJob deliverableFor(QueueJob job) {
+    return jobs.deliverableFor(job);
+  }
+
   /**
    * Sets or clears a temporary mark. Returns false if it was set already. The caller must clear its
    * marks.
@@ -444,6 +469,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /** The steps, parents and children of the jobs. */
   public QueueFlows flows() {
     return jobs.flows();
+  }
+
+  /** The index of the flows; null if no job has ever had a step or a parent. */
+  public @Nullable FlowIndex flowIndex() {
+    return jobs.flows == null ? null : jobs.flows.index();
   }
 
   /** Whether other queues have yet to learn of the end of a parent or a child. */
@@ -527,6 +557,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
         Math.min(
             Math.min(jobs.nextDue(), history.nextDue()), Math.min(nextDeadDue(), nextIdleCheck()));
     next = pauseEnd == 0 ? next : Math.min(next, pauseEnd);
+    next = jobs.flows == null ? next : Math.min(next, jobs.flows.index().nextCheck());
     return rates == null ? next : Math.min(next, rates.nextDue(options));
   }
 
@@ -805,7 +836,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Keeps the facts of a job that is about to leave the queue, as long as RESULTS says. */
   void finish(QueueJob job, JobOutcome outcome, long now) {
-    history.finish(job, outcome, now, now + options.results());
+    history.finish(job, outcome, now, options);
     history.limit(options);
   }
 
@@ -1032,7 +1063,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     cancel(job);
   }
 
-  /** Makes a dead, delayed or sleeping job ready. The deliveries of a dead one are reset. */
+  /** Makes a dead or delayed job ready. The deliveries of a dead one are reset. */
   void retry(QueueJob job, long now) {
     jobs.unlink(job);
     if (job.state == JobState.DEAD) {

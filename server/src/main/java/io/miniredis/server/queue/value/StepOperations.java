@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +17,13 @@ public final class StepOperations {
 
   public static final class Step extends QueueOperation {
     Step() {
-      super("STEP id name value", QueueEvents.STEP);
+      super("STEP id name value at", QueueEvents.STEP);
     }
 
-    public void apply(Call call, QueueValue queue, QueueJob job, Slice name, Slice value) {
+    public void apply(Call call, QueueValue queue, QueueJob job, Slice name, Slice value, long at) {
       check(job, Jobs.HELD);
-      queue.flows().store(job, name, value);
-      begin(call, 1).id(job).text(name).text(value).end();
+      queue.flows().store(job, name, value, at);
+      begin(call, 1).id(job).text(name).text(value).number(at).end();
     }
 
     @Override
@@ -31,7 +32,7 @@ public final class StepOperations {
       Slice name = in.text();
       Slice value = in.text();
       checkStep(in, job, name, JobStep.Type.VALUE);
-      apply(in.call(), in.queue(), job, name, value);
+      apply(in.call(), in.queue(), job, name, value, in.time());
     }
   }
 
@@ -43,7 +44,7 @@ public final class StepOperations {
     public void apply(
         Call call, QueueValue queue, QueueJob job, Slice name, long millis, long until) {
       prepare(call, queue, job, Jobs.HELD);
-      queue.flows().sleep(job, name, millis, until, now(call));
+      queue.flows().sleep(job, name, millis, until, call.monotonicMillis());
       begin(call, 1).id(job).text(name).number(millis).number(until).end();
     }
 
@@ -58,26 +59,120 @@ public final class StepOperations {
     }
   }
 
-  public static final class Adopt extends QueueOperation {
-    Adopt() {
-      super("ADOPT parent-queue parent-id token children", QueueEvents.STEP);
+  public static final class Await extends QueueOperation {
+    Await() {
+      super("AWAIT id name at until", QueueEvents.SUSPEND);
     }
 
-    public void apply(Call call, QueueValue queue, JobParent parent, long[] ids) {
-      Slice id = new Slice();
-      for (int i = 0; i < ids.length; i++) {
-        if (ids[i] != 0) {
-          queue.flows().adopt(Objects.requireNonNull(queue.find(id.number(ids[i]))), parent, i);
-        }
-      }
-      OperationWriter out = begin(call, 1).text(Slice.of(parent.queue()));
-      out.text(Slice.of(parent.id())).number(parent.token()).text(pack(ids)).end();
+    public void apply(Call call, QueueValue queue, QueueJob job, Slice name, long at, long until) {
+      prepare(call, queue, job, Jobs.HELD);
+      queue.flows().await(job, name, at, until, call.monotonicMillis());
+      begin(call, 1).id(job).text(name).number(at).number(until).end();
     }
 
     @Override
     void replay(OperationReader in) {
-      JobParent parent = new JobParent(in.text(), in.text(), in.number());
-      long[] ids = unpack(in);
+      QueueJob job = in.job(Jobs.HELD);
+      Slice name = in.text();
+      checkStep(in, job, name, JobStep.Type.AWAIT);
+      apply(in.call(), in.queue(), job, name, in.time(), in.time());
+    }
+  }
+
+  public static final class Send extends QueueOperation {
+    Send() {
+      super("SEND id name value at", QueueEvents.STEP);
+    }
+
+    public void apply(Call call, QueueValue queue, QueueJob job, Slice name, Slice value, long at) {
+      queue.flows().send(job, name, value, at);
+      begin(call, 1).id(job).text(name).text(value).number(at).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.ANY);
+      Slice name = in.text();
+      JobStep step = job.flow().step(name);
+      if (step != null && (step != job.flow().last() || !job.flow().waitsIn(JobStep.Type.AWAIT))) {
+        throw in.error("the job does not wait for this value");
+      }
+      apply(in.call(), in.queue(), job, name, in.text(), in.time());
+    }
+  }
+
+  public static final class Defer extends QueueOperation {
+    Defer() {
+      super("DEFER id gather", QueueEvents.SUSPEND);
+    }
+
+    /** The job is held, or waits for room already. */
+    public void apply(Call call, QueueValue queue, QueueJob job, DeferredGather gather) {
+      prepare(call, queue, job, job.isHeld() ? Jobs.HELD : Jobs.SUSPENDED);
+      queue.flows().defer(job, gather, call.monotonicMillis());
+      begin(call, 1).id(job).text(gather.pack()).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.ANY);
+      DeferredGather gather = in.packed(text -> JobStep.parse(text, DeferredGather::unpack));
+      checkStep(in, job, gather.name(), JobStep.Type.GATHER);
+      if (!job.isHeld() && job.state() != JobState.SUSPENDED) {
+        throw in.error("the job is neither leased nor suspended");
+      }
+      Slice fullQueue = gather.fullQueue();
+      if (fullQueue != null) {
+        in.call().permissions().require(fullQueue, true, true);
+      }
+      apply(in.call(), in.queue(), job, gather);
+    }
+  }
+
+  public static final class Rewind extends QueueOperation {
+    Rewind() {
+      super("REWIND id name", QueueEvents.STEP);
+    }
+
+    public void apply(Call call, QueueValue queue, QueueJob job, JobStep from) {
+      queue.flows().rewind(job, from);
+      begin(call, 1).id(job).text(Slice.of(from.name())).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.ANY);
+      JobStep from = job.flow().step(in.word());
+      if (from == null || job.state() == JobState.SUSPENDED || job.state() == JobState.LEASED) {
+        throw in.error("the job cannot return to this step");
+      }
+      apply(in.call(), in.queue(), job, from);
+    }
+  }
+
+  public static final class Adopt extends QueueOperation {
+    Adopt() {
+      super("ADOPT parent children", QueueEvents.STEP);
+    }
+
+    /** Adopts consecutive children of a gather, from the index {@code first} on. */
+    public void apply(Call call, QueueValue queue, JobParent parent, int first, long[] ids) {
+      Slice id = new Slice();
+      for (int i = 0; i < ids.length; i++) {
+        if (ids[i] != 0) {
+          queue
+              .flows()
+              .adopt(Objects.requireNonNull(queue.find(id.number(ids[i]))), parent, first + i);
+        }
+      }
+      begin(call, 1).text(parent.pack(first)).text(pack(ids)).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      Map.Entry<Integer, JobParent> first = in.packed(JobParent::unpack);
+      JobParent parent = first.getValue();
+      long[] ids = unpack(in, JobChildren.MAX_COUNT - first.getKey());
       in.call().permissions().require(Slice.of(parent.queue()), false, true);
       in.call().permissions().require(in.call().arg(1), true, true);
       Slice text = new Slice();
@@ -86,46 +181,45 @@ public final class StepOperations {
           throw in.error("there is no job " + id);
         }
       }
-      apply(in.call(), in.queue(), parent, ids);
+      apply(in.call(), in.queue(), parent, first.getKey(), ids);
     }
   }
 
   public static final class Gather extends QueueOperation {
     Gather() {
-      super("GATHER id name queue token children check", QueueEvents.SUSPEND);
+      super("GATHER id name children started deadline at", QueueEvents.SUSPEND);
     }
 
+    /**
+     * Stores the step. Children that are done get their results from the gather that it repeats.
+     *
+     * @param started as in a {@link JobStep}, like {@code deadline}
+     */
     public void apply(
         Call call,
         QueueValue queue,
         QueueJob job,
         Slice name,
-        Slice into,
-        long token,
-        long[] ids,
-        long check) {
+        JobChildren children,
+        long started,
+        long deadline,
+        long at) {
       prepare(call, queue, job, Jobs.HELD);
-      queue.flows().gather(job, name, into, token, ids, check, now(call));
-      OperationWriter out = begin(call, 1).id(job).text(name).text(into);
-      out.number(token).text(pack(ids)).number(check).end();
+      Slice packed = children.pack();
+      JobStep step = new JobStep(name, JobStep.Type.GATHER, started, deadline, children);
+      queue.flows().gather(job, step, at, call.monotonicMillis());
+      OperationWriter out = begin(call, 1).id(job).text(name).text(packed);
+      out.number(started).number(deadline).number(at).end();
     }
 
     @Override
     void replay(OperationReader in) {
       QueueJob job = in.job(Jobs.HELD);
       Slice name = in.text();
-      Slice queue = in.text();
-      long token = in.number();
-      long[] ids = unpack(in);
-      long check = in.time();
+      JobChildren children = in.packed(text -> JobStep.parse(text, JobChildren::unpack));
       checkStep(in, job, name, JobStep.Type.GATHER);
-      JobStep step = job.flow().step(name);
-      JobChildren open = job.flow().open();
-      if (step != null && (step.children() != open || open == null || open.count() != ids.length)) {
-        throw in.error("the step has other children");
-      }
-      in.call().permissions().require(queue, true, true);
-      apply(in.call(), in.queue(), job, name, queue, token, ids, check);
+      children.queues().forEach(key -> in.call().permissions().require(Slice.of(key), true, true));
+      apply(in.call(), in.queue(), job, name, children, in.number(), in.number(), in.time());
     }
   }
 
@@ -133,7 +227,7 @@ public final class StepOperations {
     private static final ChildOutcome[] OUTCOMES = ChildOutcome.values();
 
     Child() {
-      super("CHILD id index outcome [value]", QueueEvents.STEP);
+      super("CHILD id index outcome at [value]", QueueEvents.STEP);
     }
 
     /** Returns whether the parent has become ready. */
@@ -143,10 +237,10 @@ public final class StepOperations {
         QueueJob parent,
         int index,
         ChildOutcome outcome,
+        long at,
         byte @Nullable [] value) {
-      boolean wakes =
-          queue.flows().settle(parent, index, outcome, value, loggedNow(call, 1, queue));
-      OperationWriter out = begin(call, 1).id(parent).number(index).constant(outcome);
+      boolean wakes = queue.flows().settle(parent, index, outcome, value, at);
+      OperationWriter out = begin(call, 1).id(parent).number(index).constant(outcome).number(at);
       (value == null ? out : out.text(Slice.of(value))).end();
       return wakes;
     }
@@ -156,14 +250,15 @@ public final class StepOperations {
       QueueJob parent = in.job(Jobs.ANY);
       int index = (int) in.number(0, JobChildren.MAX_COUNT);
       ChildOutcome outcome = in.constant(OUTCOMES);
+      long at = in.time();
       byte[] value = in.hasNext() ? in.word().toBytes() : null;
       JobChildren open = parent.flow().open();
       if (open == null
           || index >= open.count()
-          || (outcome == ChildOutcome.UNFINISHED && parent.state() != JobState.SUSPENDED)) {
+          || (outcome == ChildOutcome.UNFINISHED && !parent.flow().awaitsChildren())) {
         throw in.error("the job does not wait for such a child");
       }
-      apply(in.call(), in.queue(), parent, index, outcome, value);
+      apply(in.call(), in.queue(), parent, index, outcome, at, value);
     }
   }
 
@@ -185,9 +280,11 @@ public final class StepOperations {
 
   private static void checkStep(OperationReader in, QueueJob job, Slice name, JobStep.Type type) {
     JobStep step = job.flow().step(name);
-    if (job.flow().awaitsChildren()
+    boolean waits = type != JobStep.Type.VALUE;
+    if (job.flow().isWaiting()
+        || (waits && step != null && step != job.flow().last())
         || (step != null && step.type() != type)
-        || (type != JobStep.Type.VALUE && job.successor() != null)) {
+        || (waits && job.successor() != null)) {
       throw in.error("the job cannot have this step");
     }
   }
@@ -198,8 +295,8 @@ public final class StepOperations {
     return Slice.of(out.array());
   }
 
-  private static long[] unpack(OperationReader in) {
-    Slice packed = in.text(0, Long.BYTES * JobChildren.MAX_COUNT);
+  private static long[] unpack(OperationReader in, int maxCount) {
+    Slice packed = in.text(0, Long.BYTES * maxCount);
     if (packed.length() % Long.BYTES != 0) {
       throw in.invalid("must be 64-bit numbers");
     }

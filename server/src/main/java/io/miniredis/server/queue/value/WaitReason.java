@@ -14,14 +14,16 @@ public enum WaitReason {
   LEASE,
   /** The job that has the turn in an ordered group is delayed. */
   RETRY,
-  /** A job of an ordered group sleeps, or waits for its children. */
+  /** A job of an ordered group is suspended. */
   SUSPENSION,
   /** It has reached RATE or GROUPRATE. */
   RATE,
   /** The next job of the queue has lost a lease, and waits for other such jobs. */
   ISOLATION,
   /** All ready jobs of the queue wait for their groups. */
-  GROUP;
+  GROUP,
+  /** Memory is short, and the ready jobs wait for older flows to end. */
+  MEMORY;
 
   /** The reasons of a job group: all before those of a whole queue. */
   public static Set<WaitReason> ofGroups() {

@@ -73,7 +73,8 @@ class QueueStepsTest extends QueueTestBase {
     reload();
 
     assertThat(send("Q.STEPS q p"))
-        .isEqualTo("[[name cursor type value value 2] [name plan type value value a]]");
+        .matches(
+            "\\[\\[name cursor type value [^]]* value 2] \\[name plan type value [^]]* value a]]");
     assertThat(send("Q.STEP q p plan late" + held)).startsWith("-NOTLEASED");
     assertThat(send("Q.STEPS q p" + held)).startsWith("-NOTLEASED");
     assertThat(send("Q.STEPS q other")).isEqualTo("nil");
@@ -84,17 +85,17 @@ class QueueStepsTest extends QueueTestBase {
     assertThat(gather("c VALUES 3 a b c")).isEqualTo("+suspended");
     assertThat(send("Q.JOB c 2")).contains("headers [trace t1] parent-queue q parent-id p");
     TestClient worker = waiter("Q.GET q");
-    List<MatchResult> children = take("c");
+    take("c");
     sendAll("Q.DONE c 3 RESULT C; Q.DONE c 1 RESULT A");
     assertThat(send("Q.JOB q p"))
         .contains("state suspended", "deliveries :0", "due-in :-1", "last-step parts")
         .contains("children :3 children-unfinished :1 children-failed :0");
     assertThat(send("Q.INFO q")).contains("suspended :1 unfinished :1");
 
-    send("Q.GET c DONE 2 " + children.get(1).group(2) + " NOWAIT");
+    send("Q.DONE c 2");
 
     held = " DELIVERY " + DELIVERY.matcher(worker.read()).results().toList().get(0).group(2);
-    assertThat(children()).isEqualTo("[[1 done A] [2 done nil] [3 done C]]");
+    assertThat(children()).isEqualTo("[[1 done A c] [2 done nil c] [3 done C c]]");
     assertThat(gather("c VALUES 3 a b c")).as("a repetition").isEqualTo("+leased");
     assertThat(send("Q.LEN c")).isEqualTo(":0");
   }
@@ -136,7 +137,7 @@ class QueueStepsTest extends QueueTestBase {
     }
 
     assertThat(state("q", "p")).isEqualTo("ready");
-    assertThat(children()).isEqualTo("[[1 " + outcome + "]]");
+    assertThat(children()).isEqualTo("[[1 " + outcome + " c]]");
   }
 
   @Test
@@ -189,7 +190,7 @@ class QueueStepsTest extends QueueTestBase {
     assertThat(gather("c VALUES 4 a b c d")).isEqualTo("+suspended");
 
     assertThat(children())
-        .isEqualTo("[[1 done A] [2 unfinished nil] [5 unfinished nil] [4 done D]]");
+        .isEqualTo("[[1 done A c] [2 unfinished nil c] [5 unfinished nil c] [4 done D c]]");
     assertThat(send("Q.STEPS c 2")).contains("value kept");
     assertThat(send("Q.LEN letters")).isEqualTo(":4");
     assertThat(take("c")).hasSize(2);
@@ -213,7 +214,7 @@ class QueueStepsTest extends QueueTestBase {
     retryAfterAFailedChild();
 
     assertThat(gather("c VALUES 1 a")).isEqualTo("+suspended");
-    assertThat(children()).isEqualTo("[[2 unfinished nil]]");
+    assertThat(children()).isEqualTo("[[2 unfinished nil c]]");
     assertThat(take("c")).hasSize(1);
     assertThat(state("letters", "1")).isEqualTo("suspended");
   }
@@ -229,7 +230,7 @@ class QueueStepsTest extends QueueTestBase {
     assertThat(send("Q.STEPS q p")).startsWith("[[name added ").endsWith("retries :1]]");
     assertThat(gather("c VALUES 1 a")).isEqualTo("+suspended");
     sendAll("Q.GET c; Q.DONE c 1 RESULT A");
-    assertThat(children()).isEqualTo("[[1 done A]]");
+    assertThat(children()).isEqualTo("[[1 done A c]]");
   }
 
   /** Otherwise a worker would ask for the repetition at every delivery, without end. */
@@ -254,7 +255,7 @@ class QueueStepsTest extends QueueTestBase {
     takeParent();
 
     assertThat(gather("c VALUES 1 a")).isEqualTo("+leased");
-    assertThat(children()).isEqualTo("[[1 dead nil]]");
+    assertThat(children()).isEqualTo("[[1 dead nil c]]");
   }
 
   @ParameterizedTest
@@ -281,7 +282,7 @@ class QueueStepsTest extends QueueTestBase {
           return (send("Q.LEN c") + send("Q.LEN g")).equals(":1:0");
         });
     assertThat(state("g", "2")).isEqualTo("cancelled");
-    assertThat(send("Q.STEPS q p")).isIn("nil", "[]");
+    assertThat(send("Q.STEPS q p")).matches("nil|\\[]|.* outcome cancelled .*");
   }
 
   @Test
@@ -292,7 +293,7 @@ class QueueStepsTest extends QueueTestBase {
 
     assertThat(state("c", "1")).isEqualTo("ready");
     assertThat(state("q", "p")).isEqualTo("suspended");
-    assertThat(send("Q.STEPS two p parts 0 1")).isEqualTo("[[1 lost nil]]");
+    assertThat(send("Q.STEPS two p parts 0 1")).isEqualTo("[[1 lost nil c]]");
   }
 
   @Test
@@ -317,7 +318,10 @@ class QueueStepsTest extends QueueTestBase {
     takeParent();
 
     assertThat(send("Q.SLEEP q p rest 86400000" + held)).isEqualTo("+leased");
-    assertThat(send("Q.STEPS q p")).isEqualTo("[[name rest type sleep duration :86400000]]");
+    assertThat(send("Q.STEPS q p"))
+        .isEqualTo(
+            "[[name rest type sleep outcome done started :1700000000000"
+                + " ended :1700086400000 duration :86400000]]");
     sendAll("Q.SLEEP q p again 5000" + held);
     assertThat(send("Q.RETRY q p")).as("wakes it").isEqualTo(":1");
   }
@@ -358,7 +362,7 @@ class QueueStepsTest extends QueueTestBase {
     gather("c VALUES 2 a b");
     sendAll("Q.GET c COUNT 2; Q.DONE c 1 RESULT " + half + "; Q.DONE c 2 RESULT B");
 
-    assertThat(children()).contains("[1 dead 'with its result, the steps", "[2 done B]");
+    assertThat(children()).contains("[1 dead 'with its result, the steps", "[2 done B c]");
   }
 
   @Test
@@ -370,12 +374,17 @@ class QueueStepsTest extends QueueTestBase {
     assertThat(gather("c VALUES 2 a b")).isEqualTo("+suspended");
 
     send("CONFIG SET maxmemory " + used * 85 / 100);
-    sendAll("Q.GET c COUNT 2; Q.DONE c 1 RESULT small; Q.DONE c 2 RESULT " + "x".repeat(5000));
+    sendAll("Q.GET c COUNT 2; Q.DONE c 1 RESULT small");
+    assertThat(send("Q.DONE c 2 RESULT " + "x".repeat(5000))).startsWith("-OOM");
+    assertThat(state("c", "2")).as("its worker can repeat the store").isEqualTo("leased");
+    sendAll("Q.DONE c 2 RESULT small");
     takeParent();
 
-    assertThat(children()).contains("[1 done small]", "[2 dead 'the server had no memory left");
-    assertThat(send("Q.GATHER q p more" + held + " INTO c VALUES 1 a")).startsWith("-OOM");
-    assertThat(state("q", "p")).isEqualTo("leased");
+    assertThat(gather("c VALUES 2 a b")).as("a replay needs no memory").isEqualTo("+leased");
+    assertThat(send("Q.GATHER q p more" + held + " INTO c VALUES 1 a")).isEqualTo("+suspended");
+    assertThat(send("Q.JOB q p")).contains("deliveries :0", "waits-for memory waits-in more");
+    sendAll("DEL ballast");
+    passUntilReady(100, "q");
   }
 
   @Test
@@ -389,6 +398,6 @@ class QueueStepsTest extends QueueTestBase {
     sendAll("AUTH parent x");
     assertThat(send("COPY q copy")).startsWith("-NOPERM");
     sendAll("AUTH child x; Q.GET c; Q.DONE c 1 RESULT A; AUTH parent x");
-    assertThat(children()).isEqualTo("[[1 done A]]");
+    assertThat(children()).isEqualTo("[[1 done A c]]");
   }
 }

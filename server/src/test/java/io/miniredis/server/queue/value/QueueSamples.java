@@ -1,6 +1,10 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.bytes.Slice;
+import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 
 /** Random queues for tests. */
@@ -75,7 +79,14 @@ public final class QueueSamples {
       queue.history().token(Slice.of("token" + name), Slice.of("receipt"), now + 500);
     }
     if (name.endsWith("5") && id == null) {
-      queue.flows().adopt(job, new JobParent(Slice.of("parents"), Slice.of("p"), 7), 1);
+      Slice parents = Slice.of("parents");
+      queue
+          .flows()
+          .adopt(
+              job,
+              new JobParent(
+                  parents, Slice.of("p"), 7, parents, 9, Slice.of("g"), 2, random.nextBoolean()),
+              1);
     }
     if (name.endsWith("3")) {
       queue.attribute(job, JobAttribute.HEADERS, Slice.of("\0\1a\0\1b"));
@@ -90,7 +101,8 @@ public final class QueueSamples {
     Slice id = Slice.of(job.id(new Slice()).toBytes());
     queue.deliver(job, queue.consumer(Slice.of("c" + random.nextInt(3)), now), now);
     queue.lease(job, queue.nextDelivery(now), now + 1 + random.nextInt(9999), now);
-    switch (random.nextInt(14)) {
+    MonotonicMillis ticks = new MonotonicMillis(Clock.of(() -> Instant.ofEpochMilli(now)));
+    switch (random.nextInt(17)) {
       case 0 -> {
         queue.finish(job, JobOutcome.DONE, now);
         queue.done(job, null);
@@ -111,19 +123,39 @@ public final class QueueSamples {
         queue.fail(job, true);
         queue.delay(job, 0, now);
       }
-      case 10 -> queue.flows().store(job, Slice.of("step"), Slice.of("value"));
-      case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, now);
-      case 12 -> gather(queue, job, random, now);
+      case 10 -> queue.flows().store(job, Slice.of("step"), Slice.of("value"), now);
+      case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, ticks);
+      case 12 -> gather(queue, job, random, ticks);
+      case 13 -> queue.flows().await(job, Slice.of("answer"), now, now + 70, ticks);
+      case 14 -> queue.flows().send(job, Slice.of("early"), Slice.of("yes"), now);
+      case 15 ->
+          queue
+              .flows()
+              .defer(
+                  job,
+                  new DeferredGather(Slice.of("all"), Slice.of("full"), 2, 5, 900, 0, 80),
+                  ticks);
       default -> {}
     }
   }
 
   /** Lets a job gather two children, of which one ends. It may be cancelled, leaving an orphan. */
-  private static void gather(QueueValue queue, QueueJob job, Random random, long now) {
-    long[] ids = {1, 2};
+  private static void gather(QueueValue queue, QueueJob job, Random random, MonotonicMillis ticks) {
+    long now = ticks.now();
+    List<byte[]> queues = List.of(new byte[] {'a'}, new byte[] {'b'});
+    JobChildren children =
+        new JobChildren(
+            queues,
+            new short[] {0, 1},
+            new long[] {1, 2},
+            i -> ChildOutcome.UNFINISHED,
+            job.delivery(),
+            3,
+            400);
     queue
         .flows()
-        .gather(job, Slice.of("all"), Slice.of("children"), job.delivery(), ids, now + 80, now);
+        .gather(
+            job, new JobStep(Slice.of("all"), JobStep.Type.GATHER, 0, 80, children), now, ticks);
     queue.flows().settle(job, 1, ChildOutcome.DONE, new byte[] {4, 2}, now);
     if (random.nextInt(3) == 0) {
       queue.cancel(job);

@@ -1,0 +1,331 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.DeferredGather;
+import io.miniredis.server.queue.value.FlowIndex;
+import io.miniredis.server.queue.value.JobFlow;
+import io.miniredis.server.queue.value.JobParent;
+import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueEvents;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
+import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which flows may grow, so that any backlog of them drains.
+ *
+ * <p>A flow needs memory until it ends, and nobody knows beforehand how much: its children are
+ * small, and their results may be large. If all flows grew side by side, they would fill the server
+ * before one ends. So the flows of a queue are held back once they hold a third of the memory that
+ * other data leaves, unless plenty is left anyway. This is the dynamic threshold of Choudhury and
+ * Hahne (1998) for the shared buffer of a switch. It needs no setting and no state across queues,
+ * and the flows of one queue, even if they are stuck, always leave room for those of another.
+ *
+ * <p>As the memory shrinks, one {@link Stage} after the other stops, first those that are furthest
+ * from a flow's end. The oldest flow is exempt from all of them, so it ends, frees its memory, and
+ * makes the next one the oldest. {@link FlowIndex#takeTurn} covers the case that it is stuck.
+ *
+ * <p>Only the leader decides. A delivery that is held back changes nothing, and a gather that waits
+ * is an operation.
+ */
+final class FlowAdmission {
+  /** What a flow is about to do, with the eighths of the threshold that must be free for it. */
+  private enum Stage {
+    /** The delivery of a job that may begin a flow, or has slept. */
+    BEGIN(8),
+    GATHER(7),
+    /** The delivery of a child, which will have a result. */
+    CHILD(5),
+    /** The delivery of a parent that has woken, and will probably end. */
+    RESUME(4),
+    /**
+     * A step or a result whose work is done. Only work that was delivered earlier gets this far.
+     */
+    STORE(2);
+
+    private final int eighths;
+
+    Stage(int eighths) {
+      this.eighths = eighths;
+    }
+  }
+
+  /** A value of this length needs less memory than the end of its job frees. */
+  static final int FREE_LENGTH = 128;
+
+  private static final long MIN_PLENTY = 4L * JobFlow.MAX_SIZE;
+  private static final int MAX_PASSED_OVER = 64; // jobs of one line, in the search for a delivery
+  private static final int MAX_WOKEN = 100; // of one line, in one check
+
+  private static final CommandError NO_MEMORY =
+      CommandError.of(
+          "OOM there is no memory for this value until older flows have ended or other data is"
+              + " deleted: keep the lease, and send it again");
+
+  private FlowAdmission() {}
+
+  // ---- memory
+
+  /** The free memory from which on no flow is held back. */
+  private static long plenty(Call call) {
+    return Math.max(MIN_PLENTY, call.memory().limit() / 3);
+  }
+
+  /** Whether the flow of a job may go on to a stage that takes some bytes. */
+  private static boolean admits(
+      Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
+    long free = call.memory().available() - bytes;
+    if (bytes > 0 && (free < 0 || !call.memory().hasReserveLeft())) {
+      return false;
+    }
+    FlowIndex flows = free >= plenty(call) ? null : flowsOfRoot(call, queue, job);
+    JobParent parent = job.flow().parent();
+    QueueJob root = flows == null || parent == null ? job : flows.root(job.flow().number());
+    if (flows == null || root == null) {
+      return true;
+    }
+    QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
+    long held = bytes + flows.heldBytes() + heldBeside(flows, queue);
+    held += above == queue ? 0 : heldBeside(flows, above);
+    long eighth = Math.min(plenty(call), 2 * held) / 8;
+    boolean admits =
+        free >= stage.eighths * eighth
+            || flows.takeTurn(
+                root, call.monotonicMillis().now(), free >= Stage.RESUME.eighths * eighth);
+    if (admits && stage == Stage.STORE) {
+      flows.progressed(root);
+    }
+    return admits;
+  }
+
+  private static @Nullable FlowIndex flowsOfRoot(Call call, QueueValue queue, QueueJob job) {
+    JobParent parent = job.flow().parent();
+    QueueValue root = parent == null ? queue : Flows.linked(call, parent.root());
+    return root == null ? null : root.flowIndex();
+  }
+
+  private static long heldBeside(FlowIndex counted, @Nullable QueueValue queue) {
+    FlowIndex flows = queue == null ? null : queue.flowIndex();
+    return flows == null || flows == counted ? 0 : flows.heldBytes();
+  }
+
+  /** Why a job can never hold some bytes more, even if all other data goes; null if it can. */
+  static @Nullable String neverFits(Call call, QueueJob job, long bytes) {
+    long limit = call.memory().limit();
+    return job.flow().size() + bytes > limit - limit / 8 && bytes > call.memory().available()
+        ? "the flow does not fit into the server's memory of "
+            + limit
+            + " bytes: raise maxmemory or the heap, or store large values elsewhere"
+        : null;
+  }
+
+  /** Throws the error for {@link #neverFits}. */
+  static void checkFits(Call call, QueueJob job, long bytes) {
+    String problem = neverFits(call, job, bytes);
+    if (problem != null) {
+      throw CommandError.of("ERR " + problem);
+    }
+  }
+
+  /** Throws OOM if the flow of a job cannot grow by a step or a result for now. */
+  static void admitStore(Call call, QueueValue queue, QueueJob job, long bytes) {
+    if (bytes > FREE_LENGTH && !admits(call, queue, job, Stage.STORE, bytes)) {
+      throw NO_MEMORY;
+    }
+  }
+
+  // ---- deliveries
+
+  /** Whether the jobs of a queue may be delivered in their order, without asking {@link #next}. */
+  static boolean isUnlimited(Call call, QueueValue queue) {
+    FlowIndex flows = queue.flowIndex();
+    return flows == null
+        || flows.isIdle()
+        || (!queue.isShortOfMemory() && call.memory().available() >= plenty(call));
+  }
+
+  /**
+   * The next job to deliver from the queue at an argument, or null: the first one, or while memory
+   * is short, one that may go on.
+   */
+  static @Nullable QueueJob next(Call call, int key, QueueValue queue) {
+    QueueJob first = queue.first();
+    FlowIndex flows = queue.flowIndex();
+    if (flows == null || isUnlimited(call, queue)) {
+      return first;
+    }
+    QueueJob next =
+        first == null || mayDeliver(call, queue, first) ? first : outOfOrder(call, queue, flows);
+    if (next == null && first != null) {
+      flows.holdDeliveries();
+      call.resized(key); // sets the timer
+    } else {
+      flows.resumeDeliveries();
+    }
+    return next;
+  }
+
+  private static boolean mayDeliver(Call call, QueueValue queue, QueueJob job) {
+    JobFlow flow = job.flow();
+    Stage fresh = flow.parent() == null ? Stage.BEGIN : Stage.CHILD;
+    boolean hasWoken = flow.open() != null || flow.deferred() != null;
+    return job.origin() != null || admits(call, queue, job, hasWoken ? Stage.RESUME : fresh, 0);
+  }
+
+  private static @Nullable QueueJob outOfOrder(Call call, QueueValue queue, FlowIndex flows) {
+    for (FlowIndex.Line line : flows.readyLines()) {
+      QueueJob job = firstAdmitted(call, queue, line.from(0));
+      job = job != null ? job : firstAdmitted(call, queue, fromTurn(call, queue, line));
+      if (job != null) {
+        return job;
+      }
+    }
+    QueueJob plain = queue.firstOutsideFlows();
+    return plain != null && mayDeliver(call, queue, plain) ? plain : null;
+  }
+
+  private static @Nullable QueueJob firstAdmitted(
+      Call call, QueueValue queue, Collection<QueueJob> ready) {
+    Iterator<QueueJob> jobs = ready.iterator();
+    for (int i = 0; i < MAX_PASSED_OVER && jobs.hasNext(); i++) {
+      QueueJob wanted = jobs.next();
+      QueueJob job = queue.deliverableFor(wanted);
+      if (job != null) {
+        return mayDeliver(call, queue, wanted) ? job : null;
+      }
+    }
+    return null;
+  }
+
+  /** The jobs of a line from the flow on that has the turn. */
+  private static Collection<QueueJob> fromTurn(Call call, QueueValue queue, FlowIndex.Line line) {
+    QueueJob any = line.first();
+    FlowIndex flows = any == null ? null : flowsOfRoot(call, queue, any);
+    return flows == null || flows.turn() == 0 ? List.of() : line.from(flows.turn());
+  }
+
+  // ---- gathers
+
+  /** Whether there is memory for the children of a job. */
+  static boolean admitsChildren(Call call, QueueValue queue, QueueJob job, long bytes) {
+    return admits(call, queue, job, Stage.GATHER, bytes);
+  }
+
+  /**
+   * Whether a gather must wait for the MAXSIZE of a queue. Any free place admits all its children,
+   * so that a large gather neither starves nor is refused. It also goes on if the queue may be
+   * waiting for this flow, or if producers have taken every place that became free.
+   *
+   * @param isShared whether the queue also has the parent or its root: flows that have not begun
+   *     then do not count
+   * @param planned children of other gathers that are about to be put
+   * @param delivered the deliveries of that queue before the wait
+   */
+  static boolean isFull(
+      @Nullable QueueValue target, boolean isShared, long planned, long delivered) {
+    if (target == null
+        || target.fits(planned + 1)
+        || target.isShutDown()
+        || target.isShortOfMemory()) {
+      return false;
+    }
+    FlowIndex flows = target.flowIndex();
+    long children = planned + (flows == null ? 0 : flows.waitingChildren());
+    boolean isBlocked = planned == 0 && target.first() == null && target.count(JobState.READY) > 0;
+    if (isShared) {
+      return children >= target.options().maxSize() && !isBlocked;
+    }
+    if (isBlocked && target.count(JobState.LEASED) == 0 && target.count(JobState.SUSPENDED) > 0) {
+      return false;
+    }
+    return children > 0 || target.totals().delivered() == delivered;
+  }
+
+  /** Whether a key is that of the queue at argument 1, or of the root of one of its jobs. */
+  static boolean isShared(Call call, QueueJob job, Slice key) {
+    JobParent parent = job.flow().parent();
+    return key.contentEquals(call.arg(1)) || (parent != null && key.contentEquals(parent.root()));
+  }
+
+  /**
+   * Wakes the jobs of the queue at argument 1 whose gather has room now, if a check is due. Returns
+   * whether deliveries that were held back can go on.
+   */
+  static boolean check(Call call, QueueValue queue, long now) {
+    FlowIndex flows = queue.flowIndex();
+    if (flows == null || flows.nextCheck() > now) {
+      return false;
+    }
+    for (FlowIndex.Line line : flows.gatherLines()) {
+      if (!line.awaitsWoken(now)) {
+        wake(call, queue, line, now);
+      }
+    }
+    flows.checked(call.monotonicMillis());
+    return queue.isShortOfMemory() && next(call, 1, queue) != null;
+  }
+
+  /**
+   * Wakes as many jobs of a line as fit. Their gathers ask again, so nothing is promised to them.
+   */
+  private static void wake(Call call, QueueValue queue, FlowIndex.Line line, long now) {
+    long bytes = 0;
+    long planned = 0;
+    for (int i = 0; i < MAX_WOKEN; i++) {
+      QueueJob job = line.first();
+      if (job == null) {
+        return;
+      }
+      DeferredGather gather = Objects.requireNonNull(job.flow().deferred());
+      Slice key = gather.fullQueue();
+      if (admitsChildren(call, queue, job, bytes + gather.childrenBytes())) {
+        if (key != null
+            && isFull(
+                Flows.linked(call, key.toBytes()),
+                isShared(call, job, key),
+                planned,
+                gather.delivered())) {
+          return;
+        }
+        line.wakes(job, now);
+        Flows.wake(call, queue, job);
+        bytes += gather.childrenBytes();
+        planned += gather.count();
+      } else if (bytes > 0) {
+        return;
+      } else if (key != null) {
+        QueueOperations.DEFER.apply(call, queue, job, gather.forMemory());
+        call.changed(1, QueueEvents.SUSPEND);
+      } else {
+        wakeInTurn(call, queue, line, now);
+        return;
+      }
+    }
+  }
+
+  /**
+   * Wakes the job whose flow has the turn, or else the next one, which may be smaller than the
+   * first.
+   */
+  private static void wakeInTurn(Call call, QueueValue queue, FlowIndex.Line line, long now) {
+    long first = Objects.requireNonNull(line.first()).flow().number();
+    for (Collection<QueueJob> jobs : List.of(fromTurn(call, queue, line), line.from(first + 1))) {
+      QueueJob job = jobs.isEmpty() ? null : jobs.iterator().next();
+      DeferredGather gather = job == null ? null : job.flow().deferred();
+      if (job != null
+          && gather != null
+          && admitsChildren(call, queue, job, gather.childrenBytes())) {
+        line.wakes(job, now);
+        Flows.wake(call, queue, job);
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,321 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader needs to know of a queue's flows to decide which of them may grow: their ages,
+ * the memory that they hold, their ready jobs, and the gathers that wait for room. It follows from
+ * the jobs, or only tells when to decide, so it is neither saved nor logged.
+ */
+public final class FlowIndex {
+  /** The time without progress after which a flow no longer keeps others waiting. */
+  private static final long PATIENCE_MILLIS = 5000;
+
+  /** The time in which a job that was woken or refused is expected to ask again. */
+  private static final long RETURN_MILLIS = 1000;
+
+  private static final long MAX_CHECK_MILLIS = 256;
+
+  private static final Comparator<Ticket> ORDER =
+      Comparator.comparingLong(Ticket::priority)
+          .thenComparingLong(Ticket::round)
+          .thenComparingLong(Ticket::flow)
+          .thenComparingLong(Ticket::serial);
+
+  /**
+   * A place in a line. Only a wait for MAXSIZE has a priority, and rounds in which groups take
+   * turns.
+   */
+  record Ticket(Line line, long priority, long round, long flow, long serial) {}
+
+  /**
+   * Jobs that wait for the same thing: for memory by the same root queue, or for the same full
+   * queue.
+   */
+  public static final class Line {
+    private final Map<Long, Line> owner;
+    private final long key;
+    private final TreeMap<Ticket, QueueJob> jobs = new TreeMap<>(ORDER);
+    private long round;
+    private @Nullable QueueJob woken;
+    private long wokenAt;
+
+    private Line(Map<Long, Line> owner, long key) {
+      this.owner = owner;
+      this.key = key;
+    }
+
+    public @Nullable QueueJob first() {
+      return jobs.isEmpty() ? null : jobs.firstEntry().getValue();
+    }
+
+    /** The jobs from a flow on, in a line for memory. Must not be changed. */
+    public Collection<QueueJob> from(long flow) {
+      return jobs.tailMap(new Ticket(this, 0, 0, flow, Long.MIN_VALUE)).values();
+    }
+
+    /** Notes a job of this line that is about to wake. */
+    public void wakes(QueueJob job, long now) {
+      round = Objects.requireNonNull(job.flow().ticket).round;
+      woken = job;
+      wokenAt = now;
+    }
+
+    /** Whether the last job that was woken has yet to take its room. */
+    public boolean awaitsWoken(long now) {
+      QueueJob job = woken;
+      if (job == null
+          || job.ended
+          || job.flow().deferred == null
+          || job.state == JobState.SUSPENDED
+          || now - wokenAt >= RETURN_MILLIS) {
+        woken = null;
+      }
+      return woken != null;
+    }
+  }
+
+  private final TreeMap<Long, QueueJob> roots = new TreeMap<>(); // of the active flows, by number
+  private final Map<Long, Line> ready = new LinkedHashMap<>();
+  private final Map<Long, Line> forMemory = new LinkedHashMap<>();
+  private final Map<Long, Line> forQueues = new LinkedHashMap<>();
+  private long serial;
+  private long heldBytes;
+  private int waitingChildren;
+  private int deferredGathers;
+  private int withoutWorker;
+  private @Nullable QueueJob turn;
+  private long startedRefusedAt;
+  private boolean holdsDeliveries;
+  private long nextCheck;
+  private long checkMillis = 1;
+
+  FlowIndex() {}
+
+  // ---- following the jobs
+
+  /** Adds a job after a change of its state or its flow. */
+  void add(QueueJob job) {
+    holdsDeliveries &= job.state == JobState.LEASED;
+    JobFlow flow = job.flow();
+    if (flow.number() == 0) {
+      return;
+    }
+    tally(job, 1);
+    if (flow.parent == null && isActive(job)) {
+      roots.putIfAbsent(flow.number, job);
+    }
+    long root = flow.parent == null ? 0 : flow.parent.rootHash;
+    DeferredGather deferred = job.state == JobState.SUSPENDED ? flow.deferred : null;
+    Slice fullQueue = deferred == null ? null : deferred.fullQueue();
+    if (fullQueue != null) {
+      Line line = line(forQueues, Hashing.hash(fullQueue));
+      JobGroup group = job.group();
+      long ahead = group == null ? line.jobs.size() : group.count(JobState.SUSPENDED);
+      enter(line, job, job.priority(), line.round + ahead);
+    } else if (deferred != null || job.state == JobState.READY) {
+      enter(line(deferred == null ? ready : forMemory, root), job, 0, 0);
+    }
+  }
+
+  private static Line line(Map<Long, Line> lines, long key) {
+    return lines.computeIfAbsent(key, absent -> new Line(lines, key));
+  }
+
+  private void enter(Line line, QueueJob job, long priority, long round) {
+    JobFlow flow = job.flow();
+    long number = (flow.hasBegun() ? Long.MIN_VALUE : 0) + ++serial;
+    flow.ticket = new Ticket(line, priority, round, flow.number(), number);
+    line.jobs.put(flow.ticket, job);
+  }
+
+  /** Removes a job before such a change, or when it has left the queue. */
+  void remove(QueueJob job) {
+    JobFlow flow = job.flow();
+    if (flow.number() == 0) {
+      return;
+    }
+    tally(job, -1);
+    roots.remove(flow.number, job);
+    Ticket ticket = flow.ticket;
+    if (ticket != null) {
+      flow.ticket = null;
+      ticket.line.jobs.remove(ticket);
+      if (ticket.line.jobs.isEmpty()) {
+        ticket.line.owner.remove(ticket.line.key);
+      }
+    }
+    noWorker(job, null);
+    progressed(job);
+    turn = job == turn && job.ended ? null : turn;
+    nextCheck = 0; // the change may have made room
+    checkMillis = 1;
+  }
+
+  private void tally(QueueJob job, int sign) {
+    JobFlow flow = job.flow();
+    JobChildren open = flow.open();
+    if (isActive(job) && (job.state == JobState.LEASED || open != null || flow.deferred != null)) {
+      heldBytes += sign * (flow.bytes() + (open == null ? 0 : open.unfinishedBytes()));
+    }
+    waitingChildren += flow.parent != null && !flow.hasBegun() && job.isWaiting() ? sign : 0;
+    deferredGathers += flow.deferred != null && job.state == JobState.SUSPENDED ? sign : 0;
+  }
+
+  /** Whether a job has begun, and waits neither for the calendar nor for a person. */
+  private static boolean isActive(QueueJob job) {
+    JobFlow flow = job.flow();
+    return flow.hasBegun()
+        && job.state != JobState.DEAD
+        && (job.origin() == null || !job.isWaiting())
+        && !flow.waitsIn(JobStep.Type.SLEEP)
+        && !flow.waitsIn(JobStep.Type.AWAIT);
+  }
+
+  // ---- figures
+
+  /** The heap of the running and gathering jobs' steps, and of their unfinished children. */
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  /** The ready and delayed children that have not begun. */
+  public int waitingChildren() {
+    return waitingChildren;
+  }
+
+  /** The jobs whose gather waits for room. */
+  public int deferredGathers() {
+    return deferredGathers;
+  }
+
+  /** The jobs that wait for a queue without a worker. */
+  public int withoutWorker() {
+    return withoutWorker;
+  }
+
+  /** Notes the queue without a worker that a suspended job waits for; null if there is none. */
+  public void noWorker(QueueJob job, byte @Nullable [] queue) {
+    JobFlow flow = job.flow();
+    if (flow.number() != 0) {
+      withoutWorker += (queue == null ? 0 : 1) - (flow.noWorker == null ? 0 : 1);
+      flow.noWorker = queue;
+    }
+  }
+
+  /** Whether no flow is active, and no job of one is ready. */
+  public boolean isIdle() {
+    return roots.isEmpty() && ready.isEmpty() && !holdsDeliveries;
+  }
+
+  // ---- the flows that may grow while memory is short
+
+  /** The root of an active flow of this queue, or null. */
+  public @Nullable QueueJob root(long flow) {
+    return roots.get(flow);
+  }
+
+  /** Notes that the flow of a root has got on. */
+  public void progressed(QueueJob root) {
+    if (root.hasFlow()) {
+      root.flow().quietSince = 0;
+    }
+  }
+
+  /**
+   * Whether the flow of a root may grow although memory is short. The oldest one may. While that
+   * makes no progress, others take turns: each until it ends, and those that have begun first.
+   *
+   * @param mayDisplace whether there is memory to spare for the case that such a flow is stuck too
+   */
+  public boolean takeTurn(QueueJob root, long now, boolean mayDisplace) {
+    QueueJob oldest = roots.isEmpty() ? root : roots.firstEntry().getValue();
+    if (root == oldest || root == turn) {
+      return true;
+    }
+    QueueJob holder = turn;
+    boolean isFree =
+        holder == null
+            || holder.ended
+            || holder == oldest
+            || (isActive(holder)
+                ? isStuck(holder, now) && mayDisplace
+                : holder.state != JobState.LEASED);
+    boolean hasBegun = root.flow().hasBegun();
+    if (isStuck(oldest, now) && isFree && (hasBegun || now - startedRefusedAt >= RETURN_MILLIS)) {
+      turn = root;
+      progressed(root);
+      return true;
+    }
+    startedRefusedAt = hasBegun ? now : startedRefusedAt;
+    return false;
+  }
+
+  private static boolean isStuck(QueueJob root, long now) {
+    JobFlow flow = root.flow();
+    flow.quietSince = flow.quietSince == 0 ? now : flow.quietSince;
+    return now - flow.quietSince >= PATIENCE_MILLIS;
+  }
+
+  /** The number of the flow that had the last turn; 0 if there is none. */
+  public long turn() {
+    return turn == null ? 0 : turn.flow().number();
+  }
+
+  // ---- what waits
+
+  /** The ready jobs of flows. Must not be changed. */
+  public Collection<Line> readyLines() {
+    return ready.values();
+  }
+
+  /** The jobs whose gather waits for room, in a new list. */
+  public List<Line> gatherLines() {
+    List<Line> lines = new ArrayList<>(forQueues.values());
+    lines.addAll(forMemory.values());
+    return lines;
+  }
+
+  /** Whether gathers wait for room in the queue of a key. */
+  public boolean waitsForQueue(Slice key) {
+    return forQueues.containsKey(Hashing.hash(key));
+  }
+
+  boolean holdsDeliveries() {
+    return holdsDeliveries;
+  }
+
+  /** Lets consumers wait until a job changes, or a check finds memory. */
+  public void holdDeliveries() {
+    holdsDeliveries = true;
+  }
+
+  public void resumeDeliveries() {
+    holdsDeliveries = false;
+  }
+
+  /**
+   * The tick at which to look for room again; Long.MAX_VALUE if nothing waits for it. Any command
+   * on any key can make room, so the queue polls, with exponential backoff.
+   */
+  public long nextCheck() {
+    return holdsDeliveries || deferredGathers > 0 ? nextCheck : Long.MAX_VALUE;
+  }
+
+  /** Schedules the next check. */
+  public void checked(MonotonicMillis ticks) {
+    nextCheck = ticks.nextCheck(checkMillis);
+    checkMillis = Math.min(MAX_CHECK_MILLIS, 2 * checkMillis);
+  }
+}
