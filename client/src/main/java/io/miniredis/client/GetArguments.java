@@ -30,8 +30,7 @@ final class GetArguments extends CommandArgs<byte[], byte[]> {
    * @param leaseMillis negative for the queue's own lease
    */
   static CommandArgs<byte[], byte[]> shared(List<byte[]> keys, long leaseMillis) {
-    CommandArgs<byte[], byte[]> arguments =
-        Request.arguments().addKeys(keys).add("WITHHEADERS").add("WITHGROUP");
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKeys(keys).add("FULL");
     return leaseMillis < 0 ? arguments : arguments.add("LEASE").add(leaseMillis);
   }
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the reply of Q.GET with WITHHEADERS and WITHGROUP as a list of {@link RawJob}, or null.
- * The tree of a {@link ReplyOutput} would cost a busy worker more than its handlers' threads do.
+ * Collects the reply of Q.GET with FULL as a list of {@link RawJob}, or null. The tree of a {@link
+ * ReplyOutput} would cost a busy worker more than its handlers' threads do.
  */
 final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private static final int KEY = 0;
@@ -21,12 +21,11 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private static final int DELIVERIES = 3;
   private static final int DELIVERY = 4;
   private static final int LEASE = 5;
+  private static final int GROUP = 8;
 
   private final List<RawJob> jobs = new ArrayList<>();
   private final Map<String, String> headers = new HashMap<>();
   private int field;
-  private int
-      fields; // of a worker: also the lease before the headers, and the isolation after them
   private Map<String, String> itsHeaders = Map.of();
   private ByteBuffer key = ByteBuffer.allocate(0);
   private String queue = "";
@@ -48,7 +47,6 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   public void multi(int count) {
     if (field == KEY) {
       output = count < 0 ? null : jobs;
-      fields = count;
     } else if (count == 0) {
       endHeaders(Map.of());
     } else {
@@ -58,7 +56,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(@Nullable ByteBuffer bytes) {
-    if (field != KEY && field == fields - 1) {
+    if (field == GROUP) {
       endJob(bytes == null ? null : text(bytes));
       return;
     }

@@ -46,11 +46,7 @@ final class PendingGets {
     this.context = clientContext;
     this.sharedArguments = GetArguments.shared(keys, leaseMillis);
     if (worker != null) {
-      sharedArguments
-          .add("CONSUMER")
-          .add(PendingCalls.key(worker))
-          .add("WITHLEASE")
-          .add("WITHISOLATION");
+      sharedArguments.add("CONSUMER").add(PendingCalls.key(worker));
     }
     this.release = release;
     this.mayBeLost = mayBeLost;

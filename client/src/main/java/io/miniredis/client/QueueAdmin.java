@@ -112,8 +112,8 @@ public final class QueueAdmin<T> {
     return Queue.await(
         link.send(
             new Request<>(
-                Keyword.CONSUMERS,
-                arguments(),
+                Keyword.INFO,
+                arguments().add("CONSUMERS"),
                 true,
                 reply -> Replies.list(reply).stream().map(ConsumerInfo::new).toList())));
   }
@@ -176,7 +176,7 @@ public final class QueueAdmin<T> {
 
   /** Like {@link #groups}, for the IDs of a group's unfinished and dead jobs. */
   public Stream<String> jobsOfGroup(String name) {
-    return scan(Keyword.SCAN, Objects.requireNonNull(name)).map(Replies::text);
+    return scan(Keyword.PEEK, Objects.requireNonNull(name)).map(Replies::text);
   }
 
   private Stream<@Nullable Object> scan(Keyword keyword, @Nullable String group) {
@@ -193,7 +193,9 @@ public final class QueueAdmin<T> {
   private record Page(String cursor, List<@Nullable Object> elements) {}
 
   private Page page(Keyword keyword, String cursor, @Nullable String group) {
-    CommandArgs<byte[], byte[]> arguments = arguments().add(cursor).add("COUNT").add(PAGE);
+    CommandArgs<byte[], byte[]> arguments =
+        keyword == Keyword.PEEK ? arguments().add("CURSOR") : arguments();
+    arguments.add(cursor).add("COUNT").add(PAGE);
     if (group != null) {
       arguments.add("GROUP").add(PendingCalls.key(group));
     }

@@ -27,8 +27,6 @@ public final class QueueOptions {
           Map.entry("MAX", "3600000"),
           Map.entry("RESULTS", "3600000"),
           Map.entry("JITTER", "50"),
-          Map.entry("ISOLATE", "30000"),
-          Map.entry("RESULTBYTES", "0"),
           Map.entry("HISTORYBYTES", "4194304"),
           Map.entry("TIMELIMIT", "3600000"),
           Map.entry("MAXLEASED", "0"),
@@ -203,21 +201,6 @@ public final class QueueOptions {
     return with("JITTER", percent);
   }
 
-  /**
-   * The time over which jobs whose leases were lost together are delivered again, one by one;
-   * default 30 seconds.
-   */
-  public Duration isolate() {
-    return time("ISOLATE");
-  }
-
-  /**
-   * Sets the {@linkplain #isolate() time} that keeps jobs apart after lost leases; zero for none.
-   */
-  public QueueOptions isolate(Duration time) {
-    return with("ISOLATE", time);
-  }
-
   /** The time for which finished jobs and their results are kept; default 1 hour. */
   public Duration results() {
     return time("RESULTS");
@@ -226,16 +209,6 @@ public final class QueueOptions {
   /** Sets the time for which finished jobs and their results are kept; zero keeps none. */
   public QueueOptions results(Duration kept) {
     return with("RESULTS", kept);
-  }
-
-  /** The total size of the results that are kept; default 0. The oldest are dropped first. */
-  public long resultBytes() {
-    return number("RESULTBYTES");
-  }
-
-  /** Sets the total size of the results that are kept, in bytes; 0 for no limit. */
-  public QueueOptions resultBytes(long bytes) {
-    return with("RESULTBYTES", bytes);
   }
 
   /**

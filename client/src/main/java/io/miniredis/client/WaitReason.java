@@ -17,10 +17,7 @@ public enum WaitReason {
   SUSPENSION,
   /** It has reached its rate limit. */
   RATE,
-  /**
-   * The next job of the queue has lost a lease, and is {@linkplain QueueOptions#isolate() kept
-   * apart}.
-   */
+  /** The next job of the queue has lost a lease, and is kept apart. */
   ISOLATION,
   /** All ready jobs of the queue wait for their groups. */
   GROUP;

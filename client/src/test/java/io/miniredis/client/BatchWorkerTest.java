@@ -169,15 +169,20 @@ class BatchWorkerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 30_000})
-  void jobsThatLostALeaseOrFailedRunAlone(int isolate) throws Exception {
-    server.call("Q.CREATE", "q", "ISOLATE", isolate, "BACKOFF", 0);
+  void jobsThatLostALeaseOrFailedRunAlone(int queueLease) throws Exception {
+    server.call("Q.CREATE", "q", "BACKOFF", 0);
     put("XYZ");
     queue.get();
     queue.get();
     queue.fail(queue.get(), FailOptions.defaults());
+    server.call("Q.ALTER", "q", "LEASE", queueLease); // with 0, the server isolates nothing
     server.clock.advance(Duration.ofSeconds(31));
     put("abcd");
-    try (Worker worker = worker(4, Duration.ZERO, batch -> {}).concurrency(2).start()) {
+    try (Worker worker =
+        worker(4, Duration.ZERO, batch -> {})
+            .lease(Duration.ofSeconds(30))
+            .concurrency(2)
+            .start()) {
       queue.join();
     }
     assertThat(calls).containsExactlyInAnyOrder("X", "Y", "Z", "abcd");

@@ -60,7 +60,7 @@ class StepsChaosTest {
     try (group;
         MiniRedisQueues queues = MiniRedisQueues.connect(uri)) {
       Queue<String> parents = queues.queue("parents", Codec.string());
-      parents.createOrAlter(QueueOptions.defaults().maxDeliveries(0).isolate(Duration.ZERO));
+      parents.createOrAlter(QueueOptions.defaults().maxDeliveries(0));
       List<String> ids = new ArrayList<>();
       for (int fault = 0; fault < FAULTS; fault++) {
         if (fault % 5 >= 3) {

@@ -222,7 +222,7 @@ class ServerClockTest {
   void aWorkerGetsAMomentToAcknowledgeItsJobBeforeTheClockAdvances() throws Exception {
     TestClient worker = client();
     worker.send("Q.PUT", "q", "job");
-    worker.send("Q.GET", "q", "WITHLEASE");
+    worker.send("Q.GET", "q", "FULL", "CONSUMER", "worker");
     Thread test = new Thread(() -> server.clock().advance(Duration.ofHours(1)));
 
     test.start();

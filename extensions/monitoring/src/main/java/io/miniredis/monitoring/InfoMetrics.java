@@ -142,6 +142,8 @@ final class InfoMetrics {
       gauge queue_jobs{state="suspended"} suspended
       gauge queue_jobs{state="dead"} dead
       gauge queue_oldest_waiting_seconds oldest_waiting_ms Time since the oldest waiting job became ready.
+      gauge queue_blocked_jobs{reason="no_room"} gathers_waiting Suspended jobs whose gather waits for room, or for a queue without a worker.
+      gauge queue_blocked_jobs{reason="no_worker"} no_worker
       counter queue_jobs_total{event="put"} total_put Jobs of a queue, by event.
       counter queue_jobs_total{event="done"} total_done
       counter queue_jobs_total{event="failed"} total_failed

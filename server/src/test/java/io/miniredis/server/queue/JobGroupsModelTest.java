@@ -61,7 +61,7 @@ class JobGroupsModelTest {
     model = new JobGroupsModel(order, limit);
     newReplica();
     promoteReplica();
-    send("Q.CREATE q ORDER %s GROUPLEASED %d MAXDELIVERIES 3 ISOLATE 0", order, limit);
+    send("Q.CREATE q ORDER %s GROUPLEASED %d MAXDELIVERIES 3 LEASE 0", order, limit);
     for (int i = 0; i < STEPS; i++) {
       step();
       replicate();
@@ -103,7 +103,7 @@ class JobGroupsModelTest {
 
   private void get() {
     long lease = millis();
-    String reply = send("Q.GET q LEASE %d WITHGROUP NOWAIT", lease);
+    String reply = send("Q.GET q LEASE %d FULL NOWAIT", lease);
     List<Job> allowed = GROUPS.stream().flatMap(group -> model.next(group).stream()).toList();
     Matcher got = JOB.matcher(reply);
     assertThat(got.matches()).as(reply).isEqualTo(!allowed.isEmpty());

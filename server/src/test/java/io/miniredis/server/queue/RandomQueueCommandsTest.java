@@ -26,7 +26,6 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
     send(
         "Q.CREATE q LEASE 20 BACKOFF 5 ORDER PRIORITY"
             + oneOf(" MAXDELIVERIES 2", " MAXDELIVERIES 4")
-            + perhaps("ISOLATE 30")
             + perhaps("DEADLETTER d")
             + perhaps("MAXLEASED 2")
             + perhaps("MAXDEAD 2")

@@ -91,7 +91,14 @@ final class JobScan implements CursorWalk.Visitor {
     return cursor -> {
       List<String> command =
           new ArrayList<>(
-              List.of("Q.SCAN", parameters.text("key"), cursor, "COUNT", count, "WITHDETAILS"));
+              List.of(
+                  "Q.PEEK",
+                  parameters.text("key"),
+                  "CURSOR",
+                  cursor,
+                  "COUNT",
+                  count,
+                  "WITHDETAILS"));
       if (!parameters.text("state").isEmpty()) {
         command.addAll(List.of("STATE", parameters.text("state")));
       }

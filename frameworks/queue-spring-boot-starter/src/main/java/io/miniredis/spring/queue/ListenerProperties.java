@@ -44,7 +44,6 @@ public record ListenerProperties(
     @Nullable Duration dedup,
     @Nullable Long maxSize,
     @Nullable Duration results,
-    @Nullable DataSize resultBytes,
     @Nullable DataSize historyBytes) {
 
   /** Below the 30 seconds that Spring and Kubernetes wait. */
@@ -112,7 +111,6 @@ public record ListenerProperties(
     options = with(options, dedup, QueueOptions::dedup);
     options = with(options, maxSize, QueueOptions::maxSize);
     options = with(options, results, QueueOptions::results);
-    options = with(options, resultBytes, (to, size) -> to.resultBytes(size.toBytes()));
     options = with(options, historyBytes, (to, size) -> to.historyBytes(size.toBytes()));
     options = withRate(options, "rate", rate, options::rate);
     return withRate(options, "group-rate", groupRate, options::groupRate);

@@ -128,9 +128,6 @@ public @interface QueueListener {
   /** The time for which finished jobs and their results are kept. The default is 1h. */
   String results() default "";
 
-  /** The total size of the results that are kept, such as 64MB. */
-  String resultBytes() default "";
-
   /** The total size of the records of finished jobs. The default is 4MB. */
   String historyBytes() default "";
 }

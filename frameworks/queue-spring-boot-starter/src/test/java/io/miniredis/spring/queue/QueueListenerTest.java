@@ -238,7 +238,6 @@ class QueueListenerTest {
         dedup = "9m",
         maxSize = "11",
         results = "12h",
-        resultBytes = "1MB",
         historyBytes = "2KB")
     void work() {}
   }
@@ -267,7 +266,6 @@ class QueueListenerTest {
                       .dedup(Duration.ofMinutes(9))
                       .maxSize(11)
                       .results(Duration.ofHours(12))
-                      .resultBytes(1 << 20)
                       .historyBytes(2048);
               jobs(context).queue("expected", String.class).create(expected);
               assertThat(admin(context, "all").info().options())

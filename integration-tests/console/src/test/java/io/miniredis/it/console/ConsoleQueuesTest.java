@@ -62,7 +62,8 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.click("Cancel 2 jobs");
     browser.sees("1 of 2 done");
 
-    assertThat(server.execute("Q.SCAN", "mail", "0").list().get(1).texts()).containsExactly("1");
+    assertThat(server.execute("Q.PEEK", "mail", "CURSOR", "0").list().get(1).texts())
+        .containsExactly("1");
   }
 
   @Test
@@ -95,7 +96,8 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.click("Cancel all");
     browser.confirm("Cancel 2 jobs");
 
-    assertThat(server.execute("Q.SCAN", "mail", "0").list().get(1).texts()).containsExactly("3");
+    assertThat(server.execute("Q.PEEK", "mail", "CURSOR", "0").list().get(1).texts())
+        .containsExactly("3");
   }
 
   @Test

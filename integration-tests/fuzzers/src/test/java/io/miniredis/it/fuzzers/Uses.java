@@ -10,8 +10,8 @@ import java.util.Random;
 final class Uses {
 
   private static final String QUEUE_READS =
-      "Q.INFO $, Q.INFO $ GROUP g, Q.LEN $, Q.REPEATS $, Q.CONSUMERS $, Q.GROUPS $ 0,"
-          + " Q.SCAN $ 0 WITHDETAILS, Q.PEEK $ STATE READY, Q.PEEK $ STATE DELAYED,"
+      "Q.INFO $, Q.INFO $ GROUP g, Q.LEN $, Q.REPEATS $, Q.INFO $ CONSUMERS, Q.GROUPS $ 0,"
+          + " Q.PEEK $ CURSOR 0 WITHDETAILS, Q.PEEK $ STATE READY, Q.PEEK $ STATE DELAYED,"
           + " Q.PEEK $ STATE LEASED, Q.PEEK $ STATE SUSPENDED, Q.PEEK $ STATE DEAD,"
           + " Q.PEEK $ STATE FINISHED, Q.JOB $ 1, Q.JOB $ 2, Q.STEPS $ 1, Q.STEPS $ 2,"
           + " Q.STEPS $ 1 s 0 9, Q.CHECK $ 1 1,"

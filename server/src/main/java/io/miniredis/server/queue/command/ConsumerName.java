@@ -39,8 +39,6 @@ final class ConsumerName {
       Slice word = Slice.of(get.arg(i));
       if (word.is("CONSUMER")) {
         given = Slice.of(get.arg(++i));
-      } else if (word.is("DONE")) {
-        i += 2; // an id may be any word
       }
     }
     return given == null ? new ConsumerName().of(waiter.session) : given;

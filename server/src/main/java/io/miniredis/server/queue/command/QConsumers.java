@@ -2,21 +2,20 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replies with the consumers that hold a lease, wait in Q.GET, or got a job within the last minute,
- * by name. Each is a map of name, leased (its number of jobs), waiting (its number of blocked
- * Q.GET) and idle (milliseconds since its last delivery, or -1). Q.JOB names the consumer of a job.
+ * Q.INFO with CONSUMERS replies with the consumers that hold a lease, wait in Q.GET, or got a job
+ * within the last minute, by name. Each is a map of name, leased (its number of jobs), waiting (its
+ * number of blocked Q.GET) and idle (milliseconds since its last delivery, or -1). Q.JOB names the
+ * consumer of a job.
  *
  * <p>Checked: the key's type. Consumers may wait for a queue that does not exist yet.
  */
-final class QConsumers implements Command {
+final class QConsumers {
   private static final long RECENT_MILLIS = 60_000;
 
   private static final class Row {
@@ -25,13 +24,9 @@ final class QConsumers implements Command {
     long idle = -1;
   }
 
-  static final CommandSpec Q_CONSUMERS =
-      CommandSpec.queue("Q.CONSUMERS", 2, "key")
-          .reads(1)
-          .docs("0.1.0", "O(N log N) for N consumers", "Lists the consumers of a queue.");
+  private QConsumers() {}
 
-  @Override
-  public void execute(Call call) {
+  static void reply(Call call) {
     QueueValue queue = call.find(1, QueueValue.TYPE);
     long now = call.monotonicMillis().now();
     Map<Slice, Row> rows = new TreeMap<>(Slice::compare);

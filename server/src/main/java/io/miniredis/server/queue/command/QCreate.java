@@ -30,9 +30,9 @@ final class QCreate implements Command {
   /** The options of Q.CREATE and Q.ALTER. */
   static final String OPTIONS =
       "[MAXSIZE n] [ORDER <FIFO | LIFO | PRIORITY>] [LEASE ms] [MAXDELIVERIES n] [DEADLETTER key]"
-          + " [DEDUP ms] [BACKOFF ms] [FACTOR f] [MAX ms] [RESULTS ms] [RESULTBYTES n] [TIMELIMIT ms] [MAXLEASED n] [DEADAGE ms] [MAXDEAD n] [IDLE ms]"
+          + " [DEDUP ms] [BACKOFF ms] [FACTOR f] [MAX ms] [RESULTS ms] [TIMELIMIT ms] [MAXLEASED n] [DEADAGE ms] [MAXDEAD n] [IDLE ms]"
           + " [RATE n] [RATEWINDOW ms] [GROUPRATE n] [GROUPWINDOW ms]"
-          + " [HISTORYBYTES n] [JITTER percent] [ISOLATE ms]"
+          + " [HISTORYBYTES n] [JITTER percent]"
           + " [GROUPLEASED n] [GROUPDEAD <SKIP | HOLD>]";
 
   private final PersistenceWarning warning;

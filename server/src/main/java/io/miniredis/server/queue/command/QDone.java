@@ -133,21 +133,6 @@ final class QDone implements Command {
     return ticks.endOfAdvance(ticks.now()) + queue.options().results();
   }
 
-  /** Acknowledges a delivery of the job whose id is at an argument. */
-  static void acknowledge(Call call, @Nullable QueueValue queue, int id, long delivery) {
-    if (queue == null) {
-      throw QueueErrors.NO_QUEUE;
-    }
-    QueueJob job = queue.find(call.arg(id));
-    if (job == null || !job.isHeldBy(delivery)) {
-      throw QueueArguments.notLeased(call.arg(id).toString());
-    }
-    List<QueueJob> jobs = call.reusable(Named.class, Named::new).jobs;
-    jobs.clear();
-    jobs.add(job);
-    complete(call, queue, jobs, 0);
-  }
-
   /** The tick for the history of jobs that are done; 0 if it has no room for them. */
   private static long keptAt(Call call, QueueValue queue, int jobs) {
     if (History.isKept(call, queue)) {

@@ -38,22 +38,16 @@ import org.jspecify.annotations.Nullable;
  * With LEASE 0 the job is done at once: it is delivered at most once, and its delivery number is 0.
  * The keys end at the first option, from the second key on.
  *
- * <p>WITHLEASE adds the milliseconds of the lease to each job, and WITHHEADERS then an array with
- * the names and values of its headers, and WITHISOLATION then the ordinal of its {@link
- * JobIsolation}, and WITHGROUP then its group or nil. CONSUMER is the {@linkplain ConsumerName
- * name} for Q.CONSUMERS. A job that RATE, its group, its isolation or {@link FlowAdmission} holds
- * back counts as absent.
- *
- * <p>DONE acknowledges the previous job first, as Q.DONE does: a worker needs one command a job.
- * That happens once, also if the client then blocks. Every reply but NOTLEASED, NOQUEUE and those
- * to wrong arguments means that the job is done.
+ * <p>FULL adds to each job the milliseconds of its lease, an array with the names and values of its
+ * headers, the ordinal of its {@link JobIsolation}, and its group or nil. CONSUMER is the
+ * {@linkplain ConsumerName name} for Q.INFO. A job that RATE, its group, its isolation or {@link
+ * FlowAdmission} holds back counts as absent.
  *
  * <p>If a blocked client has disconnected before its jobs are sent, their delivery is undone.
  *
  * <p>Checked in this order: the options in their order, whether a queue was deleted while the
- * client waited (NOQUEUE), that the last of several keys is no timeout as BRPOP takes it, with DONE
- * that the queue exists (NOQUEUE) and the job is leased (NOTLEASED), key by key the type, that not
- * all queues are shut down and empty (QUEUESHUTDOWN).
+ * client waited (NOQUEUE), that the last of several keys is no timeout as BRPOP takes it, key by
+ * key the type, that not all queues are shut down and empty (QUEUESHUTDOWN).
  */
 final class QGet implements Command {
   private static final int LEASE_BYTES = 96;
@@ -77,8 +71,7 @@ final class QGet implements Command {
       CommandSpec.queue(
               "Q.GET",
               -2,
-              "key [key ...] [COUNT n] [LEASE ms] [DONE id delivery] [CONSUMER name] [WITHLEASE]"
-                  + " [WITHHEADERS] [WITHISOLATION] [WITHGROUP] [TIMEOUT ms | NOWAIT]")
+              "key [key ...] [COUNT n] [LEASE ms] [CONSUMER name] [FULL] [TIMEOUT ms | NOWAIT]")
           .keys(KeySpec.readWrite(1, ACCESS, DELETE, INCOMPLETE).upTo(QGetOptions.WORDS))
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.FAST)
           .followsLinks()
@@ -96,16 +89,10 @@ final class QGet implements Command {
     if (!options.namesConsumer()) {
       checkLastKey(call, options.keys);
     }
-    QueueValue first = call.find(1, QueueValue.TYPE);
-    boolean othersFirst = false;
-    if (options.done > 0 && !call.block().isServed()) {
-      QDone.acknowledge(call, first, options.done, options.delivery);
-      othersFirst = call.block().hasEarlierWaiters(1, QueueValue.TYPE, QueueValue.GET);
-    }
     int drained = 0;
     for (int key = 1; key <= options.keys; key++) {
-      QueueValue queue = key == 1 ? first : call.find(key, QueueValue.TYPE);
-      QueueJob job = queue == null || othersFirst ? null : next(call, key, queue);
+      QueueValue queue = call.find(key, QueueValue.TYPE);
+      QueueJob job = queue == null ? null : next(call, key, queue);
       if (queue != null && job != null) {
         take(call, options, key, queue, job);
         return;
@@ -118,7 +105,7 @@ final class QGet implements Command {
     if (options.noWait) {
       call.reply().nilArray();
     } else {
-      call.memory().admitWait(options.keys); // with DONE there is one key, which is never refused
+      call.memory().admitWait(options.keys);
       call.block()
           .onKeys(1, options.keys, QueueValue.TYPE)
           .kind(QueueValue.GET)
@@ -254,7 +241,7 @@ final class QGet implements Command {
                 call, key, queue, consumer, tick, History.isKept(call, queue))
             : QueueOperations.DELIVERTO.apply(
                 call, key, queue, consumer, tick, until, queue.nextDelivery(now), now);
-    if (options.withLease) {
+    if (options.full && options.namesConsumer()) {
       delivery.consumerRenews();
     }
     int n = 0;
@@ -294,28 +281,17 @@ final class QGet implements Command {
   /** Writes a job, with the further elements that the options ask for. */
   private static void reply(Call call, int key, QueueJob job, QGetOptions options, long lease) {
     ReplyWriter reply = call.reply();
-    reply.array(
-        5
-            + (options.withLease ? 1 : 0)
-            + (options.withHeaders ? 1 : 0)
-            + (options.withIsolation ? 1 : 0)
-            + (options.withGroup ? 1 : 0));
+    reply.array(options.full ? 9 : 5);
     call.reply(call.arg(key));
     Slice text = call.scratch();
     JobReply.bulk(reply, job.id(text));
     JobReply.bulk(reply, job.payload(text));
     reply.integer(job.deliveries());
     reply.integer(job.delivery());
-    if (options.withLease) {
+    if (options.full) {
       reply.integer(lease);
-    }
-    if (options.withHeaders) {
       JobReply.headers(reply, job);
-    }
-    if (options.withIsolation) {
       reply.integer(job.isolation().ordinal());
-    }
-    if (options.withGroup) {
       Slice group = job.group(text);
       if (group == null) {
         reply.nil();

@@ -2,7 +2,6 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
@@ -12,18 +11,11 @@ final class QGetOptions {
   static final KeySpec.Option[] WORDS = {
     new KeySpec.Option("COUNT", 1),
     new KeySpec.Option("LEASE", 1),
-    new KeySpec.Option("DONE", 2),
     new KeySpec.Option("CONSUMER", 1),
-    new KeySpec.Option("WITHLEASE", 0),
-    new KeySpec.Option("WITHHEADERS", 0),
-    new KeySpec.Option("WITHISOLATION", 0),
-    new KeySpec.Option("WITHGROUP", 0),
+    new KeySpec.Option("FULL", 0),
     new KeySpec.Option("TIMEOUT", 1),
     new KeySpec.Option("NOWAIT", 0)
   };
-
-  private static final CommandError ONE_KEY =
-      CommandError.of("ERR DONE requires a single key: the queue of the job");
 
   /** The number of keys, from argument 1 on. */
   int keys;
@@ -33,16 +25,9 @@ final class QGetOptions {
   /** -1: the lease of the queue. */
   long lease;
 
-  /** Index of the id of the job to acknowledge, or 0. */
-  int done;
-
-  long delivery;
   long timeout;
   boolean noWait;
-  boolean withLease;
-  boolean withHeaders;
-  boolean withIsolation;
-  boolean withGroup;
+  boolean full;
   private boolean hasTimeout;
   private int consumer; // its index, or 0
   private final ConsumerName ofSession = new ConsumerName();
@@ -68,12 +53,8 @@ final class QGetOptions {
   private void clear() {
     count = 1;
     lease = -1;
-    done = 0;
     consumer = 0;
-    withLease = false;
-    withHeaders = false;
-    withIsolation = false;
-    withGroup = false;
+    full = false;
     timeout = 0;
     noWait = false;
     hasTimeout = false;
@@ -82,14 +63,8 @@ final class QGetOptions {
   private void parse(Call call, OptionReader options) {
     if (!hasTimeout && options.accept("NOWAIT")) {
       noWait = true;
-    } else if (options.accept("WITHLEASE")) {
-      withLease = true;
-    } else if (options.accept("WITHHEADERS")) {
-      withHeaders = true;
-    } else if (options.accept("WITHISOLATION")) {
-      withIsolation = true;
-    } else if (options.accept("WITHGROUP")) {
-      withGroup = true;
+    } else if (options.accept("FULL")) {
+      full = true;
     } else if (options.option("CONSUMER")) {
       consumer = options.value();
       ConsumerName.given(call, consumer);
@@ -97,12 +72,6 @@ final class QGetOptions {
       count = call.longArg(options.value(), 1, Long.MAX_VALUE, QueueErrors.COUNT);
     } else if (options.option("LEASE")) {
       lease = QueueArguments.millis(call, options.value(), "LEASE", 0);
-    } else if (options.option("DONE", 2)) {
-      done = options.value();
-      delivery = QueueArguments.integer(call, done + 1, "the delivery of DONE");
-      if (keys > 1) {
-        throw ONE_KEY;
-      }
     } else if (!noWait && options.option("TIMEOUT")) {
       timeout = TimeoutArgument.millisArg(call, options.value());
       hasTimeout = true;

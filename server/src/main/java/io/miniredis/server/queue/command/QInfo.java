@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  * creation, the numbers of blocked clients, and crash-loses: the jobs that a crash would lose. That
  * is {@code everything} without files, {@code since-snapshot}, {@code since-fsync} if the machine
  * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds. With
- * GROUP the reply is the map of that group, as in Q.GROUPS.
+ * GROUP the reply is the map of that group, as in Q.GROUPS. With CONSUMERS it {@linkplain
+ * QConsumers lists those}.
  *
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
  */
@@ -25,14 +26,21 @@ final class QInfo implements Command {
   }
 
   static final CommandSpec Q_INFO =
-      CommandSpec.queue("Q.INFO", -2, "key [GROUP name]")
+      CommandSpec.queue("Q.INFO", -2, "key [GROUP name | CONSUMERS]")
           .reads(1)
           .followsLinks()
           .fast()
-          .docs("0.1.0", "O(1)", "Returns the options and statistics of a queue.");
+          .docs(
+              "0.1.0",
+              "O(1); O(N log N) for N consumers",
+              "Returns the options and statistics of a queue.");
 
   @Override
   public void execute(Call call) {
+    if (call.argc() == 3 && call.argIs(2, "CONSUMERS")) {
+      QConsumers.reply(call);
+      return;
+    }
     Slice group = QueueArguments.group(call, 2);
     QueueValue queue = QueueArguments.existing(call);
     if (group != null) {

@@ -11,7 +11,8 @@ import io.miniredis.server.queue.value.QueueValue;
  * Replies with jobs in a state (READY), each as Q.JOB replies, and takes none: from number {@code
  * start} (0) on, {@code count} (10) of them. Ready jobs come in the order in which they will be
  * taken, delayed and leased ones in that of their times, dead ones in that of their deaths.
- * FINISHED lists the history, the newest first.
+ * FINISHED lists the history, the newest first. With CURSOR, it {@linkplain QScan searches}
+ * instead.
  *
  * <p>Checked in this order: the options in their order, the key's type.
  */
@@ -22,15 +23,20 @@ final class QPeek implements Command {
       CommandSpec.queue(
               "Q.PEEK",
               -2,
-              "key [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
+              "key [CURSOR cursor [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]]"
+                  + " [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
           .reads(1)
           .docs(
               "0.1.0",
-              "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones",
-              "Lists jobs of a queue without dequeuing them.");
+              "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones; O(1) for a step with CURSOR",
+              "Lists or searches the jobs of a queue without dequeuing them.");
 
   @Override
   public void execute(Call call) {
+    if (call.argc() > 3 && call.argIs(2, "CURSOR")) {
+      QScan.reply(call);
+      return;
+    }
     boolean finished = call.argc() > 3 && call.argIs(2, "STATE") && call.argIs(3, "FINISHED");
     JobState state = finished ? null : QueueArguments.parse(call, 2);
     int from = state == null && !finished ? 2 : 4;

@@ -2,8 +2,6 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.command.shared.ScanArguments;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.FinishedJob;
 import io.miniredis.server.queue.value.JobGroup;
@@ -19,9 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the jobs of a queue in steps, and takes none: replies with the cursor of the next step,
- * and the ids that this one has found. A job that is there from the first step to the last is in a
- * reply, maybe in two.
+ * Q.PEEK with CURSOR searches the jobs of a queue in steps: replies with the cursor of the next
+ * step, and the ids that this one has found. A job that is there from the first step to the last is
+ * in a reply, maybe in two.
  *
  * <p>Without STATE, a scan covers all jobs but the finished ones. GROUP restricts it to the jobs of
  * one group. MATCH is a glob pattern for the id, the payload, the last error or the group. ORIGIN
@@ -35,26 +33,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checked in this order: the cursor, the options in their order, the key's type.
  */
-final class QScan implements Command {
+final class QScan {
   private static final int COUNT = 100;
   private static final int BYTES_PER_JOB = 1024;
   private static final int MAX_SEARCHED_BYTES = 1 << 20; // of one payload
   private static final int MAX_ERROR_BYTES = 256;
 
-  static final CommandSpec Q_SCAN =
-      CommandSpec.queue(
-              "Q.SCAN",
-              -3,
-              "key cursor [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]")
-          .reads(1)
-          .docs(
-              "0.1.0",
-              "O(1) for a step, O(N) for all of N jobs",
-              "Searches the jobs of a queue without dequeuing them.");
+  private QScan() {}
 
-  @Override
-  public void execute(Call call) {
-    long cursor = ScanArguments.cursor(call, 2);
+  static void reply(Call call) {
+    long cursor = ScanArguments.cursor(call, 3);
     Step step = new Step(call);
     QueueValue queue = call.find(1, QueueValue.TYPE);
     long next = queue == null ? 0 : step.take(queue, cursor, call.monotonicMillis().now());
@@ -107,7 +95,7 @@ final class QScan implements Command {
     private long workLeft = COUNT;
 
     Step(Call call) {
-      OptionReader options = call.options(3);
+      OptionReader options = call.options(4);
       while (options.hasNext()) {
         if (options.option("STATE")) {
           int name = options.value();

@@ -112,10 +112,7 @@ public final class JobHistory {
 
   /** The number of results that stay if about {@code bytes} of the dispensable ones are evicted. */
   public int resultsWithout(long bytes) {
-    return resultsWithin(Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes));
-  }
-
-  private int resultsWithin(long maxBytes) {
+    long maxBytes = Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes);
     return results == null ? 0 : results.newestWithin(maxBytes);
   }
 
@@ -253,10 +250,7 @@ public final class JobHistory {
     if (options.results() == 0) {
       forEachOf(table -> table.expire(Long.MAX_VALUE, Integer.MAX_VALUE), results, finished);
     }
-    long resultBytes = options.value(QueueOption.RESULTBYTES);
-    if (resultBytes > 0) {
-      keepResults(resultsWithin(resultBytes));
-    }
+
     long maxBytes = options.value(QueueOption.HISTORYBYTES);
     while (maxBytes > 0
         && finished != null

@@ -70,7 +70,7 @@ final class QueueJobs {
   }
 
   private long spread() {
-    return options.value(QueueOption.ISOLATE);
+    return Math.min(options.lease(), SuspectJobs.MAX_SPREAD_MILLIS);
   }
 
   /** The groups; null if there has never been one. */

@@ -12,49 +12,32 @@ import java.util.Locale;
 public enum QueueOption {
   /** The maximum number of ready jobs and of failed ones that are delayed. */
   MAXSIZE(Kind.COUNT, 0),
-
   /** The {@link QueueOrder}, by its ordinal. */
   ORDER(Kind.ORDER, 0),
-
   /** The default duration of a lease. 0: a job is done when it is taken. */
   LEASE(Kind.TIME, 30_000),
-
   /** The number of deliveries after which a job is dead. */
   MAXDELIVERIES(Kind.COUNT, 20),
-
   /** The key of the queue for dead jobs. None: they stay. */
   DEADLETTER(Kind.KEY, 0),
-
   /** The time for which the id of a job counts as a duplicate, even after the job's end. */
   DEDUP(Kind.TIME, 0),
-
   /** The delay before the first retry. */
   BACKOFF(Kind.TIME, 1000),
-
   /** The growth of the delay with each retry, as the bits of a double. */
   FACTOR(Kind.FACTOR, Double.doubleToRawLongBits(2)),
-
   /** The maximum delay before a retry. */
   MAX(Kind.TIME, 3_600_000),
-
   /** The time for which finished jobs and their results are kept. */
   RESULTS(Kind.TIME, 3_600_000),
-
-  /** The total size of the results that are kept. */
-  RESULTBYTES(Kind.BYTES, 0),
-
   /** The maximum duration of a delivery, with all extensions of its lease. */
   TIMELIMIT(Kind.TIME, 3_600_000),
-
   /** The maximum number of leased jobs. */
   MAXLEASED(Kind.COUNT, 0),
-
   /** The time for which dead jobs are kept. */
   DEADAGE(Kind.TIME, 0),
-
   /** The maximum number of dead jobs. */
   MAXDEAD(Kind.COUNT, 0),
-
   /** The time after which an empty, unused queue is deleted. */
   IDLE(Kind.TIME, 0),
   /** The maximum number of deliveries in each RATEWINDOW. */
@@ -65,16 +48,10 @@ public enum QueueOption {
   GROUPRATE(Kind.GROUP_RATE, 0),
   /** The length of the sliding window of GROUPRATE. */
   GROUPWINDOW(Kind.WINDOW, 1000),
-
   /** The total size of the finished jobs that are kept, without their results. */
   HISTORYBYTES(Kind.BYTES, 4 << 20),
-
   /** The percentage by which the delay before a retry is shortened at most, at random. */
   JITTER(Kind.PERCENT, 50),
-
-  /** The time over which jobs that have lost a lease are spread. 0: no {@link JobIsolation}. */
-  ISOLATE(Kind.TIME, 30_000),
-
   /** The maximum number of leased jobs of one group. With 1, groups are ordered. */
   GROUPLEASED(Kind.COUNT, 1),
 

@@ -904,7 +904,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   private JobIsolation isolationAfterLoss(QueueJob job) {
-    if (options.value(QueueOption.ISOLATE) == 0) {
+    if (options.lease() == 0) {
       return JobIsolation.NONE;
     }
     boolean hasOneLeft = job.deliveries + 1L == maxDeliveries(job);

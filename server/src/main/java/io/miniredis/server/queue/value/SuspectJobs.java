@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
  * <p>So the ready ones have a list of their own, from which they are delivered one after the other,
  * while other jobs flow as usual. Most leases are lost for other reasons, and a worker may have
  * held thousands of long jobs. Therefore a {@link JobIsolation#SPACED} job holds back the next one
- * only for its share of the option ISOLATE. A job that is {@link JobIsolation#ALONE} is never
+ * only for its share of one lease of the queue. A job that is {@link JobIsolation#ALONE} is never
  * leased together with another suspect.
  *
  * <p>Only the isolation of each job is saved and replicated; all else here follows from the jobs.
  */
 final class SuspectJobs {
+  /** Suspects are spread over one lease, but for no longer than this. */
+  static final long MAX_SPREAD_MILLIS = 30_000;
+
   private static final int OBJECT_BYTES = 56 + QueueNode.END_BYTES;
 
   /** The ready suspects, in the order of their arrival. */
@@ -58,7 +61,7 @@ final class SuspectJobs {
   /**
    * Whether the first ready suspect may be delivered.
    *
-   * @param spread the option ISOLATE
+   * @param spread the milliseconds over which all are delivered
    */
   boolean admits(QueueJob first, long spread) {
     return leased == 0

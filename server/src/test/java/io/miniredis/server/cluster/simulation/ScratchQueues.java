@@ -32,7 +32,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     hasTimers = simulation.oneIn(2);
     String options =
         hasTimers
-            ? " LEASE 900 BACKOFF 200 ISOLATE 500"
+            ? " LEASE 900 BACKOFF 200"
             : " LEASE " + LONG + " TIMELIMIT 0 BACKOFF " + LONG + " MAX " + LONG + " JITTER 0";
     options += " MAXDELIVERIES 2 ORDER " + anyOf("FIFO", "LIFO", "PRIORITY", "PRIORITY");
     String link = simulation.oneIn(3) ? "" : " DEADLETTER " + other;
@@ -153,7 +153,6 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     }
     return anyOf(
         "Q.DONE " + job + maybe("RESULT " + payload()) + number + maybe("REPEATABLE"),
-        "Q.GET " + delivery.group(1) + " DONE " + delivery.group(2) + " " + delivery.group(3),
         "Q.FAIL " + job + maybe("DELAY " + anyOf("0", time())) + maybe("ERROR oops") + number,
         "Q.FAIL " + job + " DEAD" + maybe("ERROR fatal") + number,
         "Q.FAIL " + job + " RELEASE" + maybe("DELAY " + time()) + number,
@@ -190,7 +189,6 @@ final class ScratchQueues implements ReplayWorkload.Subject {
             "MAXDEAD 1",
             "DEADAGE 1000",
             "RESULTS " + anyOf("0", "2000"),
-            "RESULTBYTES 200",
             "HISTORYBYTES 500",
             "IDLE 500",
             "TIMELIMIT 1000",

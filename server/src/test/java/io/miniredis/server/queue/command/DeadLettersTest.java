@@ -41,7 +41,7 @@ class DeadLettersTest extends QueueTestBase {
     assertThat(send("Q.INFO p"))
         .contains("finished :4 finished-cancelled :1 finished-moved :2 dead-letters :2 ");
     assertThat(send("Q.INFO letters")).contains(" letters :3 ").doesNotContain("dead-letters");
-    assertThat(send("Q.SCAN letters 0 ORIGIN q")).isEqualTo("[0 [job]]");
+    assertThat(send("Q.PEEK letters CURSOR 0 ORIGIN q")).isEqualTo("[0 [job]]");
 
     send("Q.RETRY letters p0");
     send("Q.GET letters LEASE 0");

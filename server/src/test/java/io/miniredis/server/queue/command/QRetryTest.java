@@ -22,7 +22,7 @@ class QRetryTest extends QueueTestBase {
 
     assertThat(send("Q.LEN q")).isEqualTo(":1");
     assertThat(send("Q.LEN d")).isEqualTo(":0");
-    assertThat(send("Q.GET q WITHHEADERS NOWAIT")).startsWith("[[q j new ").contains("trace t1");
+    assertThat(send("Q.GET q FULL NOWAIT")).startsWith("[[q j new ").contains("trace t1");
   }
 
   @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Q.SCAN finds jobs in small steps. */
+/** Q.PEEK with CURSOR finds jobs in small steps. */
 class QScanTest extends QueueTestBase {
   @ParameterizedTest
   @CsvSource({
@@ -67,21 +67,21 @@ class QScanTest extends QueueTestBase {
     client.send("Q.FAIL", "q", "2", "DEAD", "ERROR", "timeout\r\n\tat Mailer.send");
     send("Q.FAIL q 1 DEAD");
 
-    assertThat(send("Q.SCAN q 0 STATE DEAD WITHDETAILS"))
+    assertThat(send("Q.PEEK q CURSOR 0 STATE DEAD WITHDETAILS"))
         .matches("\\[0 \\[\\[2 :0 :(\\d+)0 timeout] \\[1 :0 :\\1[1] nil]]]");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"x", "0 COUNT 0", "0 STATE LOST", "0 MATCH", "0 TYPE a"})
   void refusesBadArguments(String arguments) {
-    assertThat(send("Q.SCAN q " + arguments)).startsWith("-ERR");
+    assertThat(send("Q.PEEK q CURSOR " + arguments)).startsWith("-ERR");
   }
 
   private Set<String> scan(String filter, Consumer<List<String>> eachStep) {
     Set<String> ids = new TreeSet<>();
     String cursor = "0";
     do {
-      String reply = send(("Q.SCAN q " + cursor + " " + filter).strip());
+      String reply = send(("Q.PEEK q CURSOR " + cursor + " " + filter).strip());
       assertThat(reply).startsWith("[");
       List<String> words = List.of(reply.replaceAll("[\\[\\]]", "").split(" "));
       cursor = words.get(0);

@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.command;
 
-import static io.miniredis.testkit.ReplyText.delivery;
 import static io.miniredis.testkit.ReplyText.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,15 +41,6 @@ class QueueBlockingTest {
     first.goes();
     assertThat(jobs(second.receive())).isEqualTo("[[q 2 b :1]]");
     assertThat(jobs(other.send("Q.GET q NOWAIT"))).isEqualTo("[[q 1 a :1]]");
-  }
-
-  @Test
-  void aWorkerThatFinishesItsJobAndBlocksServesTheOthersAtOnce() {
-    other.send("Q.PUT q a");
-    String delivery = delivery(other.send("Q.GET q"));
-    Client joiner = waiter("Q.JOIN q");
-    waiter("Q.GET q DONE 1 " + delivery);
-    assertThat(joiner.receive()).isEqualTo("+OK");
   }
 
   @Test

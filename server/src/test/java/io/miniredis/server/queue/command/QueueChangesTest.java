@@ -140,19 +140,6 @@ class QueueChangesTest extends QueueTestBase {
     assertThat(send("Q.INFO q")).contains("dead :0 ", "total-dead :3 ", "total-discarded :3 ");
   }
 
-  @Test
-  void resultsTakeNoMoreThanTheirSpace() {
-    send("Q.CREATE q RESULTBYTES 50000");
-    String result = "r".repeat(10_000);
-    for (int id = 1; id <= 100; id++) {
-      send("Q.PUT q a");
-      send("Q.GET q");
-      send("Q.DONE q " + id + " RESULT " + result);
-    }
-    assertThat(Integer.parseInt(send("MEMORY USAGE q").substring(1))).isLessThan(60_000);
-    assertThat(send("Q.RESULT q 100")).isEqualTo(result);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "Q.PUT q a TTL 0, TTL must be from 1 to 3155760000000 milliseconds",

@@ -289,7 +289,7 @@ class QueueGroupTest extends QueueTestBase {
     get(2);
     send(closes);
     reload();
-    TestClient worker = waiter("Q.GET q WITHGROUP");
+    TestClient worker = waiter("Q.GET q FULL");
     send(opens);
     pass(100);
     assertThat(worker.read()).matches("\\[\\[q 3 a3 :1 :\\d+ anna]]");
@@ -318,14 +318,14 @@ class QueueGroupTest extends QueueTestBase {
     send("Q.PUT q later GROUP acme DELAY 100");
     get();
     assertThat(send("Q.LEN q GROUP acme")).isEqualTo(":2");
-    assertThat(send("Q.SCAN q 0 GROUP acme STATE DELAYED")).isEqualTo("[0 [3]]");
-    assertThat(send("Q.SCAN q 0 GROUP acme MATCH a2 COUNT 999")).isEqualTo("[0 [2]]");
+    assertThat(send("Q.PEEK q CURSOR 0 GROUP acme STATE DELAYED")).isEqualTo("[0 [3]]");
+    assertThat(send("Q.PEEK q CURSOR 0 GROUP acme MATCH a2 COUNT 999")).isEqualTo("[0 [2]]");
     assertThat(send("Q.GROUPS q 0 MATCH o*")).contains("name other").doesNotContain("acme");
     assertThat(send("Q.PURGE q GROUP acme")).isEqualTo(":2");
     assertThat(send("Q.LEN q")).isEqualTo(":1");
     send("Q.DONE q 1");
-    assertThat(send("Q.SCAN q 0 GROUP other STATE FINISHED COUNT 999")).isEqualTo("[0 []]");
-    assertThat(send("Q.SCAN q 0 GROUP acme STATE FINISHED COUNT 999")).isEqualTo("[0 [1]]");
+    assertThat(send("Q.PEEK q CURSOR 0 GROUP other STATE FINISHED COUNT 999")).isEqualTo("[0 []]");
+    assertThat(send("Q.PEEK q CURSOR 0 GROUP acme STATE FINISHED COUNT 999")).isEqualTo("[0 [1]]");
   }
 
   @ParameterizedTest

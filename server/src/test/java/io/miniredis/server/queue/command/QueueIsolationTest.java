@@ -15,7 +15,10 @@ class QueueIsolationTest extends QueueTestBase {
   private static final Pattern ID = Pattern.compile("\\[q (\\S+) ");
 
   private List<String> takeAll() {
-    return ID.matcher(send("Q.GET q COUNT 100 NOWAIT")).results().map(id -> id.group(1)).toList();
+    return ID.matcher(send("Q.GET q COUNT 100 LEASE 30000 NOWAIT"))
+        .results()
+        .map(id -> id.group(1))
+        .toList();
   }
 
   private void loseLeases(String options, int jobs) {
@@ -46,24 +49,25 @@ class QueueIsolationTest extends QueueTestBase {
   }
 
   @Test
-  void longJobsThatHaveLostOneLeaseAreAllBackWithinIsolate() {
-    loseLeases("ISOLATE 900", 3);
+  void longJobsThatHaveLostOneLeaseAreAllBackWithinOneLease() {
+    loseLeases("LEASE 900", 3);
     assertThat(takeAll()).containsExactly("1");
     for (String next : List.of("2", "3")) {
-      TestClient worker = waiter("Q.GET q WITHISOLATION");
+      TestClient worker = waiter("Q.GET q FULL");
       pass(299);
       assertThat(worker.hasInput()).isFalse();
       pass(1);
-      assertThat(worker.read()).startsWith("[[q " + next + " ").endsWith(" :1]]");
+      assertThat(worker.read()).startsWith("[[q " + next + " ").endsWith(" :1 nil]]");
     }
   }
 
   @Test
   void aJobThatHasLostTwoLeasesRunsAloneWhileNewJobsFlow() {
-    loseLeases("ISOLATE 1", 2);
+    loseLeases("LEASE 1", 2);
     assertThat(takeAll()).containsExactly("1", "2");
     pass(30_000);
-    assertThat(send("Q.GET q COUNT 9 WITHISOLATION")).matches("\\[\\[q 1 p :3 :\\d+ :2]]");
+    assertThat(send("Q.GET q COUNT 9 LEASE 30000 FULL"))
+        .matches("\\[\\[q 1 p :3 :\\d+ :30000 \\[] :2 nil]]");
     send("Q.PUT q new");
     pass(29_000);
     assertThat(takeAll()).containsExactly("3");
@@ -81,7 +85,7 @@ class QueueIsolationTest extends QueueTestBase {
     takeAll();
     send(end);
     pass(1);
-    assertThat(send("Q.GET q NOWAIT WITHISOLATION")).endsWith(" " + isolation + "]]");
+    assertThat(send("Q.GET q NOWAIT FULL")).endsWith(" " + isolation + " nil]]");
   }
 
   @Test
@@ -93,9 +97,9 @@ class QueueIsolationTest extends QueueTestBase {
   }
 
   @Test
-  void isolationCanBeTurnedOff() {
+  void aQueueWithoutLeasesIsolatesNothing() {
     loseLeases("MAXDELIVERIES 2", 3);
-    send("Q.ALTER q ISOLATE 0");
+    send("Q.ALTER q LEASE 0");
     assertThat(takeAll()).hasSize(3);
   }
 }

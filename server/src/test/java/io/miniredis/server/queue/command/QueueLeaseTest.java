@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.testkit.TestClient;
 import org.junit.jupiter.api.Test;
 
-/** Late consumers, limits of leases, and Q.GET with DONE. */
+/** Late consumers, and limits of leases. */
 class QueueLeaseTest extends QueueTestBase {
   private String get() {
     return delivery(send("Q.GET q"));
@@ -147,73 +147,6 @@ class QueueLeaseTest extends QueueTestBase {
     assertThat(jobs(send("Q.GET q"))).isEqualTo("[[q 2 c :1]]");
     assertThat(alsoUrgent.read()).isEqualTo("3");
     assertThat(later.hasInput()).isFalse();
-  }
-
-  // ---- Q.GET with DONE
-
-  @Test
-  void aWorkerNeedsOneCommandAJob() {
-    send("Q.MPUT q VALUES 2 a b");
-    String first = get();
-    String reply = send("Q.GET q DONE 1 " + first);
-    assertThat(jobs(reply)).isEqualTo("[[q 2 b :1]]");
-    assertThat(send("Q.GET q DONE 2 " + delivery(reply) + " NOWAIT")).isEqualTo("nil");
-    assertThat(send("Q.INFO q")).contains("leased :0").contains("total-done :2");
-  }
-
-  @Test
-  void theJobIsDoneOnceWhenTheWorkerThenWaits() {
-    send("Q.PUT q a");
-    TestClient joiner = waiter("Q.JOIN q");
-    TestClient asker = waiter("Q.RESULT q 1");
-    String delivery = get();
-    TestClient worker = server.client();
-    worker.write("Q.GET", "q", "DONE", "1", delivery);
-    assertThat(joiner.read()).isEqualTo("+OK");
-    assertThat(asker.read()).startsWith("-JOBDONE");
-    send("Q.PUT q b");
-    assertThat(jobs(worker.read())).isEqualTo("[[q 2 b :1]]");
-    assertThat(send("Q.INFO q")).contains("total-done :1");
-  }
-
-  @Test
-  void theJobStaysDoneWhenTheWorkerDisconnects() {
-    send("Q.PUT q a");
-    waiter("Q.GET q DONE 1 " + get()).close();
-    send("Q.PUT q b");
-    assertThat(jobs(send("Q.GET q"))).isEqualTo("[[q 2 b :1]]");
-    assertThat(send("Q.INFO q")).contains("total-done :1");
-  }
-
-  @Test
-  void aTransactionFinishesAndTakesInOneStep() {
-    send("Q.MPUT q VALUES 2 a b");
-    String first = get();
-    send("MULTI");
-    send("Q.GET q DONE 1 " + first);
-    assertThat(send("EXEC")).startsWith("[[[q 2 b :1 ");
-    assertThat(send("Q.INFO q")).contains("total-done :1");
-  }
-
-  @Test
-  void aWorkerThatHasLostItsJobGetsNoOther() {
-    send("Q.MPUT q VALUES 2 a b");
-    String first = get();
-    send("Q.DONE q 1");
-    assertThat(send("Q.GET q DONE 1 " + first)).startsWith("-NOTLEASED");
-    assertThat(send("Q.LEN q")).isEqualTo(":1");
-    assertThat(send("Q.GET none DONE 1 5")).startsWith("-NOQUEUE");
-    assertThat(send("Q.GET q other DONE 1 5")).startsWith("-ERR DONE requires a single key");
-    assertThat(send("Q.GET q DONE 1")).isEqualTo("-ERR syntax error at DONE");
-  }
-
-  @Test
-  void theLastJobOfAQueueThatIsShutDownIsDone() {
-    send("Q.PUT q a");
-    String first = get();
-    send("Q.SHUTDOWN q");
-    assertThat(send("Q.GET q DONE 1 " + first)).startsWith("-QUEUESHUTDOWN");
-    assertThat(send("Q.INFO q")).contains("total-done :1");
   }
 
   @Test

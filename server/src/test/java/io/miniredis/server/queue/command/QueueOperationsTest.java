@@ -210,8 +210,7 @@ class QueueOperationsTest extends QueueTestBase {
     send("Q.MPUT q VALUES 2 a b");
     send("Q.GET q COUNT 2");
     send("Q.DONE q 1 2 RESULT " + "r".repeat(1000));
-    send("Q.ALTER q RESULTBYTES 1500");
-    assertThat(send("Q.RESULT q 1")).startsWith("-NORESULT");
+
     assertThat(send("Q.RESULT q 2")).startsWith("rrr");
     send("Q.ALTER q RESULTS 0");
     assertThat(send("Q.RESULT q 2")).startsWith("-NORESULT");

@@ -105,7 +105,7 @@ class QueueOptionsTest extends QueueTestBase {
     "ORDER RANDOM, 'ORDER must be FIFO, LIFO or PRIORITY'",
     "FACTOR nan, FACTOR must be a number from 1 to 1000",
     "JITTER 101, JITTER must be a percentage from 0 to 100",
-    "RESULTBYTES -1, RESULTBYTES must be a number of bytes",
+    "HISTORYBYTES -1, HISTORYBYTES must be a number of bytes",
     "DEADLETTER q, DEADLETTER must be another key",
     "SIZE 5, a queue has no option SIZE",
     "IDLE 5 LEASE, LEASE needs a value",

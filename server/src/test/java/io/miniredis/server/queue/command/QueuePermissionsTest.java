@@ -74,7 +74,7 @@ class QueuePermissionsTest extends LinkedKeysTest {
   void anEffectNeedsItsRightOnTheAffectedKey(String line, String right, String key) {
     prepare("Q.PUT jobs c ID later DELAY 60000; Q.REPEAT jobs r EVERY 60000 d");
     prepare("Q.FAIL jobs j RELEASE");
-    String delivery = send("Q.GET jobs WITHLEASE").replaceAll(".*?(\\d{12,}).*", "$1");
+    String delivery = send("Q.GET jobs FULL").replaceAll(".*?(\\d{12,}).*", "$1");
     String[] command = line.replace("#", delivery).split(" ");
     String elsewhere = key.equals("dead") ? "~jobs" : "~dead";
     String others = "~* -# (%R~* +#) (+# ".replace("#", right) + elsewhere + ")";
@@ -135,7 +135,7 @@ class QueuePermissionsTest extends LinkedKeysTest {
           """
           Q.CHECK jobs j 1                   | %W~jobs | %R~jobs
           Q.FOLLOW jobs j 9                  | %W~jobs | %R~jobs
-          Q.CONSUMERS jobs                   | %W~jobs | %R~jobs
+          Q.INFO jobs CONSUMERS                   | %W~jobs | %R~jobs
           Q.GROUPS jobs 0                    | %W~jobs | %R~jobs
           Q.PAUSE jobs GROUP g FOR 5         | %R~jobs | %W~jobs
           Q.JOB jobs k                       | %W~jobs | %R~jobs
@@ -144,7 +144,7 @@ class QueuePermissionsTest extends LinkedKeysTest {
           Q.PROGRESS jobs j 50               | %R~jobs | %W~jobs
           Q.ALTER jobs RATE 1 RESULTS 0      | %R~jobs | %W~jobs
           Q.PUT jobs p HEADER a b            | %R~jobs | %W~jobs
-          Q.GET jobs WITHHEADERS NOWAIT      | %W~jobs | %R~jobs
+          Q.GET jobs FULL NOWAIT      | %W~jobs | %R~jobs
           Q.GET jobs CONSUMER other NOWAIT   | %R~jobs | %W~jobs
           """)
   void progressHistoryAndConsumersNeedTheQueuesPattern(String line, String tooFew, String missing) {

@@ -86,7 +86,7 @@ class QueueReplaceTest extends QueueTestBase {
 
     assertThat(send("Q.DONE q j DELIVERY 1700000000000000")).startsWith("-NOTLEASED");
     assertThat(send("Q.JOB q j")).contains("started :1700000000000 ", "lease expired");
-    assertThat(send("Q.GET q WITHISOLATION")).contains(" j new :2 ").endsWith(" :1]]");
+    assertThat(send("Q.GET q FULL")).contains(" j new :2 ").endsWith(" :1 nil]]");
   }
 
   @ParameterizedTest
@@ -123,7 +123,7 @@ class QueueReplaceTest extends QueueTestBase {
 
     assertThat(send("Q.GET q NOWAIT")).isEqualTo("nil");
     sendAll("Q.RESUME q GROUP " + group);
-    assertThat(send("Q.GET q WITHGROUP NOWAIT")).contains(" j new ").endsWith(" " + group + "]]");
+    assertThat(send("Q.GET q FULL NOWAIT")).contains(" j new ").endsWith(" " + group + "]]");
   }
 
   @ParameterizedTest
