@@ -1,14 +1,12 @@
 package io.miniredis.client;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Acknowledges the jobs of one queue in batches. The first acknowledgement is sent at once, those
@@ -18,20 +16,17 @@ import org.jspecify.annotations.Nullable;
 final class AckBatcher {
   private static final int MAX_BATCH = 2000;
 
-  private final SharedConnection link;
-  private final BiConsumer<LeasedJob, Throwable> lost;
+  private final BiConsumer<List<LeasedJob>, Runnable> sender;
   private final ReentrantLock lock = new ReentrantLock();
   private List<LeasedJob> next = new ArrayList<>();
-  private final ArrayDeque<List<LeasedJob>> retries = new ArrayDeque<>();
   private boolean underWay;
-  private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
 
   /**
-   * @param lost called with each job that could not be acknowledged, and the reason
+   * @param sender sends a batch, and runs the action whenever an attempt has ended, so that a
+   *     refused batch holds up no other
    */
-  AckBatcher(SharedConnection link, BiConsumer<LeasedJob, Throwable> lost) {
-    this.link = link;
-    this.lost = lost;
+  AckBatcher(BiConsumer<List<LeasedJob>, Runnable> sender) {
+    this.sender = sender;
   }
 
   void done(LeasedJob job) {
@@ -43,22 +38,12 @@ final class AckBatcher {
         return;
       }
       underWay = true;
-      idle = new CompletableFuture<>();
+
       batch = take();
     } finally {
       lock.unlock();
     }
     send(batch);
-  }
-
-  /** Completes when all acknowledgements so far were answered or have failed. */
-  CompletableFuture<Void> whenIdle() {
-    lock.lock();
-    try {
-      return idle;
-    } finally {
-      lock.unlock();
-    }
   }
 
   private List<LeasedJob> take() {
@@ -72,42 +57,40 @@ final class AckBatcher {
   }
 
   private void send(List<LeasedJob> batch) {
-    link.send(Acknowledgements.done(new AckArguments(batch)))
-        .whenComplete((count, problem) -> answered(batch, problem));
+    AtomicBoolean attempted = new AtomicBoolean();
+    sender.accept(
+        batch,
+        () -> {
+          if (!attempted.getAndSet(true)) {
+            sendNext();
+          }
+        });
   }
 
-  private void answered(List<LeasedJob> batch, @Nullable Throwable problem) {
-    List<LeasedJob> following = List.of();
-    CompletableFuture<Void> nothingLeft;
+  private void sendNext() {
+    List<LeasedJob> batch;
     lock.lock();
     try {
-      if (problem != null) {
-        retries.addAll(toRetry(batch, Connector.cause(problem), lost));
-      }
-      List<LeasedJob> retry = retries.poll();
-      following = retry == null ? take() : retry;
-      underWay = !following.isEmpty();
-      nothingLeft = idle;
+      batch = take();
+      underWay = !batch.isEmpty();
     } finally {
       lock.unlock();
     }
-    if (following.isEmpty()) {
-      nothingLeft.complete(null);
-    } else {
-      send(following);
+    if (!batch.isEmpty()) {
+      send(batch);
     }
   }
 
-  /**
-   * Returns the part of a refused batch to send again. Notifies the listener of the jobs whose
-   * lease is lost.
-   */
+  /** Returns the part of a refused batch to send again. Passes the other jobs to {@code lost}. */
   static List<List<LeasedJob>> toRetry(
       List<LeasedJob> batch, Throwable problem, BiConsumer<LeasedJob, Throwable> lost) {
     Throwable cause =
         problem instanceof QueueConnectionException && problem.getCause() != null
             ? problem.getCause()
             : problem;
+    if (problem instanceof DoNotRetryException && batch.size() > 1) { // one of them is out of time
+      return batch.stream().map(List::of).toList();
+    }
     if (!(cause instanceof NotLeasedException notLeased) || batch.size() == 1) {
       batch.forEach(job -> lost.accept(job, problem));
       return List.of();

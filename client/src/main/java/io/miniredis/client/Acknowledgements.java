@@ -71,10 +71,11 @@ final class Acknowledgements {
     return request;
   }
 
+  /** The reply is the new lease, which is shorter than requested if the time limit ends it. */
   static Request<Long> extend(byte[] key, String id, long delivery, long millis) {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)).add(millis), delivery);
-    return new Request<>(Keyword.EXTEND, arguments, true, reply -> millis);
+    return new Request<>(Keyword.EXTEND, arguments, true, Replies::number);
   }
 
   static Request<String> progress(

@@ -459,6 +459,24 @@ public final class AsyncQueue<T> {
     return future.thenApply(ignored -> null);
   }
 
+  /** See {@link Queue#send(String, String, Object)}. */
+  @SuppressWarnings("unchecked") // the codec is that of the value's class
+  public CompletableFuture<Boolean> send(String id, String name, Object value) {
+    return send(id, name, value, (Codec<Object>) StepSupport.standard().codec(value.getClass()));
+  }
+
+  /** See {@link Queue#send(String, String, Object, Codec)}. */
+  public <V> CompletableFuture<Boolean> send(String id, String name, V value, Codec<V> codec) {
+    byte[] bytes;
+    try {
+      bytes = codec.encode(value);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot encode the value " + name + " for job " + id + ": " + e.getMessage(), e);
+    }
+    return change(Keyword.SEND, job(id).add(PendingCalls.key(name)).add(bytes));
+  }
+
   /** See {@link Queue#cancel}. */
   public CompletableFuture<Boolean> cancel(String id) {
     return change(Keyword.CANCEL, job(id));

@@ -49,7 +49,7 @@ public final class Batch<T> {
 
   /**
    * Sets the result of one job, for {@link Queue#result}. It is stored if the job succeeds. A
-   * result that cannot be encoded fails its job.
+   * result that cannot be encoded makes its job dead.
    *
    * @throws IllegalArgumentException if the job is not one of {@link #jobs}
    * @throws IllegalStateException if the handler has ended
@@ -58,11 +58,9 @@ public final class Batch<T> {
     requireOpen();
     Outcome outcome = outcomeOf(job);
     try {
-      outcome.result = codec.encode(result);
-    } catch (Exception e) {
-      outcome.failure =
-          new QueueCodecException(
-              "cannot encode the result of job " + job.id() + ": " + e.getMessage(), e);
+      outcome.result = Worker.encodeResult(codec, result);
+    } catch (DoNotRetryException e) {
+      outcome.failure = e;
     }
   }
 

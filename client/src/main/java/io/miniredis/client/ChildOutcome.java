@@ -19,22 +19,31 @@ public final class ChildOutcome<R> {
     /** Cancelled, purged, or dropped by a shutdown of its queue. */
     CANCELLED,
     /** Its queue was deleted, renamed or replaced. */
-    LOST
+    LOST,
+    /** Unfinished at the timeout of the gather, and therefore cancelled. */
+    TIMEOUT
   }
 
+  private final String queue;
   private final String id;
   private final State state;
   private final @Nullable R result;
   private final @Nullable String error;
 
-  ChildOutcome(String id, State state, @Nullable R result, @Nullable String error) {
+  ChildOutcome(String queue, String id, State state, @Nullable R result, @Nullable String error) {
+    this.queue = queue;
     this.id = id;
     this.state = state;
     this.result = result;
     this.error = error;
   }
 
-  /** The ID of the child in its queue. */
+  /** The name of the child's queue. */
+  public String queue() {
+    return queue;
+  }
+
+  /** The ID of the child in its queue; "0" if the gather timed out before there was room for it. */
   public String id() {
     return id;
   }
@@ -63,8 +72,9 @@ public final class ChildOutcome<R> {
   public String toString() {
     return "job "
         + id
-        + " is "
-        + state.name().toLowerCase(Locale.ROOT)
+        + (state == State.TIMEOUT
+            ? " has timed out"
+            : " is " + state.name().toLowerCase(Locale.ROOT))
         + (error == null ? "" : ": " + error);
   }
 }

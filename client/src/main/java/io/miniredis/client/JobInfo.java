@@ -32,6 +32,11 @@ public final class JobInfo<T> {
   private final Optional<Instant> finished;
   private final Optional<WaitReason> waitsFor;
   private final Optional<String> blockedBy;
+  private final Optional<String> waitsIn;
+  private final Optional<String> fullQueue;
+  private final Optional<String> noWorker;
+  private final Optional<String> failedStep;
+  private final List<String> sent;
 
   JobInfo(@Nullable Object reply, Codec<T> codec) {
     QueueInfo.Facts facts = new QueueInfo.Facts(reply);
@@ -48,6 +53,11 @@ public final class JobInfo<T> {
     group = facts.optional("group");
     waitsFor = WaitReason.read(facts);
     blockedBy = facts.optional("blocked-by");
+    waitsIn = facts.optional("waits-in");
+    fullQueue = facts.optional("full-queue");
+    noWorker = facts.optional("no-worker");
+    failedStep = facts.optional("failed-step");
+    sent = facts.get("sent") == null ? List.of() : List.copyOf(Replies.texts(facts.get("sent")));
     maxDeliveries = facts.optional("maxdeliveries").map(Integer::valueOf);
     timeLimit = facts.optional("timelimit").map(Long::valueOf).map(Duration::ofMillis);
     origin = facts.optional("origin");
@@ -97,7 +107,8 @@ public final class JobInfo<T> {
   }
 
   /**
-   * The time until a delayed or sleeping job is ready, or until the lease of a leased one expires.
+   * The time until a delayed or sleeping job is ready, until a wait times out, or until the lease
+   * of a leased one expires.
    */
   public Optional<Duration> dueIn() {
     return dueIn;
@@ -165,7 +176,7 @@ public final class JobInfo<T> {
     }
   }
 
-  /** Why the group of a ready job delivers nothing; empty if it delivers. */
+  /** What a suspended job waits for, or why the group of a ready job delivers nothing. */
   public Optional<WaitReason> waitsFor() {
     return waitsFor;
   }
@@ -173,6 +184,31 @@ public final class JobInfo<T> {
   /** The ID of a job that the group of a ready job waits for. */
   public Optional<String> blockedBy() {
     return blockedBy;
+  }
+
+  /** The name of the step in which a suspended job waits. */
+  public Optional<String> waitsIn() {
+    return waitsIn;
+  }
+
+  /** The queue that has no room for the job's children, with {@link WaitReason#MAXSIZE}. */
+  public Optional<String> fullQueue() {
+    return fullQueue;
+  }
+
+  /** A queue that the job waits for and that has no worker. It shows within ten seconds. */
+  public Optional<String> noWorker() {
+    return noWorker;
+  }
+
+  /** The gather whose failure has made the job dead, for {@link QueueAdmin#retryFrom}. */
+  public Optional<String> failedStep() {
+    return failedStep;
+  }
+
+  /** The names of the {@linkplain Queue#send sent} values that the job has not awaited yet. */
+  public List<String> sent() {
+    return sent;
   }
 
   @Override
@@ -228,6 +264,16 @@ public final class JobInfo<T> {
         "waitsFor",
         waitsFor,
         "blockedBy",
-        blockedBy);
+        blockedBy,
+        "waitsIn",
+        waitsIn,
+        "fullQueue",
+        fullQueue,
+        "noWorker",
+        noWorker,
+        "failedStep",
+        failedStep,
+        "sent",
+        sent);
   }
 }

@@ -2,6 +2,8 @@ package io.miniredis.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,12 +31,16 @@ final class JobRunner {
   private final BlockingConnectionPool pool;
   private final DelayedExecutor timer;
   private final LeasedJobs held;
+  private final Stores stores;
+  private final Runnable suspended;
   private final WorkerOptions options;
   private final Interceptors interceptors;
   private final Body body;
   private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
   private final Function<String, AckBatcher> newBatcher;
-  private final Set<Request<?>> unacknowledged = ConcurrentHashMap.newKeySet();
+
+  /** Outcomes on their way to the server. One that causes another ends after that has begun. */
+  private final Set<CompletableFuture<?>> pending = Collections.synchronizedSet(new HashSet<>());
 
   /** The handler, including decoding and encoding. */
   interface Body {
@@ -42,9 +48,14 @@ final class JobRunner {
     void run(List<LeasedJob> jobs) throws Exception;
   }
 
+  /**
+   * @param suspended called before a job is suspended
+   */
   JobRunner(
       ClientContext context,
       LeasedJobs held,
+      Stores stores,
+      Runnable suspended,
       WorkerOptions options,
       Interceptors interceptors,
       Body body) {
@@ -52,10 +63,12 @@ final class JobRunner {
     this.pool = context.pool();
     this.timer = context.timer();
     this.held = held;
+    this.stores = stores;
+    this.suspended = suspended;
     this.options = options;
     this.interceptors = interceptors;
     this.body = body;
-    this.newBatcher = queue -> new AckBatcher(context.link(), this::lost);
+    this.newBatcher = queue -> new AckBatcher(this::acknowledge);
   }
 
   /** Returns whether a job that has lost a lease may run now; otherwise it returns to its queue. */
@@ -144,15 +157,19 @@ final class JobRunner {
     }
     HandlerCall call = HandlerCall.enter(jobs);
     Runnable stopTimer = startTimeLimit(jobs);
+    Throwable failure = null;
     try {
       interceptors.run(jobs, body);
-      return null;
     } catch (Throwable thrown) {
-      return thrown;
-    } finally {
-      stopTimer.run();
-      call.leave();
+      failure = thrown;
     }
+    StepRunner steps = jobs.get(0).stepRunner;
+    if (steps != null) {
+      failure = steps.finish(failure);
+    }
+    stopTimer.run();
+    call.leave();
+    return failure;
   }
 
   /** Whether an exception would cost several jobs an attempt, which may be the fault of one. */
@@ -182,13 +199,7 @@ final class JobRunner {
     }
   }
 
-  private void report(LeasedJob job, @Nullable Throwable thrown, long start) {
-    Throwable failure = thrown;
-    JobSuspension suspension = job.suspension;
-    if (suspension != null) {
-      boolean arrived = thrown != null && ErrorText.chain(thrown).contains(suspension);
-      failure = arrived ? suspension : suspension.swallowed(thrown);
-    }
+  private void report(LeasedJob job, @Nullable Throwable failure, long start) {
     notifyListener(job, failure, start);
     if (failure == null ? !succeed(job, job.result) : !fail(job, failure)) {
       LOG.debug("{} had ended before its handler", job);
@@ -217,7 +228,8 @@ final class JobRunner {
   private boolean fail(LeasedJob job, Throwable failure) {
     CompletableFuture<Optional<Throwable>> death = job.endWithFailure();
     if (death != null && failure instanceof JobSuspension suspension) {
-      suspend(job, suspension, death);
+      death.complete(Optional.empty());
+      suspend(job, suspension);
     } else if (death != null) {
       fail(job, failure, death);
     }
@@ -236,32 +248,45 @@ final class JobRunner {
    * Suspends a job only now that its handler has ended, so that the next delivery cannot overlap
    * with it. Fails the job if the server refuses.
    */
-  private void suspend(
-      LeasedJob job, JobSuspension suspension, CompletableFuture<Optional<Throwable>> death) {
+  private void suspend(LeasedJob job, JobSuspension suspension) {
     Request<String> request = suspension.request;
-    unacknowledged.add(request);
-    link.send(request)
-        .whenComplete(
-            (state, problem) -> {
-              QueueException error = problem == null ? null : Replies.asQueueException(problem);
-              if (error instanceof QueueCommandException
-                  || error instanceof QueueShutDownException) {
-                fail(
-                    job,
-                    Replies.hasCode(error, "OOM") ? error : Steps.refused(suspension.step, error),
-                    death);
-              } else {
-                if (error == null && state.equals("leased")) { // its children have ended meanwhile
-                  send(
-                      job,
-                      Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery()));
-                } else if (error != null && !wasRepeated(error) && !job.lost) {
-                  lost(job, error);
-                }
-                death.complete(Optional.empty());
-              }
-              unacknowledged.remove(request);
-            });
+    if (request == null || job.lost) {
+      return;
+    }
+    suspended.run();
+    track(
+        stores
+            .send(job, request)
+            .whenComplete(
+                (state, problem) -> {
+                  if (problem == null
+                      && state.equals("leased")) { // its children have ended meanwhile
+                    send(
+                        job,
+                        Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery()));
+                  } else if (problem != null && !wasRepeated(problem)) {
+                    notStored(job, "step " + suspension.step, problem);
+                  }
+                }));
+  }
+
+  /** Makes a job dead whose outcome can never be stored, so that its work is not done again. */
+  private void notStored(LeasedJob job, String what, Throwable problem) {
+    Throwable failure = Stores.isRefusedForGood(problem) ? Stores.refused(what, problem) : problem;
+    if (job.lost || !(failure instanceof DoNotRetryException)) {
+      lost(job, problem);
+      return;
+    }
+    Function<Throwable, Body> onDead = options.onDead();
+    // The handler's thread has gone on to other jobs.
+    track(
+        failed(job, failure)
+            .thenCompose(
+                died ->
+                    died && onDead != null
+                        ? CompletableFuture.runAsync(
+                            () -> runHook(job, onDead.apply(failure)), options.threads())
+                        : CompletableFuture.completedFuture(null)));
   }
 
   private Runnable startTimeLimit(List<LeasedJob> jobs) {
@@ -274,7 +299,27 @@ final class JobRunner {
 
   /** Fails the job before its handler ends, since that may ignore the interrupt. */
   void timeOut(LeasedJob job, String limit) {
-    if (fail(job, new TimeoutException("the handler exceeded " + limit))) {
+    stores.giveUp(job, limit, request -> request.keyword != Keyword.FAIL, why -> abort(job, why));
+    abort(job, new TimeoutException("the handler exceeded " + limit));
+  }
+
+  /**
+   * For a worker that stops: makes the jobs dead whose finished work a full server still refuses.
+   */
+  void giveUpStores() {
+    for (LeasedJob job : stores.waitingJobs()) {
+      stores.giveUp(
+          job,
+          "the grace period of its worker",
+          request ->
+              request.waitsForMemory()
+                  && (request.keyword == Keyword.STEP || request.keyword == Keyword.DONE),
+          why -> abort(job, why));
+    }
+  }
+
+  private void abort(LeasedJob job, Throwable failure) {
+    if (fail(job, failure)) {
       job.abort();
     }
   }
@@ -294,9 +339,9 @@ final class JobRunner {
     }
   }
 
-  /** Whether no failure, release or result waits for a reply. */
+  /** Whether no outcome waits for a reply. */
   boolean isIdle() {
-    return unacknowledged.isEmpty();
+    return pending.isEmpty();
   }
 
   private void succeeded(LeasedJob job, byte @Nullable [] result) {
@@ -306,8 +351,21 @@ final class JobRunner {
     if (result == null) {
       batches.computeIfAbsent(job.queue, newBatcher).done(job);
     } else {
-      send(job, Acknowledgements.done(job.raw.key(), job.raw.id(), job.raw.delivery(), result));
+      Request<Long> request =
+          Acknowledgements.done(job.raw.key(), job.raw.id(), job.raw.delivery(), result);
+      track(stores.send(job, request), problem -> notStored(job, "the result", problem));
     }
+  }
+
+  private void acknowledge(List<LeasedJob> batch, Runnable attempted) {
+    track(
+        stores
+            .send(batch, Acknowledgements.done(new AckArguments(batch)), attempted)
+            .whenComplete((count, problem) -> attempted.run()),
+        problem ->
+            AckBatcher.toRetry(
+                    batch, problem, (job, why) -> notStored(job, "the acknowledgement", why))
+                .forEach(rest -> acknowledge(rest, () -> {})));
   }
 
   /** Reports a failure. The result is whether the job has died of it. */
@@ -338,6 +396,12 @@ final class JobRunner {
     warn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
     Request<String> request =
         Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how(job, failure));
+    for (Throwable each : ErrorText.chain(failure)) {
+      if (each instanceof ChildFailedException gather) {
+        request.arguments.add("STEP").add(PendingCalls.key(gather.step()));
+        break;
+      }
+    }
     CompletableFuture<Boolean> died =
         request
             .result
@@ -374,17 +438,12 @@ final class JobRunner {
     String paused = group == null ? "its queue" : "job group " + group;
     options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
     Request<String> request = QueueCommands.pause(job.raw.key(), group, later.delay());
-    unacknowledged.add(request);
-    link.send(request)
-        .whenComplete(
-            (answer, problem) -> {
-              unacknowledged.remove(request);
-              if (problem != null) {
-                options
-                    .warnings()
-                    .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null);
-              }
-            });
+    track(
+        link.send(request),
+        problem ->
+            options
+                .warnings()
+                .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null));
   }
 
   private void warn(String message, @Nullable Throwable failure) {
@@ -453,8 +512,10 @@ final class JobRunner {
       held.remove(job);
       if (job.end() && !job.lost && !job.raw.isAtMostOnce()) {
         options.listener().released(job.queue, job.raw.id());
-        requests.add(
-            track(job, Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery())));
+        Request<String> request =
+            Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery());
+        requests.add(request);
+        trackFail(job, request);
       }
     }
     if (!requests.isEmpty()) {
@@ -462,20 +523,35 @@ final class JobRunner {
     }
   }
 
-  private void send(LeasedJob job, Request<?> request) {
-    link.send(track(job, request));
+  /** Sends a Q.FAIL. */
+  private void send(LeasedJob job, Request<String> request) {
+    trackFail(job, request);
+    stores.send(job, request);
   }
 
-  private <R> Request<R> track(LeasedJob job, Request<R> request) {
-    unacknowledged.add(request);
-    request.result.whenComplete(
-        (answer, problem) -> {
-          unacknowledged.remove(request);
-          if (problem != null && !(request.keyword == Keyword.FAIL && wasRepeated(problem))) {
+  private void trackFail(LeasedJob job, Request<String> request) {
+    track(
+        request.result,
+        problem -> {
+          if (!wasRepeated(problem)) {
             lost(job, problem);
           }
         });
-    return request;
+  }
+
+  private void track(CompletableFuture<?> outcome, Consumer<Throwable> onFailure) {
+    track(
+        outcome.whenComplete(
+            (reply, problem) -> {
+              if (problem != null) {
+                onFailure.accept(Connector.cause(problem));
+              }
+            }));
+  }
+
+  private void track(CompletableFuture<?> outcome) {
+    pending.add(outcome);
+    outcome.whenComplete((reply, problem) -> pending.remove(outcome));
   }
 
   private void lost(LeasedJob job, Throwable problem) {
@@ -485,13 +561,18 @@ final class JobRunner {
     options.listener().leaseLost(job.queue, job.raw.id());
   }
 
-  /** Completes when the server has answered all acknowledgements so far. */
+  /** Completes when the server has answered all outcomes, and those that follow from them. */
   CompletableFuture<Void> whenIdle() {
-    CompletableFuture<?>[] all =
-        Stream.concat(
-                unacknowledged.stream().map(request -> request.result),
-                batches.values().stream().map(AckBatcher::whenIdle))
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(all).exceptionally(problem -> null);
+    CompletableFuture<?>[] all = pending.toArray(CompletableFuture<?>[]::new);
+    if (all.length == 0) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.allOf(all)
+        .exceptionally(problem -> null)
+        .thenCompose(
+            answered -> {
+              Stream.of(all).forEach(pending::remove);
+              return whenIdle();
+            });
   }
 }

@@ -8,7 +8,7 @@ public enum JobState {
   DELAYED,
   /** Delivered to a consumer and not acknowledged yet. */
   LEASED,
-  /** Waits in {@link Steps#gather} or {@link Steps#sleep}, without a lease. */
+  /** Waits in {@link Steps#gather}, {@link Steps#await} or {@link Steps#sleep}, without a lease. */
   SUSPENDED,
   /** Failed permanently: it has no attempts left, or its failure ruled out a retry. */
   DEAD,

@@ -28,6 +28,8 @@ enum Keyword implements ProtocolKeyword {
   STEPS("Q.STEPS"),
   SLEEP("Q.SLEEP"),
   GATHER("Q.GATHER"),
+  AWAIT("Q.AWAIT"),
+  SEND("Q.SEND"),
   FOLLOW("Q.FOLLOW"),
   GROUPS("Q.GROUPS"),
   JOIN("Q.JOIN"),

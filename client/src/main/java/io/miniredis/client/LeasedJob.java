@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +39,11 @@ final class LeasedJob {
   /** Created when the handler asks for them. Only its thread uses this. */
   @Nullable Steps steps;
 
-  /** What its steps have thrown to end the handler, if they have. */
-  volatile @Nullable JobSuspension suspension;
+  /** Created with {@link #steps}. */
+  volatile @Nullable StepRunner stepRunner;
+
+  /** When the time limit ends the lease, like {@link #fetchedAt}; null until that is near. */
+  volatile @Nullable Long limitAt;
 
   private final AtomicBoolean ended = new AtomicBoolean();
   private @Nullable CompletableFuture<Optional<Throwable>> death; // null unless it has failed
@@ -63,6 +67,14 @@ final class LeasedJob {
     if (running != null) {
       running.interruptIfAborted();
     }
+    StepRunner waiting = stepRunner;
+    if (waiting != null) {
+      waiting.abort();
+    }
+  }
+
+  NotLeasedException notLeased() {
+    return new NotLeasedException("this delivery of " + this + " has ended", List.of(raw.id()));
   }
 
   boolean isAborted() {

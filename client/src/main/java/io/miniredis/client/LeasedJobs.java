@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs that are leased to a {@link Worker}, and the heartbeat that extends their leases. All
  * extensions of one heartbeat are sent together. It also checks whether the jobs are still wanted.
+ * The heartbeat includes the jobs whose handlers have ended, while {@link Stores} repeats their
+ * outcomes.
  */
 final class LeasedJobs {
   /** Heartbeats per lease. A lease is extended when it is at least two heartbeats old. */
@@ -21,6 +24,10 @@ final class LeasedJobs {
   /** The longest time between two heartbeats; a job is checked from this age on. */
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** How long before the time limit, which ends the lease, a repeated command is given up. */
+  private static final long LAST_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Stores stores;
   private final ClientContext context;
   private final WorkerListener listener;
   private final Consumer<LeasedJob> overtime;
@@ -35,7 +42,12 @@ final class LeasedJobs {
   /**
    * @param overtime called with a job that has reached its own time limit, or its queue's
    */
-  LeasedJobs(ClientContext clientContext, WorkerOptions options, Consumer<LeasedJob> overtime) {
+  LeasedJobs(
+      ClientContext clientContext,
+      WorkerOptions options,
+      Stores stores,
+      Consumer<LeasedJob> overtime) {
+    this.stores = stores;
     this.context = clientContext;
     this.listener = options.listener();
     this.warnings = options.warnings();
@@ -77,10 +89,7 @@ final class LeasedJobs {
           beating = false;
         }
       }
-      if (!beating) {
-        beating = true;
-        scheduleHeartbeat(++heartbeats);
-      }
+      startHeartbeat();
       size.setRelease(jobs.size());
     }
     return added;
@@ -105,6 +114,13 @@ final class LeasedJobs {
     }
   }
 
+  synchronized void startHeartbeat() {
+    if (!beating) {
+      beating = true;
+      scheduleHeartbeat(++heartbeats);
+    }
+  }
+
   private void scheduleHeartbeat(int series) {
     context.timer().after(periodNanos, () -> heartbeat(series));
   }
@@ -113,7 +129,7 @@ final class LeasedJobs {
     if (series != heartbeats) {
       return false; // a quicker heartbeat has taken over
     }
-    beating = !jobs.isEmpty();
+    beating = !jobs.isEmpty() || stores.repeatedCount() > 0;
     if (beating) {
       scheduleHeartbeat(series);
     }
@@ -127,8 +143,12 @@ final class LeasedJobs {
     long now = System.nanoTime();
     List<Request<Long>> beats = new ArrayList<>();
     Map<String, List<LeasedJob>> toCheck = new HashMap<>();
-    for (LeasedJob job : all()) {
-      if (job.lost || job.hasEnded() || job.raw.isAtMostOnce()) {
+    Set<LeasedJob> storing = stores.waitingJobs();
+    storing.stream().filter(job -> isNearTimeLimit(job, now)).forEach(overtime);
+    List<LeasedJob> leased = new ArrayList<>(storing);
+    all().stream().filter(job -> !job.hasEnded() && !storing.contains(job)).forEach(leased::add);
+    for (LeasedJob job : leased) {
+      if (job.lost || job.raw.isAtMostOnce()) {
         continue;
       }
       if (!job.extending && now - job.leasedAt >= job.leaseNanos() / BEATS * 2) {
@@ -147,6 +167,11 @@ final class LeasedJobs {
               toCheck.values().stream().map(this::check).toArray(CompletableFuture<?>[]::new))
           .whenComplete((nothing, problem) -> checking = false);
     }
+  }
+
+  private static boolean isNearTimeLimit(LeasedJob job, long now) {
+    Long limitAt = job.limitAt;
+    return limitAt != null && limitAt - now < Math.min(LAST_CALL_NANOS, job.leaseNanos() / 2);
   }
 
   private CompletableFuture<Void> check(List<LeasedJob> ofOneQueue) {
@@ -175,6 +200,9 @@ final class LeasedJobs {
           job.extending = false;
           if (problem == null) {
             job.leasedAt = now;
+            if (millis < job.raw.leaseMillis()) {
+              job.limitAt = now + TimeUnit.MILLISECONDS.toNanos(millis);
+            }
           } else if (problem instanceof NotLeasedException) {
             lose(job);
           }
@@ -184,10 +212,11 @@ final class LeasedJobs {
 
   /** Aborts a job whose lease is lost, and logs the reason. */
   private void lose(LeasedJob job) {
-    if (job.lost || job.hasEnded()) {
+    boolean wasRunning = !job.lost && !job.hasEnded();
+    job.lost = true;
+    if (!wasRunning) {
       return;
     }
-    job.lost = true;
     listener.leaseLost(job.queue, job.raw.id());
     job.abort();
     context

@@ -152,6 +152,10 @@ final class NodeConnection implements Request.Sender {
   @Override
   public void refused(Request<?> request, Refusal reply) {
     receiving();
+    if (reply.isForMemory()) { // the node is the right one, and serves other commands
+      lost(request, false);
+      return;
+    }
     if (!reply.isRedirection()) {
       refusal = reply;
     }
@@ -177,6 +181,9 @@ final class NodeConnection implements Request.Sender {
               "connection lost; " + request.keyword + " may or may not have run", null));
     } else if (System.nanoTime() - request.deadline >= 0) {
       request.expire(null);
+    }
+    if (request.onRepeat != null && !request.isAbandoned()) {
+      request.onRepeat.run();
     }
     if (!request.isAbandoned()) {
       // Delayed, because the caller may be the thread that is closing the connection.

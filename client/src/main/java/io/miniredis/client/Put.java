@@ -20,6 +20,9 @@ public final class Put {
   /** The wait for room of a put that fails if the queue is full. */
   static final Duration NOWAIT = Duration.ZERO;
 
+  /** The time for a reply that a put has even if its timeout is shorter. */
+  private static final Duration MIN_REPLY_WAIT = Duration.ofSeconds(2);
+
   private final Call call;
   private final PutOptions options;
   private final @Nullable String generatedId;
@@ -33,6 +36,7 @@ public final class Put {
    * @param followUp whether a handler puts, so that a full server may use its reserve
    * @param caller the thread that has called put
    * @param outcome for the caller, who may abort the wait while the queue is full
+   * @param gather for children, gets their options in place of the server; else null
    */
   private record Call(
       AsyncQueue<?> queue,
@@ -43,7 +47,8 @@ public final class Put {
       String token,
       List<PutInterceptor> chain,
       Thread caller,
-      PutFuture<?> outcome) {}
+      PutFuture<?> outcome,
+      @Nullable CompletableFuture<PutOptions> gather) {}
 
   Put(
       AsyncQueue<?> queue,
@@ -62,14 +67,15 @@ public final class Put {
             queue.pendingCalls().nextToken(),
             queue.pendingCalls().interceptors().ofPuts(),
             Thread.currentThread(),
-            outcome),
+            outcome,
+            null),
         options,
         null,
         0);
   }
 
   private Put(Call call, PutOptions options, @Nullable String generatedId, int position) {
-    if (call.batch && options.id() != null) {
+    if (call.batch && call.gather == null && options.id() != null) {
       throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
     }
     if (!options.replace() && (options.isReset() || options.maxDelay() != null)) {
@@ -80,6 +86,38 @@ public final class Put {
     this.options = options;
     this.generatedId = generatedId;
     this.position = position;
+  }
+
+  /**
+   * Passes children through the interceptors. Returns their options; null if they were not sent.
+   */
+  static @Nullable PutOptions interceptChildren(
+      PendingCalls client, String queue, List<byte[]> payloads, PutOptions options) {
+    CompletableFuture<PutOptions> sent = new CompletableFuture<>();
+    Call call =
+        new Call(
+            new AsyncQueue<>(client, queue, Codec.bytes(), AsyncQueue.LEASE_OF_QUEUE),
+            payloads,
+            true,
+            null,
+            true,
+            "",
+            client.interceptors().ofPuts(),
+            Thread.currentThread(),
+            new PutFuture<>(),
+            sent);
+    Queue.await(new Put(call, options.immediate(), null, 0).send());
+    return sent.isDone() ? sent.join() : null;
+  }
+
+  /**
+   * Whether the jobs are children of a {@linkplain Steps#gather gather}. They can have a group, a
+   * priority and headers, and are {@linkplain PutOptions#immediate immediate}. The server puts and
+   * numbers them when it suspends their parent, so {@link #withIds} and {@link #send} give no IDs.
+   * If the gather has to wait for room, interceptors see them again.
+   */
+  public boolean isGather() {
+    return call.gather != null;
   }
 
   /** The name of the queue. */
@@ -104,7 +142,9 @@ public final class Put {
 
   /** Returns the same put with {@link #ids}: that of its options, or else generated ones. */
   public Put withIds() {
-    return ids().isEmpty() ? new Put(call, options, UUID.randomUUID().toString(), position) : this;
+    return ids().isEmpty() && !isGather()
+        ? new Put(call, options, UUID.randomUUID().toString(), position)
+        : this;
   }
 
   /**
@@ -125,7 +165,8 @@ public final class Put {
             call.token,
             call.chain,
             call.caller,
-            call.outcome);
+            call.outcome,
+            call.gather);
     return new Put(limited, options, generatedId, position);
   }
 
@@ -168,6 +209,10 @@ public final class Put {
   }
 
   private CompletableFuture<List<String>> sendToServer() {
+    if (call.gather != null) {
+      call.gather.complete(options);
+      return CompletableFuture.completedFuture(List.of());
+    }
     CompletableFuture<List<String>> sent = sendOnce();
     PendingCalls client = call.queue.pendingCalls();
     client.durabilityWarning().afterPut(client.context().link(), call.queue.key());
@@ -219,7 +264,12 @@ public final class Put {
             nowait ? first : new WaitArguments(first, last),
             true,
             this::read);
-    return request.within(retryNanos());
+    Duration maxWait = call.maxWait;
+    long timeout =
+        nowait && maxWait != null && !NOWAIT.equals(maxWait)
+            ? Math.max(maxWait.toNanos(), MIN_REPLY_WAIT.toNanos())
+            : Request.FOREVER;
+    return request.within(Math.min(retryNanos(), timeout));
   }
 
   private long retryNanos() {

@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sees each put of a client before it is sent, and may change, refuse or defer it: to add a tenant
- * or a trace, or to wait for the commit of a transaction.
+ * or a trace, or to wait for the commit of a transaction. It also sees the {@linkplain Put#isGather
+ * children of a gather}.
  *
  * <pre>{@code
  * queues.interceptPuts(put -> put.withOptions(put.options().header("tenant", tenant())).send());

@@ -332,6 +332,23 @@ public final class PutOptions {
             }));
   }
 
+  /** Whether Q.GATHER has all options of jobs that are set. */
+  boolean suitsChildren() {
+    return DEFAULT.equals(
+        with(
+            v -> {
+              v.group = null;
+              v.priority = null;
+              v.headers = Map.of();
+              v.retryFor = null;
+              v.immediate = false;
+            }));
+  }
+
+  PutOptions withoutGroup() {
+    return with(v -> v.group = null);
+  }
+
   /** Appends the options to a command, except for the ID. */
   void addTo(CommandArgs<byte[], byte[]> arguments) {
     Long priority = priority();

@@ -122,6 +122,8 @@ public final class Queue<T> {
    * Like {@link #put(Object, PutOptions)}, with a limit for the wait.
    *
    * @throws QueueFullException if the queue was full until the timeout
+   * @throws QueueTimeoutException if no server answered within the timeout, or within two seconds
+   *     if that is longer
    */
   public Optional<String> put(T payload, PutOptions options, Duration timeout)
       throws InterruptedException {
@@ -310,6 +312,26 @@ public final class Queue<T> {
   /** Like {@link #steps(Job)}, with other codecs. The first call for a delivery chooses them. */
   public Steps steps(Job<?> job, StepSupport support) {
     return Worker.steps(job, support);
+  }
+
+  /**
+   * Sends a value to a job, for its {@link Steps#await} of that name. The job keeps a value that it
+   * does not wait for yet. The first value counts, so the call is safe to repeat.
+   *
+   * @param value encoded by its class, with the {@linkplain StepSupport#standard standard codecs}
+   * @return false if the name had a value already; after a lost connection, that may be this one
+   * @throws NoSuchJobException if the job is unknown, or has finished without such a value
+   * @throws NoSuchQueueException if the queue does not exist
+   * @throws QueueCommandException with the code {@code TIMEDOUT} if the wait has timed out
+   * @throws QueueCodecException if the value cannot be encoded
+   */
+  public boolean send(String id, String name, Object value) {
+    return await(async.send(id, name, value));
+  }
+
+  /** Like {@link #send(String, String, Object)}, with a codec for the value. */
+  public <V> boolean send(String id, String name, V value, Codec<V> codec) {
+    return await(async.send(id, name, value, codec));
   }
 
   /**

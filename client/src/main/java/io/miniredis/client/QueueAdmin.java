@@ -131,9 +131,34 @@ public final class QueueAdmin<T> {
   }
 
   /**
+   * Returns the steps of a job in their order, also those of a finished job while the queue keeps
+   * it.
+   *
+   * @throws NoSuchJobException if the job is unknown
+   */
+  public List<StepInfo> steps(String id) {
+    return Queue.await(
+        link.send(
+            new Request<>(
+                Keyword.STEPS,
+                arguments().add(PendingCalls.key(id)),
+                true,
+                reply -> steps(id, reply))));
+  }
+
+  private List<StepInfo> steps(String id, @Nullable Object reply) {
+    if (reply == null) {
+      throw new NoSuchJobException("queue " + Replies.text(key) + " has no job " + id);
+    }
+    return Replies.list(reply).stream().map(StepInfo::new).toList();
+  }
+
+  /**
    * Makes a dead job ready again, with its attempts reset, or a delayed job ready at once.
    *
    * @return whether there was such a job
+   * @throws QueueCommandException if the job would fail in the same way, and needs {@link
+   *     #retryFrom}
    */
   public boolean retry(String id) {
     return Queue.await(
@@ -141,7 +166,25 @@ public final class QueueAdmin<T> {
         > 0;
   }
 
-  /** Makes all dead jobs ready again; returns their number. */
+  /**
+   * Retries a dead job from one of its {@link #steps}. Earlier steps stay stored; this one and all
+   * later ones run again. A gather with failed children repeats only those, if it is given the same
+   * children.
+   *
+   * @return whether there was such a job
+   * @throws QueueCommandException if the job is not dead, or has no such step
+   */
+  public boolean retryFrom(String id, String step) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add(PendingCalls.key(id)).add("FROM").add(PendingCalls.key(step));
+    return Queue.await(link.send(new Request<>(Keyword.RETRY, arguments, false, Replies::number)))
+        > 0;
+  }
+
+  /**
+   * Makes all dead jobs ready again, except those that need {@link #retryFrom}; returns their
+   * number.
+   */
   public long retryAll() {
     return Queue.await(link.send(QueueCommands.number(Keyword.RETRY, arguments().add("ALL"))));
   }

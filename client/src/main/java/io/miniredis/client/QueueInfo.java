@@ -42,6 +42,8 @@ public final class QueueInfo {
   private final long groupsHeld;
   private final Optional<WaitReason> waitsFor;
   private final Optional<String> nextGroup;
+  private final long gathersWaiting;
+  private final long noWorker;
 
   QueueInfo(@Nullable Object reply) {
     Facts facts = new Facts(reply);
@@ -77,6 +79,8 @@ public final class QueueInfo {
     groupsHeld = facts.number("groups-held");
     waitsFor = WaitReason.read(facts);
     nextGroup = facts.optional("next-group");
+    gathersWaiting = facts.optional("gathers-waiting").map(Long::valueOf).orElse(0L);
+    noWorker = facts.optional("no-worker").map(Long::valueOf).orElse(0L);
     crashLoses =
         CrashLoss.valueOf(facts.text("crash-loses").toUpperCase(Locale.ROOT).replace('-', '_'));
   }
@@ -101,7 +105,7 @@ public final class QueueInfo {
     return leased;
   }
 
-  /** The number of jobs that sleep, or wait for their children. */
+  /** The number of jobs that sleep, or wait for their children or a value. */
   public long suspended() {
     return suspended;
   }
@@ -244,6 +248,16 @@ public final class QueueInfo {
     return nextGroup;
   }
 
+  /** The number of jobs whose gather waits for memory, or for room in a queue. */
+  public long gathersWaiting() {
+    return gathersWaiting;
+  }
+
+  /** The number of jobs that wait for a queue that has no worker. */
+  public long noWorker() {
+    return noWorker;
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof QueueInfo that && components().equals(that.components());
@@ -325,7 +339,11 @@ public final class QueueInfo {
         "waitsFor",
         waitsFor,
         "nextGroup",
-        nextGroup);
+        nextGroup,
+        "gathersWaiting",
+        gathersWaiting,
+        "noWorker",
+        noWorker);
   }
 
   /** A reply of alternating names and values. Unknown names of newer servers are ignored. */

@@ -23,6 +23,15 @@ record Refusal(String code, String message) {
         : null;
   }
 
+  /** Returns the refusal of a full server; null for any other error. */
+  static @Nullable Refusal ofFullServer(String error) {
+    return error.startsWith("OOM ") ? new Refusal("OOM", error) : null;
+  }
+
+  boolean isForMemory() {
+    return code.equals("OOM");
+  }
+
   boolean isRedirection() {
     return code.equals("MOVED") || code.equals("ASK");
   }

@@ -64,7 +64,7 @@ final class Replies {
       case "JOBDEAD" -> new NoResultException(message, JobState.DEAD);
       case "JOBDONE" -> new NoResultException(message, JobState.DONE);
       case "JOBCANCELLED" -> new NoResultException(message, JobState.CANCELLED);
-      case "NORESULT" -> new NoSuchJobException(message);
+      case "NORESULT", "NOJOB" -> new NoSuchJobException(message);
       case "NOQUEUE" -> new NoSuchQueueException(message);
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);

@@ -44,7 +44,10 @@ final class Request<R> {
    * Whether the command is repeated until it is answered or the client is closed, even if its
    * future has failed at the deadline.
    */
-  boolean persistent;
+  volatile boolean persistent;
+
+  /** Called before each repetition. If it is set, the command also outlasts a full server. */
+  @Nullable Runnable onRepeat;
 
   /** The node for the next attempt; null for the master of the key. */
   volatile @Nullable Node node;
@@ -95,6 +98,18 @@ final class Request<R> {
   Request<R> within(long nanos) {
     patienceNanos = nanos;
     return this;
+  }
+
+  /** Fails the future, and ends the repetitions. An attempt that is under way may still run. */
+  void abandon(RuntimeException reason) {
+    persistent = false;
+    result.completeExceptionally(reason);
+  }
+
+  /** Whether the last refusal came from a full server. */
+  boolean waitsForMemory() {
+    Refusal last = lastRefusal;
+    return last != null && last.isForMemory();
   }
 
   /** Whether no further attempt is wanted. */
@@ -243,6 +258,9 @@ final class Request<R> {
       }
       String error = getError();
       Refusal refusal = error == null ? null : Refusal.of(error, persistent);
+      if (refusal == null && error != null && onRepeat != null) {
+        refusal = Refusal.ofFullServer(error);
+      }
       if (refusal != null) {
         lastRefusal = refusal;
         refusals++;

@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,22 +31,29 @@ import org.jspecify.annotations.Nullable;
  * instead of running again; code outside of steps runs each time. A step that was interrupted
  * before it was stored, as by a crash, does run again.
  *
- * <p>{@link #gather} and {@link #sleep} end the handler with a {@link JobSuspension}, so the job
- * holds no thread and no lease while it waits. Its attempts then begin anew.
+ * <p>{@link #gather}, {@link #await} and {@link #sleep} end the handler with a {@link
+ * JobSuspension}, so the job holds no thread and no lease while it waits. Its attempts then begin
+ * anew. A step in a {@code finally} block around them runs only when the wait is over.
+ *
+ * <p>If the server refuses a step for now, as when it is full, the call blocks and repeats the
+ * command until the job's time limit. A step that can never be stored makes the job dead, even if
+ * the handler catches the exception.
  *
  * <p>A name has from 1 to 512 bytes. A job can have 10,000 steps with 16 MiB in all, including the
  * results of its children. All methods throw:
  *
  * <ul>
  *   <li>{@link DoNotRetryException} for a name that the handler has used already, a value that
- *       cannot be encoded, or a limit that is exceeded
+ *       cannot be encoded, a limit that is exceeded, or a command that the server will never accept
  *   <li>{@link QueueCodecException} for a stored value that cannot be decoded, as after a
  *       deployment
  *   <li>{@link NotLeasedException} if the job was cancelled or delivered again, and the other
  *       exceptions of {@link Queue}
  * </ul>
  *
- * <p>It is thread-safe, and valid until the handler returns.
+ * <p>It is thread-safe, and valid until the handler returns. The delivery ends when the steps that
+ * run in other threads are stored. A job can wait in only one step at a time, and not inside the
+ * work of another step.
  *
  * @see Queue#steps
  */
@@ -80,15 +88,18 @@ public final class Steps {
     void run() throws E;
   }
 
-  private final SharedConnection link;
+  private final PendingCalls client;
+  private final StepRunner runner;
   private final LeasedJob job;
   private final StepSupport support;
+  private final Map<Type, Codec<?>> codecs = new ConcurrentHashMap<>();
   private final Map<String, String> used = new ConcurrentHashMap<>(); // how, by name
   private final Map<String, byte[]> saved = new ConcurrentHashMap<>(); // in this delivery
-  private @Nullable CompletableFuture<Map<String, QueueInfo.Facts>> stored; // before it
+  private volatile @Nullable Map<String, QueueInfo.Facts> stored; // before it
 
-  Steps(SharedConnection link, LeasedJob job, StepSupport support) {
-    this.link = link;
+  Steps(PendingCalls client, LeasedJob job, StepRunner runner, StepSupport support) {
+    this.client = client;
+    this.runner = runner;
     this.job = job;
     this.support = support;
   }
@@ -106,9 +117,14 @@ public final class Steps {
 
   /** Like {@link #run(String, Class, Computation)}, for work without a value. */
   public <E extends Exception> void run(String name, Action<E> work) throws E {
-    if (begin(name, "value") == null) {
-      work.run();
-      store(name, new byte[0]);
+    runner.begin();
+    try {
+      if (begin(name, "value") == null) {
+        work.run();
+        store(name, new byte[0]);
+      }
+    } finally {
+      runner.end();
     }
   }
 
@@ -123,19 +139,24 @@ public final class Steps {
   private <T, E extends Exception> T compute(String name, Type type, Computation<?, E> work)
       throws E {
     Codec<Object> codec = codec(type);
-    QueueInfo.Facts step = begin(name, "value");
-    if (step != null) {
-      return decode(name, type, codec, Replies.bytes(step.get("value")));
-    }
-    byte[] bytes = encode(name, codec, work.compute());
-    T copy;
+    runner.begin();
     try {
-      copy = decode(name, type, codec, bytes);
-    } catch (QueueCodecException e) {
-      throw new DoNotRetryException(String.valueOf(e.getMessage()), e.getCause());
+      QueueInfo.Facts step = begin(name, "value");
+      if (step != null) {
+        return decode(name, type, codec, Replies.bytes(step.get("value")));
+      }
+      byte[] bytes = encode(name, codec, work.compute());
+      T copy;
+      try {
+        copy = decode(name, type, codec, bytes);
+      } catch (QueueCodecException e) {
+        throw runner.fatal(new DoNotRetryException(String.valueOf(e.getMessage()), e.getCause()));
+      }
+      store(name, bytes);
+      return copy;
+    } finally {
+      runner.end();
     }
-    store(name, bytes);
-    return copy;
   }
 
   /**
@@ -143,15 +164,22 @@ public final class Steps {
    * stored any number of times.
    */
   public void save(String name, Object value) {
-    support.beforeStep(name);
-    use(name, CURSOR);
-    byte[] bytes = encode(name, codec(value.getClass()), value);
-    store(name, bytes);
-    saved.put(name, bytes.clone());
+    runner.beginStore();
+    try {
+      support.beforeStep(name);
+      use(name, CURSOR);
+      byte[] bytes = encode(name, codec(value.getClass()), value);
+      store(name, bytes);
+      saved.put(name, bytes.clone());
+    } finally {
+      runner.end();
+    }
+    runner.checkOpen();
   }
 
   /** Returns the value that this or an earlier delivery has {@linkplain #save saved} last. */
   public <T> Optional<T> load(String name, Class<T> type) {
+    runner.checkOpen();
     use(name, CURSOR);
     QueueInfo.Facts step = stored(name, "value");
     byte[] bytes = saved.getOrDefault(name, step == null ? NULL : Replies.bytes(step.get("value")));
@@ -170,49 +198,90 @@ public final class Steps {
   }
 
   /**
+   * Suspends the job until a value with this name is {@linkplain Queue#send sent} to it, such as an
+   * approval. A value that was sent earlier counts too.
+   *
+   * @param timeout at least 1 ms, in whole milliseconds of the server's time
+   * @return the first value that was sent; empty after the timeout
+   */
+  public <T> Optional<T> await(String name, Class<T> type, Duration timeout) {
+    return awaited(name, type, Objects.requireNonNull(timeout, "timeout"));
+  }
+
+  /** Like {@link #await(String, Class, Duration)}, without a timeout. */
+  public <T> T await(String name, Class<T> type) {
+    return awaited(name, type, null)
+        .orElseThrow(
+            () ->
+                new DoNotRetryException(
+                    "step " + name + " has ended without a value: retry the job from that step"));
+  }
+
+  private <T> Optional<T> awaited(String name, Class<T> type, @Nullable Duration timeout) {
+    Codec<Object> codec = codec(type);
+    QueueInfo.Facts step = begin(name, "await");
+    if (step == null) {
+      throw suspend(name, Keyword.AWAIT, withTimeout(held(named(name)), timeout));
+    }
+    Object value = step.get("value");
+    return value == null
+        ? Optional.empty()
+        : Optional.ofNullable(decode(name, type, codec, Replies.bytes(value)));
+  }
+
+  /**
    * Puts a child job for each payload, all or none and only once, and suspends the job until all of
-   * them have ended. The children inherit its headers. In a cluster, both queues need the same hash
-   * tag. If the server refuses the children, the job is dead; if it is full, the job is postponed.
+   * them have ended. While their queue or the server is full, the job waits for room. In a cluster,
+   * both queues need the same hash tag.
+   *
+   * <p>The children inherit the job's headers, its priority if their queue has priorities, and its
+   * job group unless their queue keeps groups in order. {@linkplain PutInterceptor Put
+   * interceptors} see them.
    *
    * @param queue the name of the children's queue
-   * @param payloads at most 10,000; each is encoded by its class
+   * @param payloads at most 10,000; each is encoded by its class. Every delivery must give the same
+   *     bytes in the same order, or the job is dead
    * @return the results in the order of the payloads; null for a child without one
    * @throws ChildFailedException if a child is dead, cancelled or lost
    */
   public <R> List<R> gather(
       String name, String queue, Collection<?> payloads, Class<R> resultType) {
-    return gather(name, queue, payloads, resultType, PutOptions.defaults());
+    return gather(name, List.of(Children.of(queue, payloads, resultType)));
+  }
+
+  /**
+   * Like {@link #gather(String, String, Collection, Class)}, with a timeout, at which the
+   * unfinished children are cancelled.
+   *
+   * @param timeout at least 1 ms, in whole milliseconds of the server's time; it includes a wait
+   *     for room
+   * @throws ChildFailedException also after the {@linkplain ChildFailedException#timedOut timeout}
+   */
+  public <R> List<R> gather(
+      String name, String queue, Collection<?> payloads, Class<R> resultType, Duration timeout) {
+    return gather(name, List.of(Children.of(queue, payloads, resultType)), timeout);
   }
 
   /** Like {@link #gather(String, String, Collection, Class)}, and ignores the results. */
   public void gather(String name, String queue, Collection<?> payloads) {
-    requireDone(name, gathered(name, queue, payloads, PutOptions.defaults()));
+    requireDone(name, gathered(name, List.of(Children.of(queue, payloads, Void.class)), null));
   }
 
   /**
-   * Like {@link #gather(String, String, Collection, Class)}, with options for every child.
-   *
-   * @throws DoNotRetryException for any option but the group and the priority
+   * Like {@link #gather(String, String, Collection, Class)}, for children in several queues, or
+   * with options. The results of all form one list.
    */
-  @SuppressWarnings("NullAway") // as the Javadoc says
-  public <R> List<R> gather(
-      String name, String queue, Collection<?> payloads, Class<R> resultType, PutOptions options) {
-    QueueInfo.Facts step = gathered(name, queue, payloads, options);
-    requireDone(name, step);
-    return outcomes(name, step, resultType).stream()
-        .map(child -> child.result().orElse(null))
-        .toList();
+  public <R> List<R> gather(String name, List<? extends Children<? extends R>> children) {
+    return results(name, children, null);
   }
 
-  private void requireDone(String name, QueueInfo.@Nullable Facts step) {
-    if (step != null && step.number("failed") > 0) {
-      throw new ChildFailedException(
-          name,
-          step.text("queue"),
-          read(name, step.number("first-failed"), 1, Void.class).get(0),
-          step.number("failed"),
-          step.number("children"));
-    }
+  /**
+   * Like {@link #gather(String, List)}, with a {@linkplain #gather(String, String, Collection,
+   * Class, Duration) timeout}.
+   */
+  public <R> List<R> gather(
+      String name, List<? extends Children<? extends R>> children, Duration timeout) {
+    return results(name, children, Objects.requireNonNull(timeout, "timeout"));
   }
 
   /**
@@ -221,89 +290,155 @@ public final class Steps {
    */
   public <R> List<ChildOutcome<R>> gatherSettled(
       String name, String queue, Collection<?> payloads, Class<R> resultType) {
-    return gatherSettled(name, queue, payloads, resultType, PutOptions.defaults());
+    return gatherSettled(name, List.of(Children.of(queue, payloads, resultType)));
   }
 
-  /** Like {@link #gatherSettled(String, String, Collection, Class)}, with a group or a priority. */
+  /** Like {@link #gather(String, List)}, but returns how each child has ended. */
   public <R> List<ChildOutcome<R>> gatherSettled(
-      String name, String queue, Collection<?> payloads, Class<R> resultType, PutOptions options) {
-    return outcomes(name, gathered(name, queue, payloads, options), resultType);
+      String name, List<? extends Children<? extends R>> children) {
+    gathered(name, children, null);
+    return outcomes(name, children);
   }
 
-  /** Returns a gather whose children have ended, or null if it has none; else suspends the job. */
-  private QueueInfo.@Nullable Facts gathered(
-      String name, String queue, Collection<?> payloads, PutOptions options) {
-    QueueInfo.Facts step = begin(name, "gather");
-    if (step == null ? payloads.isEmpty() : step.number("retries") == 0) {
-      return step;
+  /** Like {@link #gather(String, List, Duration)}, but returns how each child has ended. */
+  public <R> List<ChildOutcome<R>> gatherSettled(
+      String name, List<? extends Children<? extends R>> children, Duration timeout) {
+    gathered(name, children, Objects.requireNonNull(timeout, "timeout"));
+    return outcomes(name, children);
+  }
+
+  @SuppressWarnings("NullAway") // as the Javadoc says
+  private <R> List<R> results(
+      String name, List<? extends Children<? extends R>> children, @Nullable Duration timeout) {
+    requireDone(name, gathered(name, children, timeout));
+    List<ChildOutcome<R>> outcomes = outcomes(name, children);
+    return outcomes.stream().map(child -> child.result().orElse(null)).toList();
+  }
+
+  private void requireDone(String name, QueueInfo.@Nullable Facts step) {
+    if (step != null && step.number("failed") > 0) {
+      throw new ChildFailedException(
+          name,
+          step.text("outcome").equals("timeout"),
+          outcome(name, read(name, step.number("first-failed"), 1).get(0), Void.class),
+          step.number("failed"),
+          step.number("children"));
     }
-    CommandArgs<byte[], byte[]> arguments =
-        held(named(name)).add("INTO").add(PendingCalls.key(queue));
-    addOptions(name, options, arguments);
-    arguments.add("VALUES").add(payloads.size());
-    Map<Class<?>, Codec<Object>> codecs = new HashMap<>();
-    for (Object payload : payloads) {
+  }
+
+  /**
+   * Returns a gather whose children have ended, or null if it has none; else suspends the job. One
+   * that has ended is sent again, so that the server compares its children.
+   */
+  private QueueInfo.@Nullable Facts gathered(
+      String name, List<? extends Children<?>> children, @Nullable Duration timeout) {
+    QueueInfo.Facts step = begin(name, "gather");
+    List<? extends Children<?>> sections =
+        children.stream().filter(section -> !section.payloads.isEmpty()).toList();
+    boolean puts = !sections.isEmpty() && (step == null || step.number("retries") != 0);
+    if (puts) {
+      runner.checkMayWait(name);
+    } else {
+      runner.checkOpen();
+    }
+    CommandArgs<byte[], byte[]> arguments = held(named(name));
+    for (Children<?> section : sections) {
+      List<byte[]> payloads = encodePayloads(name, section);
+      arguments.add("INTO").add(PendingCalls.key(section.queue));
+      if (puts) {
+        intercepted(name, section, payloads).addTo(arguments);
+      }
+      arguments.add("VALUES").add(payloads.size());
+      payloads.forEach(arguments::add);
+    }
+    if (puts) {
+      throw suspend(name, Keyword.GATHER, withTimeout(arguments, timeout));
+    }
+    if (sections.isEmpty()) {
+      String queue = children.isEmpty() ? job.queue : children.get(0).queue;
+      arguments.add("INTO").add(PendingCalls.key(queue)).add("VALUES").add(0);
+    }
+    if (!runner.send(name, QueueCommands.text(Keyword.GATHER, arguments)).equals("leased")) {
+      throw runner.suspend(name, null);
+    }
+    return sections.isEmpty() ? null : step;
+  }
+
+  private List<byte[]> encodePayloads(String name, Children<?> children) {
+
+    List<byte[]> encoded = new ArrayList<>(children.payloads.size());
+    for (Object payload : children.payloads) {
       if (payload == null) {
         throw new DoNotRetryException("a payload of step " + name + " is null");
       }
-      arguments.add(encode(name, codecs.computeIfAbsent(payload.getClass(), this::codec), payload));
+      encoded.add(encode(name, codec(payload.getClass()), payload));
     }
-    throw suspend(name, Keyword.GATHER, arguments);
+    return encoded;
   }
 
-  private static void addOptions(
-      String name, PutOptions options, CommandArgs<byte[], byte[]> arguments) {
-    PutOptions added = PutOptions.defaults();
-    String group = options.group();
-    if (group != null) {
-      added = added.group(group);
-      arguments.add("GROUP").add(PendingCalls.key(group));
-    }
-    Long priority = options.priority();
-    if (priority != null) {
-      added = added.priority(priority);
-      arguments.add("PRIORITY").add(priority.longValue());
-    }
-    if (!added.equals(options)) {
+  /** Returns the options that the put interceptors give to children. */
+  private PutOptions intercepted(String name, Children<?> children, List<byte[]> payloads) {
+    PutOptions options = Put.interceptChildren(client, children.queue, payloads, children.options);
+    if (options == null) {
       throw new DoNotRetryException(
-          "the children of step " + name + " can only have a group and a priority, had " + options);
+          "a put interceptor has not sent the children of step "
+              + name
+              + ", which cannot be deferred or dropped: see Put.isGather()");
     }
+    if (!options.suitsChildren()) {
+      throw new DoNotRetryException(
+          "the children of step "
+              + name
+              + " can only have a group, a priority and headers, also from an interceptor, had "
+              + options);
+    }
+    // Unlike a group that is given, an inherited one never makes the children run one by one.
+    boolean inherits =
+        children.options.group() == null && Objects.equals(options.group(), job.raw.group());
+    return inherits ? options.withoutGroup() : options;
   }
 
   private <R> List<ChildOutcome<R>> outcomes(
-      String name, QueueInfo.@Nullable Facts step, Class<R> resultType) {
+      String name, List<? extends Children<? extends R>> children) {
+    List<Class<?>> types = new ArrayList<>();
+    children.forEach(
+        section -> types.addAll(Collections.nCopies(section.payloads.size(), section.resultType)));
+
     List<ChildOutcome<R>> all = new ArrayList<>();
-    for (long start = 0;
-        step != null && start < step.number("children");
-        start += CHILDREN_PER_READ) {
-      all.addAll(read(name, start, CHILDREN_PER_READ, resultType));
+    for (int start = 0; start < types.size(); start += CHILDREN_PER_READ) {
+      for (Object child : read(name, start, CHILDREN_PER_READ)) {
+        all.add(outcome(name, child, types.get(all.size())));
+      }
     }
     return List.copyOf(all);
   }
 
-  private <R> List<ChildOutcome<R>> read(String name, long start, int count, Class<R> type) {
+  private List<@Nullable Object> read(String name, long start, int count) {
     CommandArgs<byte[], byte[]> arguments = held(named(name).add(start).add(count));
-    Codec<Object> codec = type == Void.class ? null : codec(type);
-    boolean mayBeEmpty = type == String.class || type == byte[].class;
-    List<ChildOutcome<R>> children = new ArrayList<>();
-    for (Object each :
-        Queue.await(link.send(new Request<>(Keyword.STEPS, arguments, true, Replies::list)))) {
-      List<@Nullable Object> child = Replies.list(each);
-      String id = Replies.text(child.get(0));
-      ChildOutcome.State state =
-          ChildOutcome.State.valueOf(Replies.text(child.get(1)).toUpperCase(Locale.ROOT));
-      byte[] value = child.get(2) == null ? null : Replies.bytes(child.get(2));
-      if (state != ChildOutcome.State.DONE) {
-        children.add(
-            new ChildOutcome<>(id, state, null, value == null ? null : Replies.text(value)));
-      } else if (codec == null || value == null || (value.length == 0 && !mayBeEmpty)) {
-        children.add(new ChildOutcome<>(id, state, null, null));
-      } else {
-        R result = decode(name + ", child " + id + ",", type, codec, value);
-        children.add(new ChildOutcome<>(id, state, result, null));
-      }
+    return runner.send(name, new Request<>(Keyword.STEPS, arguments, true, Replies::list));
+  }
+
+  private <R> ChildOutcome<R> outcome(String name, @Nullable Object reply, Class<?> type) {
+    List<@Nullable Object> child = Replies.list(reply);
+    String id = Replies.text(child.get(0));
+    ChildOutcome.State state =
+        ChildOutcome.State.valueOf(Replies.text(child.get(1)).toUpperCase(Locale.ROOT));
+    byte[] value = child.get(2) == null ? null : Replies.bytes(child.get(2));
+    String queue = Replies.text(child.get(3));
+    if (state != ChildOutcome.State.DONE) {
+      return new ChildOutcome<>(queue, id, state, null, value == null ? null : Replies.text(value));
     }
-    return children;
+    boolean mayBeEmpty = type == String.class || type == byte[].class;
+    if (type == Void.class || value == null || (value.length == 0 && !mayBeEmpty)) {
+      return new ChildOutcome<>(queue, id, state, null, null);
+    }
+    R result = decode(name + ", child " + id + ",", type, codec(type), value);
+    return new ChildOutcome<>(queue, id, state, result, null);
+  }
+
+  private static CommandArgs<byte[], byte[]> withTimeout(
+      CommandArgs<byte[], byte[]> arguments, @Nullable Duration timeout) {
+    return timeout == null ? arguments : arguments.add("TIMEOUT").add(timeout.toMillis());
   }
 
   /** Begins a step. Returns what an earlier delivery has stored for it, or null. */
@@ -313,15 +448,8 @@ public final class Steps {
     return stored(name, type);
   }
 
-  private void checkNotSuspended() {
-    JobSuspension suspension = job.suspension;
-    if (suspension != null) {
-      throw suspension.swallowed(null);
-    }
-  }
-
   private void use(String name, String how) {
-    checkNotSuspended();
+
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) { // it would be stored as another
       throw new DoNotRetryException("the name of a step has an unpaired surrogate: " + name);
     }
@@ -338,27 +466,29 @@ public final class Steps {
   }
 
   private QueueInfo.@Nullable Facts stored(String name, String type) {
-    QueueInfo.Facts step = Queue.await(stored()).get(name);
+    QueueInfo.Facts step = storedSteps(name).get(name);
     if (step != null && !step.text("type").equals(type)) {
       throw new QueueException(
           "step "
               + name
               + " of "
               + job
-              + " was stored as a "
+              + " was stored with the type "
               + step.text("type")
-              + ", not as a "
+              + ", not "
               + type
               + ": give a changed step a new name");
     }
     return step;
   }
 
-  private synchronized CompletableFuture<Map<String, QueueInfo.Facts>> stored() {
-    if (stored == null || stored.isCompletedExceptionally()) {
-      stored = link.send(new Request<>(Keyword.STEPS, held(ofJob()), true, Steps::byName));
+  private Map<String, QueueInfo.Facts> storedSteps(String name) {
+    Map<String, QueueInfo.Facts> steps = stored;
+    if (steps == null) {
+      steps = runner.send(name, new Request<>(Keyword.STEPS, held(ofJob()), true, Steps::byName));
+      stored = steps;
     }
-    return stored;
+    return steps;
   }
 
   private static Map<String, QueueInfo.Facts> byName(@Nullable Object reply) {
@@ -371,31 +501,12 @@ public final class Steps {
   }
 
   private void store(String name, byte[] value) {
-    checkNotSuspended();
-    try {
-      Queue.await(link.send(QueueCommands.text(Keyword.STEP, held(named(name).add(value)))));
-    } catch (QueueCommandException e) {
-      throw e.code().equals("ERR") ? refused(name, e) : e;
-    }
-  }
-
-  /** The failure of a job whose step the server will never accept. */
-  static DoNotRetryException refused(String name, QueueException refusal) {
-    String advice =
-        Replies.hasCode(refusal, "CROSSSLOT")
-            ? ": give both queues the same hash tag, as in {reports} and {reports}:pages"
-            : "";
-    return new DoNotRetryException(
-        "step " + name + " was refused: " + refusal.getMessage() + advice);
+    runner.send(name, QueueCommands.text(Keyword.STEP, held(named(name).add(value))));
   }
 
   private JobSuspension suspend(
       String name, Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    JobSuspension suspension =
-        new JobSuspension(
-            name, Acknowledgements.untilAnswered(QueueCommands.text(keyword, arguments)));
-    job.suspension = suspension;
-    return suspension;
+    return runner.suspend(name, QueueCommands.text(keyword, arguments));
   }
 
   private CommandArgs<byte[], byte[]> ofJob() {
@@ -412,15 +523,16 @@ public final class Steps {
 
   @SuppressWarnings("unchecked") // it is only used for that type
   private Codec<Object> codec(Type type) {
-    return (Codec<Object>) support.codec(type);
+    return (Codec<Object>) codecs.computeIfAbsent(type, support::codec);
   }
 
-  private static byte[] encode(String name, Codec<Object> codec, @Nullable Object value) {
+  private byte[] encode(String name, Codec<Object> codec, @Nullable Object value) {
     try {
       return value == null ? NULL : codec.encode(value);
     } catch (Exception e) {
-      throw new DoNotRetryException(
-          "cannot encode a value of step " + name + ": " + e.getMessage(), e);
+      throw runner.fatal(
+          new DoNotRetryException(
+              "cannot encode a value of step " + name + ": " + e.getMessage(), e));
     }
   }
 

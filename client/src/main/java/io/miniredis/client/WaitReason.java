@@ -3,7 +3,7 @@ package io.miniredis.client;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Why a queue or a job group delivers no job. */
+/** Why a queue or a job group delivers no job, or why a job is suspended. */
 public enum WaitReason {
   /** It is paused. */
   PAUSE,
@@ -13,14 +13,24 @@ public enum WaitReason {
   LEASE,
   /** The job whose turn it is in an ordered group has failed, or was postponed. */
   RETRY,
-  /** The job whose turn it is in an ordered group sleeps, or waits for its children. */
+  /** The job whose turn it is in an ordered group is suspended. */
   SUSPENSION,
   /** It has reached its rate limit. */
   RATE,
   /** The next job of the queue has lost a lease, and is kept apart. */
   ISOLATION,
   /** All ready jobs of the queue wait for their groups. */
-  GROUP;
+  GROUP,
+  /** Memory is short: the queue holds back deliveries, or the job's gather waits. */
+  MEMORY,
+  /** The job's gather waits for room in {@link JobInfo#fullQueue}. */
+  MAXSIZE,
+  /** The job waits for its children to end. */
+  CHILDREN,
+  /** The job waits in {@link Steps#await}. */
+  VALUE,
+  /** The job waits in {@link Steps#sleep}. */
+  SLEEP;
 
   static Optional<WaitReason> read(QueueInfo.Facts facts) {
     return facts.optional("waits-for").map(word -> valueOf(word.toUpperCase(Locale.ROOT)));

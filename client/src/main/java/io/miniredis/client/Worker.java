@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The leases of running jobs are extended until the handler has returned. Its thread is
  * interrupted if the job is cancelled, if its lease is lost, or if it exceeds a time limit. {@link
  * RetryPolicy} decides about failed jobs. A worker survives lost connections and restarts of the
- * server. It ends by itself when its queue is shut down and empty, and by {@link #stop}.
+ * server. If the server refuses a step or a result for now, the worker keeps the lease and repeats
+ * the command, not the work. It ends by itself when its queue is shut down and empty, and by {@link
+ * #stop}.
  */
 public final class Worker implements AutoCloseable {
   /**
@@ -42,6 +44,15 @@ public final class Worker implements AutoCloseable {
   /** How long a worker that abandons its handlers waits for the server to take their jobs back. */
   private static final long RELEASE_SECONDS = 1;
 
+  /** How long nothing is prefetched after a suspension, or a refusal for lack of memory. */
+  private static final long PREFETCH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * How many commands may be repeated, beyond one for each job that the worker may hold, before it
+   * stops fetching. Each keeps a value in memory, and that of a step also a thread.
+   */
+  private static final int MAX_EXTRA_REPEATS = 1000;
+
   private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
 
   private final WorkerOptions options;
@@ -52,10 +63,15 @@ public final class Worker implements AutoCloseable {
   private final ArrayDeque<LeasedJob> fetched = new ArrayDeque<>();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final LeasedJobs held;
+  private final Stores stores;
   private final Fetcher fetcher;
   private final JobRunner runner;
   private volatile boolean declared;
   private int threads;
+  private int parked; // threads whose handlers have left their places
+  private final ArrayDeque<CompletableFuture<Void>> reentering = new ArrayDeque<>(); // of those
+  private boolean prefetchPaused;
+  private long prefetchPausedAt;
   private boolean starting; // a thread has not asked for its first job yet
   private boolean stalled; // jobs were released, and no handler has ended since
   private boolean releaseScheduled;
@@ -69,8 +85,12 @@ public final class Worker implements AutoCloseable {
     client = queue.pendingCalls();
     ClientContext context = client.context();
     timer = context.timer();
-    held = new LeasedJobs(context, options, this::overtime);
-    runner = new JobRunner(context, held, options, client.interceptors(), body);
+    stores =
+        new Stores(context.link(), options.warnings(), this::storesChanged, this::pausePrefetch);
+    held = new LeasedJobs(context, options, stores, this::overtime);
+    runner =
+        new JobRunner(
+            context, held, stores, this::pausePrefetch, options, client.interceptors(), body);
     fetcher =
         new Fetcher(
             queue.pendingCalls(), names, options, this::arrived, this::isIdle, this::drained);
@@ -103,7 +123,7 @@ public final class Worker implements AutoCloseable {
   /**
    * Returns a builder for a worker whose handler returns results, for {@link Queue#result}.
    *
-   * @param results the codec of the results
+   * @param results the codec of the results; one that it cannot encode makes the job dead
    */
   public static <T, R> WorkerBuilder builder(
       Queue<T> queue, ResultHandler<T, R> handler, Codec<R> results) {
@@ -112,8 +132,17 @@ public final class Worker implements AutoCloseable {
         List.of(queue),
         jobs -> {
           LeasedJob job = jobs.get(0);
-          job.result = results.encode(handler.handle(job.raw.decode(codec)));
+          job.result = encodeResult(results, handler.handle(job.raw.decode(codec)));
         });
+  }
+
+  /** The work is done, so a failure must not make it run again. */
+  static <R> byte[] encodeResult(Codec<R> codec, R result) {
+    try {
+      return codec.encode(result);
+    } catch (Exception e) {
+      throw new DoNotRetryException("cannot encode the result: " + e.getMessage(), e);
+    }
   }
 
   /**
@@ -204,9 +233,83 @@ public final class Worker implements AutoCloseable {
               + " has none: its jobs are done when they are delivered");
     }
     if (leased.steps == null) {
-      leased.steps = new Steps(worker.client.context().link(), leased, support);
+      StepRunner stepRunner = new StepRunner(leased, worker.stores, worker.new HandlerPlaces());
+      leased.stepRunner = stepRunner;
+      leased.steps = new Steps(worker.client, leased, stepRunner, support);
     }
     return leased.steps;
+  }
+
+  /**
+   * A handler that has left its place gets the next free one, before any job that has not begun.
+   */
+  private final class HandlerPlaces implements StepRunner.Places {
+    @Override
+    public void leave() {
+      changeAndDispatch(() -> parked++);
+      fetchMore();
+    }
+
+    @Override
+    public CompletableFuture<Void> reenter() {
+      CompletableFuture<Void> place = new CompletableFuture<>();
+      changeAndDispatch(() -> reentering.add(place));
+      return place;
+    }
+  }
+
+  /** The number of handlers that may start or continue. */
+  private int freePlaces() {
+    return options.concurrency() - threads + parked;
+  }
+
+  private void readmit() {
+    while (!reentering.isEmpty() && freePlaces() > 0) {
+      parked--;
+      reentering.remove().complete(null);
+    }
+  }
+
+  private void storesChanged() {
+    held.startHeartbeat();
+    fetchMore();
+  }
+
+  /**
+   * Leaves it to the server which job begins next. Prefetched jobs would begin ahead of those that
+   * wake, and although memory is short.
+   */
+  private void pausePrefetch() {
+    if (options.prefetch() > 0) {
+      changeAndDispatch(
+          () -> {
+            prefetchPaused = true;
+            prefetchPausedAt = System.nanoTime();
+          });
+      releaseSurplus();
+    }
+  }
+
+  /** How many more jobs the worker may hold; negative if it has too many. */
+  private int room() {
+    prefetchPaused = prefetchPaused && System.nanoTime() - prefetchPausedAt < PREFETCH_PAUSE_NANOS;
+    int withPlace = held.size() - parked + reentering.size();
+    return options.maxLeased() - (prefetchPaused ? options.prefetch() : 0) - Math.max(0, withPlace);
+  }
+
+  /** Returns the prefetched jobs while prefetching is paused. */
+  private void releaseSurplus() {
+    ArrayDeque<LeasedJob> surplus = new ArrayDeque<>();
+    lock.lock();
+    try {
+      while (prefetchPaused && room() < 0 && !fetched.isEmpty() && canReturn(fetched.getLast())) {
+        surplus.addFirst(fetched.removeLast());
+        held.remove(surplus.getFirst());
+      }
+    } finally {
+      lock.unlock();
+    }
+    runner.release(List.copyOf(surplus));
   }
 
   private void overtime(LeasedJob job) {
@@ -226,9 +329,11 @@ public final class Worker implements AutoCloseable {
 
   /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
   private int wanted() {
-    int room = options.maxLeased() - held.size();
-    boolean hasIdleThreads =
-        fetched.size() < options.batchSize() && threads < options.concurrency();
+    if (stores.repeatedCount() - MAX_EXTRA_REPEATS >= options.maxLeased()) {
+      return 0;
+    }
+    int room = room();
+    boolean hasIdleThreads = fetched.size() < options.batchSize() && freePlaces() > 0;
     boolean prefetches = !stalled && room >= options.maxLeased() / 2;
     return !stopping && !drained && (hasIdleThreads || prefetches) ? room : 0;
   }
@@ -264,6 +369,7 @@ public final class Worker implements AutoCloseable {
       taken.addAll(0, suspects);
       runner.release(taken);
     }
+    releaseSurplus();
     fetchMore();
   }
 
@@ -382,10 +488,12 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Counts a new thread if a batch waits for one. That starts the next, so quick handlers need few.
+   * Gives free places to the handlers that wait to continue, then counts a new thread if a batch
+   * waits for one. That starts the next, so quick handlers need few.
    */
   private boolean claimThread() {
-    if (starting || threads >= options.concurrency() || !hasBatch()) {
+    readmit();
+    if (starting || freePlaces() <= 0 || !hasBatch()) {
       return false;
     }
     threads++;
@@ -404,6 +512,7 @@ public final class Worker implements AutoCloseable {
       try {
         threads--;
         starting = false;
+        readmit();
       } finally {
         lock.unlock();
       }
@@ -430,7 +539,7 @@ public final class Worker implements AutoCloseable {
         starting = false;
       }
       stalled = false;
-      batch = hasBatch() ? takeBatch() : null;
+      batch = reentering.isEmpty() && hasBatch() ? takeBatch() : null;
       if (batch == null) {
         threads--;
       }
@@ -500,7 +609,8 @@ public final class Worker implements AutoCloseable {
   /**
    * Stops the worker. Fetched jobs that have not started are released, running handlers may finish.
    * Handlers that exceed {@code grace} are interrupted and their jobs released; the attempt does
-   * not count. If such a handler still finishes, its job runs twice.
+   * not count. If such a handler still finishes, its job runs twice. A job whose step or result a
+   * full server still refuses is dead instead.
    *
    * @param grace time limit for running handlers
    * @return whether all handlers finished in time
@@ -571,6 +681,7 @@ public final class Worker implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+    runner.giveUpStores();
     List<LeasedJob> late = held.all();
     runner.release(late);
     late.forEach(LeasedJob::abort);

@@ -85,7 +85,10 @@ public final class WorkerBuilder {
     return this;
   }
 
-  /** Sets the maximum number of concurrent handlers; default 10. */
+  /**
+   * Sets the maximum number of concurrent handlers; default 10. One that waits for a full server to
+   * store its step does not count, and continues when a place is free.
+   */
   public WorkerBuilder concurrency(int concurrency) {
     this.concurrency = positive("concurrency", concurrency, 1);
     return this;
@@ -94,7 +97,9 @@ public final class WorkerBuilder {
   /**
    * Sets how many fetched jobs may wait for a free handler; default 0. A higher number avoids
    * pauses between short jobs. A job that has not begun after a second returns to the queue, so
-   * that it waits neither for a slow handler nor ahead of a pause or an urgent job.
+   * that it waits neither for a slow handler nor ahead of a pause or an urgent job. For ten seconds
+   * after a job was suspended, or refused by a full server, nothing is prefetched, so that started
+   * jobs go first.
    */
   public WorkerBuilder prefetch(int jobs) {
     this.prefetch = positive("prefetch", jobs, 0);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -97,5 +98,16 @@ class PublicApiTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> first.update("1", null, PutOptions.defaults()))
         .withMessageContaining("changes nothing");
+  }
+
+  @Tag("slow")
+  @Test
+  void theTimeoutOfAPutAlsoHoldsWhileNoServerAcceptsIt() {
+    server.faults().on("Q.PUT").loading();
+
+    assertThat(first.async().put("abc", PutOptions.defaults(), Duration.ofMillis(1)))
+        .failsWithin(Duration.ofSeconds(30))
+        .withThrowableThat()
+        .withCauseInstanceOf(QueueTimeoutException.class);
   }
 }

@@ -10,11 +10,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class StepsTest {
@@ -243,10 +249,16 @@ class StepsTest {
         misuse(
             "a payload of step x is null",
             steps -> steps.gather("x", "children", Collections.singleton(null), Void.class)),
-        misuse("went on although its job has to wait in step x", StepsTest::swallow),
+        misuse("returned although its job has to wait in step x", StepsTest::swallow),
         misuse(
-            "went on although its job has to wait in step x",
-            steps -> swallow(steps) + steps.run("y", String.class, () -> "")),
+            "the steps x and y wait at the same time",
+            steps ->
+                CompletableFuture.supplyAsync(() -> swallow(steps)).join()
+                    + steps.await("y", String.class)),
+        misuse(
+            "step y waits inside the work of another step",
+            steps -> steps.run("x", String.class, () -> steps.await("y", String.class))),
+        misuse("step x was refused", steps -> steps.await("x", String.class, Duration.ZERO)),
         misuse(
             "cannot encode a value of step x", steps -> steps.run("x", Object.class, Object::new)),
         misuse(
@@ -256,8 +268,11 @@ class StepsTest {
             "at most 10000 children",
             steps -> steps.gather("x", "children", Collections.nCopies(10_001, ""), Void.class)),
         misuse(
-            "can only have a group and a priority",
-            steps -> steps.gather("x", "children", List.of(""), Void.class, delayed)));
+            "can only have a group, a priority and headers",
+            steps ->
+                steps.gather(
+                    "x",
+                    List.of(Children.of("children", List.of(""), Void.class).options(delayed)))));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -290,16 +305,258 @@ class StepsTest {
   }
 
   @Test
-  void aFullServerPostponesTheGather() throws Exception {
-    server.faults().on("Q.GATHER").error("OOM command not allowed");
+  void aStepInAFinallyBlockRunsOnceWhenTheWaitIsOver() throws Exception {
+    String id =
+        start(
+            steps -> {
+              try (AutoCloseable resource = () -> steps.run("close", () -> calls.add("close"))) {
+                return steps.gather("x", "children", List.of("a"), String.class);
+              } finally {
+                steps.run("cleanup", () -> calls.add("cleanup"));
+              }
+            });
+    awaitSuspended();
     startChildren();
-    String id = start(steps -> steps.gather("x", "children", List.of("a"), String.class));
-    Await.until("the postponement", () -> parents.admin().info().delayed() == 1);
-
-    server.faults().clear();
 
     assertThat(result(id)).isEqualTo("[a]");
-    assertThat(parents.admin().info().failed()).isZero();
+    assertThat(calls).containsExactly("a", "close", "cleanup");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSuspensionOrAFailureWaitsForAStepInAnotherThread(boolean fails) throws Exception {
+    CountDownLatch paying = new CountDownLatch(1);
+    CountDownLatch mayPay = new CountDownLatch(1);
+    CompletableFuture<Thread> handler = new CompletableFuture<>();
+    String id =
+        start(
+            steps -> {
+              Steps.Action<RuntimeException> pay =
+                  () -> {
+                    paying.countDown();
+                    Await.latch(mayPay);
+                    steps.save("nested", call("pay", ""));
+                  };
+              CompletableFuture<Void> charge =
+                  CompletableFuture.runAsync(() -> steps.run("charge", pay));
+              paying.await();
+              if (handler.complete(Thread.currentThread()) && fails) {
+                throw new IOException("down");
+              }
+              steps.sleep("x", Duration.ZERO);
+              return charge.join();
+            });
+    Await.until(
+        "the end of the handler",
+        () -> Arrays.toString(handler.join().getStackTrace()).contains("StepRunner.finish"));
+    assertThat(parents.admin().info().delivered()).isOne();
+    mayPay.countDown();
+
+    assertThat(result(id)).isEqualTo("null");
+    assertThat(calls).containsExactly("pay");
+  }
+
+  @Test
+  void aJobWaitsForValuesAndKeepsOneThatComesEarly() throws Exception {
+    String id =
+        start(steps -> steps.await("first", Page.class, DAY) + steps.await("second", String.class));
+    awaitSuspended();
+
+    assertThat(parents.send(id, "second", "!")).isTrue();
+    assertThat(parents.send(id, "second", "?")).isFalse();
+    JobInfo<String> waiting = parents.admin().job(id).orElseThrow();
+    assertThat(waiting.waitsFor()).contains(WaitReason.VALUE);
+    assertThat(waiting.waitsIn()).contains("first");
+    assertThat(waiting.sent()).containsExactly("second");
+    assertThat(parents.admin().steps(id).get(0).ended()).isEmpty();
+    parents.send(id, "first", new Page(1));
+
+    assertThat(result(id)).isEqualTo("Optional[Page[number=1]]!");
+    assertThatThrownBy(() -> parents.send("unknown", "first", ""))
+        .isInstanceOf(NoSuchJobException.class);
+    assertThatThrownBy(() -> parents.admin().steps("unknown"))
+        .isInstanceOf(NoSuchJobException.class);
+  }
+
+  @Test
+  void aWaitTimesOutAndStaysInTheHistory() throws Exception {
+    String id =
+        start(steps -> steps.await("first", Page.class, DAY) + steps.await("second", String.class));
+    awaitSuspended();
+    server.clock().advance(DAY);
+
+    assertThatThrownBy(() -> parents.send(id, "first", "")).hasMessageStartingWith("TIMEDOUT");
+    parents.send(id, "second", "");
+    assertThat(result(id)).isEqualTo("Optional.empty");
+    List<StepInfo> steps = parents.admin().steps(id);
+    assertThat(steps)
+        .map(step -> step.name() + " " + step.type() + " " + step.outcome())
+        .containsExactly("first await timeout", "second await done");
+    assertThat(
+            Duration.between(steps.get(0).started(), steps.get(0).ended().orElseThrow())
+                .plusSeconds(1))
+        .isGreaterThan(DAY);
+  }
+
+  @Test
+  void aGatherTimesOut() throws Exception {
+    String id =
+        start(
+            steps -> {
+              try {
+                return steps.gather("x", "children", List.of("a"), String.class, DAY);
+              } catch (ChildFailedException e) {
+                return e.timedOut() + " " + e.step() + " " + e.queue();
+              }
+            });
+    awaitSuspended();
+    server.clock().advance(Duration.ofMinutes(2));
+    assertThat(parents.admin().job(id).orElseThrow().noWorker()).contains("children");
+    assertThat(parents.admin().info().noWorker()).isOne();
+    server.clock().advance(DAY);
+
+    assertThat(result(id)).isEqualTo("true x children");
+    assertThat(children.size()).isZero();
+  }
+
+  @Test
+  void aGatherReachesSeveralQueuesWithTheirOwnTypes() throws Exception {
+    String id =
+        start(
+            steps ->
+                steps
+                    .gatherSettled(
+                        "x",
+                        List.of(
+                            Children.of("children", List.of("a"), String.class),
+                            Children.of("empty", List.of(), String.class),
+                            Children.of("others", List.of("b", "c"), Page.class)),
+                        DAY)
+                    .stream()
+                    .map(child -> child.queue() + " " + child.state() + " " + child.result())
+                    .toList());
+    Queue<String> others = queues.queue("others", Codec.string());
+    children.taskDone(children.get(), new byte[] {'A'});
+    others.taskDone(others.get(), JsonCodec.of(Page.class).encode(new Page(2)));
+    server.clock().advance(DAY);
+
+    assertThat(result(id))
+        .isEqualTo(
+            "[children DONE Optional[A], others DONE Optional[Page[number=2]],"
+                + " others TIMEOUT Optional.empty]");
+  }
+
+  @Test
+  void aGatherSaysThatItWaitsForRoom() throws Exception {
+    children.create(QueueOptions.defaults().maxSize(1));
+    children.put("first");
+    String id = start(steps -> steps.gather("x", "children", List.of("a"), String.class));
+    awaitSuspended();
+
+    JobInfo<String> waiting = parents.admin().job(id).orElseThrow();
+    assertThat(waiting.waitsFor()).contains(WaitReason.MAXSIZE);
+    assertThat(waiting.fullQueue()).contains("children");
+    assertThat(parents.admin().info().gathersWaiting()).isOne();
+    startChildren();
+    assertThat(result(id)).isEqualTo("[a]");
+  }
+
+  @Test
+  void aRetryFromAStepKeepsTheEarlierOnes() throws Exception {
+    broken.add("b");
+    startChildren();
+    String id =
+        start(
+            steps -> {
+              steps.run("charge", () -> calls.add("charge"));
+              try {
+                return steps.gather("x", "children", List.of("a", "b"), String.class);
+              } catch (ChildFailedException e) {
+                steps.run("alert", () -> calls.add("alert"));
+                throw new IOException(e);
+              }
+            });
+    assertThatThrownBy(() -> result(id)).hasMessageContaining("broken");
+    broken.clear();
+
+    assertThat(parents.admin().job(id).orElseThrow().failedStep()).contains("x");
+    assertThatThrownBy(() -> parents.admin().retry(id)).hasMessageContaining("FROM");
+    assertThat(parents.admin().retryFrom(id, "x")).isTrue();
+    assertThat(result(id)).isEqualTo("[a, b]");
+    assertThat(calls).containsExactlyInAnyOrder("charge", "a", "b", "alert", "b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ab,ba", "ab,abc", "ab,''", "'',a"})
+  void aReplayWithOtherChildrenNeverReturnsTheOldResults(String before, String after)
+      throws Exception {
+    AtomicBoolean deployed = new AtomicBoolean();
+    startChildren();
+    String id =
+        start(
+            steps -> {
+              List<String> payloads =
+                  (deployed.getAndSet(true) ? after : before)
+                      .chars()
+                      .mapToObj(Character::toString)
+                      .toList();
+              List<String> results = steps.gather("x", "children", payloads, String.class);
+              steps.sleep("y", Duration.ZERO);
+              return String.join("", results);
+            });
+
+    assertThatThrownBy(() -> result(id)).hasMessageContainingAll("step x was refused", "FROM");
+    parents.admin().retryFrom(id, "x");
+    assertThat(result(id)).isEqualTo(after);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void interceptorsSeeChildrenOnceAndTheirTenantDoesNotOrderThem(int groupLeased) throws Exception {
+    children.create(QueueOptions.defaults().groupLeased(groupLeased));
+    queues.interceptPuts(
+        put -> {
+          calls.add(put.queue() + " " + put.isGather());
+          return put.withOptions(put.options().group("acme").header("to", put.queue())).send();
+        });
+    String id = start(steps -> steps.gather("x", "children", List.of("a", "b"), String.class));
+    awaitSuspended();
+
+    List<Job<String>> both = children.getBatchNowait(2);
+    assertThat(both).hasSize(2);
+    assertThat(both.get(1).headers()).isEqualTo(Map.of("to", "children"));
+    assertThat(both.get(1).group().orElse("none")).isEqualTo(groupLeased == 0 ? "acme" : "none");
+    children.taskDone(both);
+    assertThat(result(id)).isEqualTo("[null, null]");
+    assertThat(calls).containsExactly("parents false", "children true");
+  }
+
+  @Test
+  void anInterceptorCannotDropChildren() throws Exception {
+    queues.interceptPuts(
+        put -> put.isGather() ? CompletableFuture.completedFuture(List.of()) : put.send());
+    String id = start(steps -> steps.gather("x", "children", List.of("a"), String.class));
+
+    assertThatThrownBy(() -> result(id))
+        .hasMessageContaining("has not sent the children of step x");
+  }
+
+  @Test
+  void prefetchedJobsDoNotBeginAheadOfOneThatWakes() throws Exception {
+    parents.putAll(Collections.nCopies(100, ""));
+    Handler<String> handler =
+        job -> {
+          calls.add(job.id());
+          if (job.id().equals("1")) {
+            parents.steps(job).await("go", String.class);
+          } else if (calls.size() == 2) {
+            parents.send("1", "go", "");
+          }
+        };
+    workers.add(Worker.builder(parents, handler).concurrency(1).prefetch(200).start());
+    parents.join();
+
+    assertThat(calls.lastIndexOf("1")).isEqualTo(2);
   }
 
   @Test
