@@ -8,6 +8,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.miniredis.client.Batch;
 import io.miniredis.client.Codec;
 import io.miniredis.client.DeadJobHandler;
+import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobSuspension;
 import io.miniredis.client.MiniRedisQueues;
@@ -138,12 +139,22 @@ final class ListenerMethod {
         arguments = ObjectUtils.addObjectToArray(arguments, source.steps(job, steps));
       }
       Object result = invoke(invocable, arguments);
-      return result == null || resultCodec == null ? new byte[0] : resultCodec.encode(result);
+      return result == null || resultCodec == null ? new byte[0] : encode(resultCodec, result);
     } catch (Exception | Error e) {
       recordError(observation, e);
       throw e;
     } finally {
       observation.stop();
+    }
+  }
+
+  /** The work is done, so a failure must not make it run again. */
+  private byte[] encode(Codec<Object> codec, Object result) {
+    try {
+      return codec.encode(result);
+    } catch (Exception e) {
+      throw new DoNotRetryException(
+          "cannot encode the result of " + name + ": " + e.getMessage(), e);
     }
   }
 
@@ -183,7 +194,7 @@ final class ListenerMethod {
     List<Job<Object>> jobs = batch.jobs();
     if (results.size() != jobs.size()) {
       Throwable mismatch =
-          new IllegalStateException(
+          new DoNotRetryException(
               name + " returned " + results.size() + " results for " + jobs.size() + " jobs");
       jobs.forEach(job -> batch.fail(job, batch.failure(job).orElse(mismatch)));
       return;

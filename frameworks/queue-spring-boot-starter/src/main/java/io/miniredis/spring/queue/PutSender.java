@@ -19,7 +19,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The last interceptor of every put. It gives the jobs their IDs and their trace, and sends them
- * now or after the commit of the caller's transaction.
+ * now or after the commit of the caller's transaction. The children of a gather get only the trace.
  */
 final class PutSender implements PutInterceptor {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
@@ -36,11 +36,14 @@ final class PutSender implements PutInterceptor {
       throw new IllegalStateException(
           QueueSettings.PREFIX + ".put-timeout must be from 1ms to 1m, was " + timeout);
     }
-    joinsTransactions =
-        !QueueSettings.get(environment, "immediate", Boolean.class, false)
-            && ClassUtils.isPresent(
-                "org.springframework.transaction.support.TransactionSynchronization",
-                getClass().getClassLoader());
+    joinsTransactions = joinsTransactions(environment);
+  }
+
+  static boolean joinsTransactions(Environment environment) {
+    return !QueueSettings.get(environment, "immediate", Boolean.class, false)
+        && ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronization",
+            PutSender.class.getClassLoader());
   }
 
   @Override
@@ -71,9 +74,11 @@ final class PutSender implements PutInterceptor {
         Observation.createNotStarted("miniredis.queue.put", () -> context, observations)
             .parentObservation(parent)
             .contextualName(put.queue() + " put")
-            .lowCardinalityKeyValue("queue", put.queue())
-            .highCardinalityKeyValue("job.id", put.ids().get(0))
-            .start();
+            .lowCardinalityKeyValue("queue", put.queue());
+    if (!put.isGather()) {
+      observation.highCardinalityKeyValue("job.id", put.ids().get(0));
+    }
+    observation.start();
     CompletableFuture<List<String>> sent;
     try {
       PutOptions options = put.options().retryFor(limit);

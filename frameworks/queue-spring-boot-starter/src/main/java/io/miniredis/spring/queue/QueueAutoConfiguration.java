@@ -64,8 +64,8 @@ public class QueueAutoConfiguration {
   }
 
   @Bean
-  QueueTemplate queueTemplate(MiniRedisQueues queues, BeanFactory beans) {
-    return new QueueTemplate(queues, new Payloads(beans));
+  QueueTemplate queueTemplate(MiniRedisQueues queues, Environment environment, BeanFactory beans) {
+    return new QueueTemplate(queues, new Payloads(beans), PutSender.joinsTransactions(environment));
   }
 
   @Bean

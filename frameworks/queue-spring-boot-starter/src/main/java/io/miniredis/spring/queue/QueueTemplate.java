@@ -4,6 +4,7 @@ import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
+import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.QueueException;
 import java.util.Optional;
 
@@ -21,10 +22,12 @@ import java.util.Optional;
 public final class QueueTemplate {
   private final MiniRedisQueues queues;
   private final Payloads payloads;
+  private final boolean joinsTransactions;
 
-  QueueTemplate(MiniRedisQueues queues, Payloads payloads) {
+  QueueTemplate(MiniRedisQueues queues, Payloads payloads, boolean joinsTransactions) {
     this.queues = queues;
     this.payloads = payloads;
+    this.joinsTransactions = joinsTransactions;
   }
 
   /**
@@ -54,8 +57,32 @@ public final class QueueTemplate {
   }
 
   /**
+   * Sends a value to a job, for its {@link io.miniredis.client.Steps#await} of that name. It is
+   * encoded like a payload. In a transaction it is sent after the commit, like a put.
+   *
+   * @return false if the name had a value already. In a transaction that is not known yet, and the
+   *     result is true
+   * @throws QueueException as {@link Queue#send(String, String, Object)} does; in a transaction, as
+   *     the cause of the commit's {@link PutAfterCommitException}
+   */
+  public boolean send(String queue, String id, String name, Object value) {
+    String description = "the value " + name + " for job " + id + " of queue " + queue;
+    byte[] bytes;
+    try {
+      bytes = payloads.<Object>codec(value.getClass()).encode(value).clone();
+    } catch (Exception e) {
+      throw new QueueCodecException("cannot encode " + description + ": " + e.getMessage(), e);
+    }
+    Queue<byte[]> target = queues.queue(queue, Codec.bytes());
+    return (joinsTransactions
+            && TransactionPuts.deferValue(description, () -> target.async().send(id, name, bytes)))
+        || target.send(id, name, bytes);
+  }
+
+  /**
    * Returns a queue with its whole API: batches, cancelling, results, administration. Only its puts
-   * take part in a transaction.
+   * take part in a transaction, and only {@link #send} of this class encodes a value with the
+   * application's mapper.
    */
   public <T> Queue<T> queue(String name, Class<T> payloadType) {
     return queues.queue(name, codec(payloadType));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -23,7 +24,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The puts of one transaction, which wait for its commit. Only the transaction's thread uses it.
+ * The puts and sent values of one transaction, which wait for its commit. Only the transaction's
+ * thread uses it.
  *
  * <p>Spring calls {@code afterCommit} on the synchronizations that were registered when that phase
  * began, and stops at the first one that throws. So the puts are sent there last, where a failure
@@ -39,18 +41,30 @@ final class TransactionPuts implements TransactionSynchronization {
   /** Lets the client report its own timeout first, which says whether the put may have run. */
   private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final Duration VALUE_LIMIT = Duration.ofMinutes(1);
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final Pattern REFUSED_ID =
       Pattern.compile("|0|-?[1-9][0-9]{0,18}|ALL|DELIVERY|RESULT", Pattern.CASE_INSENSITIVE);
 
-  private final List<DeferredPut> puts = new ArrayList<>();
+  private final List<Deferred> puts = new ArrayList<>();
   private final Map<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
   private boolean sendsLast;
   private boolean committed;
 
-  private record DeferredPut(
-      Put put, Duration limit, Supplier<CompletableFuture<List<String>>> send) {}
+  /**
+   * @param put null for a value
+   */
+  private record Deferred(
+      @Nullable Put put,
+      String description,
+      Duration limit,
+      Supplier<? extends CompletableFuture<?>> send) {
+    /** A failover may reorder pipelined commands. A value may be for a job that was just put. */
+    boolean isOrdered() {
+      return put == null || put.options().group() != null || put.options().replace();
+    }
+  }
 
   /**
    * Keeps a put until the commit; returns false if the thread is in no open transaction.
@@ -58,16 +72,26 @@ final class TransactionPuts implements TransactionSynchronization {
    * @param limit the longest wait for the put after the commit
    */
   static boolean defer(Put put, Duration limit, Supplier<CompletableFuture<List<String>>> send) {
-    if (!TransactionSynchronizationManager.isSynchronizationActive()
-        || !TransactionSynchronizationManager.isActualTransactionActive()) {
+    if (!isInTransaction()) {
       return false;
     }
     check(put.options());
-    TransactionPuts current = current();
-    if (!current.committed) {
-      current.puts.add(new DeferredPut(put, limit, send));
-    }
-    return !current.committed;
+    String description = String.join(", ", put.ids()) + " of queue " + put.queue();
+    return current().add(new Deferred(put, description, limit, send));
+  }
+
+  /** Like {@link #defer}, for a value that is sent to a job. */
+  static boolean deferValue(String description, Supplier<CompletableFuture<Boolean>> send) {
+    return isInTransaction() && current().add(new Deferred(null, description, VALUE_LIMIT, send));
+  }
+
+  private static boolean isInTransaction() {
+    return TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
+  private boolean add(Deferred deferred) {
+    return !committed && puts.add(deferred);
   }
 
   /** The server refuses these too, but only after the commit, when nothing can be rolled back. */
@@ -166,7 +190,7 @@ final class TransactionPuts implements TransactionSynchronization {
       LOG.error(
           "It is unknown whether the transaction has committed, so its jobs were not put: {}."
               + " If the database has its changes, put them again",
-          describe(puts.stream().map(DeferredPut::put).toList()));
+          describe(puts));
     }
   }
 
@@ -194,28 +218,27 @@ final class TransactionPuts implements TransactionSynchronization {
             + ". Put them again, or use an outbox (docs/guides/queue-spring.md). The reason: "
             + cause.getMessage();
     LOG.error(message, cause);
-    return new PutAfterCommitException(message, sending.failed, cause);
+    List<Put> failed = sending.failed.stream().map(Deferred::put).filter(Objects::nonNull).toList();
+    return new PutAfterCommitException(message, failed, cause);
   }
 
-  private static String describe(List<Put> puts) {
+  private static String describe(List<Deferred> puts) {
     StringJoiner text = new StringJoiner("; ");
-    puts.forEach(put -> text.add(String.join(", ", put.ids()) + " of queue " + put.queue()));
+    puts.forEach(put -> text.add(put.description()));
     return text.toString();
   }
 
   /** Pipelines the puts. Their time limits run together, and start anew at each success. */
   private static final class Sending {
-    private record Started(DeferredPut deferred, CompletableFuture<?> reply, long at) {}
+    private record Started(Deferred deferred, CompletableFuture<?> reply, long at) {}
 
     private final List<Started> started = new ArrayList<>();
-    private final List<Put> failed = new ArrayList<>();
+    private final List<Deferred> failed = new ArrayList<>();
     private long lastSuccess = System.nanoTime();
     private @Nullable Throwable firstFailure;
 
-    void start(DeferredPut deferred) {
-      // A failover may reorder pipelined puts, and for these the order has a meaning.
-      if (firstFailure == null
-          && (deferred.put().options().group() != null || deferred.put().options().replace())) {
+    void start(Deferred deferred) {
+      if (firstFailure == null && deferred.isOrdered()) {
         awaitAll();
       }
       started.add(new Started(deferred, deferred.send().get(), System.nanoTime()));
@@ -227,7 +250,7 @@ final class TransactionPuts implements TransactionSynchronization {
         if (failure == null) {
           lastSuccess = System.nanoTime();
         } else {
-          failed.add(put.deferred().put());
+          failed.add(put.deferred());
           firstFailure = firstFailure == null ? failure : firstFailure;
         }
       }
@@ -248,8 +271,10 @@ final class TransactionPuts implements TransactionSynchronization {
           return e.getCause() == null ? e : e.getCause();
         }
         put.reply().cancel(false);
-        return new QueueException(
-            "queue " + put.deferred().put().queue() + " was full for " + limit.toMillis() + " ms");
+        Put waiting = put.deferred().put();
+        String reason =
+            waiting == null ? "no server answered" : "queue " + waiting.queue() + " was full";
+        return new QueueException(reason + " for " + limit.toMillis() + " ms");
       }
     }
   }

@@ -3,10 +3,14 @@ package io.miniredis.spring.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
+import io.miniredis.client.Job;
+import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.Steps;
@@ -15,12 +19,16 @@ import io.miniredis.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +137,82 @@ class StepsListenerTest {
               Queue<String> wrong = jobs.queue("wrong", String.class);
               assertThatThrownBy(() -> wrong.result(wrong.put(""), MINUTE))
                   .hasMessageContaining("step insert is in a transaction");
+            });
+  }
+
+  record Approval(String approvedBy) {}
+
+  static class Orders {
+    @QueueListener("orders")
+    String order(Steps steps) {
+      Optional<Approval> answer = steps.await("approval", Approval.class, Duration.ofDays(3));
+      return answer + " " + steps.gather("ship", "parcels", List.of("a"), String.class);
+    }
+
+    @QueueListener("parcels")
+    String ship(Job<String> parcel) {
+      return parcel.headers().toString();
+    }
+  }
+
+  @Test
+  void valuesUseTheApplicationsMapperAndChildrenItsInterceptors() {
+    PutInterceptor interceptor =
+        put -> put.withOptions(put.options().header("to", put.queue())).send();
+    application
+        .withBean(Orders.class)
+        .withBean(PutInterceptor.class, () -> interceptor)
+        .withBean(
+            ObjectMapper.class,
+            () -> new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE))
+        .run(
+            context -> {
+              QueueTemplate jobs = context.getBean(QueueTemplate.class);
+              String id = jobs.put("orders", "");
+              jobs.send("orders", id, "approval", new Approval("ann"));
+
+              assertThat(jobs.queue("orders", String.class).result(id, MINUTE).orElseThrow())
+                  .asString(StandardCharsets.UTF_8)
+                  .isEqualTo("Optional[Approval[approvedBy=ann]] [{to=parcels}]");
+            });
+  }
+
+  static class LargeReports {
+    final AtomicInteger stepsRun = new AtomicInteger();
+    final AtomicInteger pagesRun = new AtomicInteger();
+
+    @QueueListener("reports")
+    void report(Report report, Steps steps) {
+      steps.run("charge", stepsRun::incrementAndGet);
+      steps.gather("render", "pages", Reports.plan(report), Pdf.class);
+      steps.run("merge", stepsRun::incrementAndGet);
+    }
+
+    @QueueListener(value = "pages", concurrency = "20")
+    Pdf render(Page page) {
+      pagesRun.incrementAndGet();
+      return new Pdf("x".repeat(50_000));
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aBacklogWhoseResultsExceedTheMemoryDrains() {
+    server.execute("CONFIG", "SET", "maxmemory", "42mb");
+    application
+        .withBean(LargeReports.class)
+        .run(
+            context -> {
+              QueueTemplate jobs = context.getBean(QueueTemplate.class);
+              Queue<Report> reports = jobs.queue("reports", Report.class);
+              reports.putAll(Collections.nCopies(500, new Report(10)));
+              while (!reports.join(Duration.ofMillis(50))) {
+                jobs.put("plain", "is never refused");
+              }
+
+              assertThat(reports.admin().info().done()).isEqualTo(500);
+              assertThat(context.getBean(LargeReports.class).stepsRun).hasValue(1000);
+              assertThat(context.getBean(LargeReports.class).pagesRun).hasValue(5000);
             });
   }
 

@@ -10,6 +10,7 @@ import io.miniredis.client.JobInfo;
 import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.JobState;
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
@@ -224,6 +225,20 @@ class TransactionPutsTest {
           commit(Propagation.NESTED, () -> put("nested"));
         });
     assertThat(sent()).containsExactly("before", "nested");
+  }
+
+  @Test
+  void aValueIsSentAfterTheCommitAndAfterThePutOfItsJob() {
+    commit(() -> assertThat(jobs.send("q", jobs.put("q", "job"), "kept", 1)).isTrue());
+    String id = ready().get(0).id();
+    rollBack(Propagation.REQUIRED, () -> jobs.send("q", id, "dropped", 2));
+
+    assertThat(queue().admin().job(id).orElseThrow().sent()).containsExactly("kept");
+    assertThat(jobs.send("q", id, "kept", 3)).isFalse();
+    assertThatThrownBy(() -> commit(() -> jobs.send("q", "gone", "late", 4)))
+        .isInstanceOf(PutAfterCommitException.class)
+        .hasMessageContaining("the value late for job gone of queue q")
+        .hasCauseInstanceOf(NoSuchJobException.class);
   }
 
   @Test
