@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * from a flow's end. The oldest flow is exempt from all of them, so it ends, frees its memory, and
  * makes the next one the oldest. {@link FlowIndex#takeTurn} covers the case that it is stuck.
  *
+ * <p>Flows that sleep, await a value or are dead count as other data, so they hold up nobody. But
+ * they too will need memory to end, so younger flows leave them the last of it.
+ *
  * <p>Only the leader decides. A delivery that is held back changes nothing, and a gather that waits
  * is an operation.
  */
@@ -85,13 +88,23 @@ final class FlowAdmission {
     if (bytes > 0 && (free < 0 || !call.memory().hasReserveLeft())) {
       return false;
     }
-    FlowIndex flows = free >= plenty(call) ? null : flowsOfRoot(call, queue, job);
+    QueueValue top = free >= plenty(call) ? null : queueOfRoot(call, queue, job);
+    FlowIndex flows = top == null ? null : top.flowIndex();
     JobParent parent = job.flow().parent();
     QueueJob root = flows == null || parent == null ? job : flows.root(job.flow().number());
     if (flows == null || root == null) {
       return true;
     }
     QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
+    long kept =
+        Math.max(
+            keptFree(call, top, job),
+            Math.max(keptFree(call, above, job), keptFree(call, queue, job)));
+    boolean returns =
+        stage == Stage.RESUME || FlowIndex.wasDormant(job) || FlowIndex.wasDormant(root);
+    if (stage != Stage.STORE && kept > 0 && free < (returns ? kept / 2 : kept)) {
+      return false;
+    }
     long held = bytes + flows.heldBytes() + heldBeside(flows, queue);
     held += above == queue ? 0 : heldBeside(flows, above);
     long eighth = Math.min(plenty(call), 2 * held) / 8;
@@ -105,10 +118,22 @@ final class FlowAdmission {
     return admits;
   }
 
-  private static @Nullable FlowIndex flowsOfRoot(Call call, QueueValue queue, QueueJob job) {
+  private static @Nullable QueueValue queueOfRoot(Call call, QueueValue queue, QueueJob job) {
     JobParent parent = job.flow().parent();
-    QueueValue root = parent == null ? queue : Flows.linked(call, parent.root());
-    return root == null ? null : root.flowIndex();
+    return parent == null ? queue : Flows.linked(call, parent.root());
+  }
+
+  /**
+   * The memory that a job must leave to the dormant flows of a queue. If most of the queue is a
+   * backlog, whose delivery may well free memory, that is only a part of a full server's reserve.
+   */
+  private static long keptFree(Call call, @Nullable QueueValue queue, QueueJob job) {
+    FlowIndex flows = queue == null ? null : queue.flowIndex();
+    if (queue == null || flows == null) {
+      return 0;
+    }
+    long dormant = flows.dormantBytes(job.flow().number());
+    return Math.min(dormant, call.memory().limit() / (2 * dormant > queue.bytes() ? 5 : 128));
   }
 
   private static long heldBeside(FlowIndex counted, @Nullable QueueValue queue) {
@@ -207,7 +232,8 @@ final class FlowAdmission {
   /** The jobs of a line from the flow on that has the turn. */
   private static Collection<QueueJob> fromTurn(Call call, QueueValue queue, FlowIndex.Line line) {
     QueueJob any = line.first();
-    FlowIndex flows = any == null ? null : flowsOfRoot(call, queue, any);
+    QueueValue top = any == null ? null : queueOfRoot(call, queue, any);
+    FlowIndex flows = top == null ? null : top.flowIndex();
     return flows == null || flows.turn() == 0 ? List.of() : line.from(flows.turn());
   }
 

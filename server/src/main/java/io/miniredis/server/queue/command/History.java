@@ -87,10 +87,12 @@ final class History {
    */
   static boolean evictResults(Call call, QueueValue queue, long addedBytes) {
     JobHistory history = queue.history();
-    if (!history.hasDispensableResults() || !call.memory().isNearLimit()) {
+    long limit = call.memory().limit();
+    if (!history.hasDispensableResults(limit) || !call.memory().isNearLimit()) {
       return false;
     }
-    QueueOperations.KEEPRESULTS.apply(call, queue, history.resultsWithout(addedBytes + STEP_BYTES));
+    QueueOperations.KEEPRESULTS.apply(
+        call, queue, history.resultsWithout(addedBytes + STEP_BYTES, limit));
     return true;
   }
 

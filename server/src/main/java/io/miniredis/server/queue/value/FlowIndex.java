@@ -90,7 +90,9 @@ public final class FlowIndex {
   private final Map<Long, Line> ready = new LinkedHashMap<>();
   private final Map<Long, Line> forMemory = new LinkedHashMap<>();
   private final Map<Long, Line> forQueues = new LinkedHashMap<>();
+  private final TreeMap<Long, Integer> dormant = new TreeMap<>(); // jobs, by their flow
   private long serial;
+  private long dormantBytes;
   private long heldBytes;
   private int waitingChildren;
   private int deferredGathers;
@@ -169,11 +171,17 @@ public final class FlowIndex {
     if (isActive(job) && (job.state == JobState.LEASED || open != null || flow.deferred != null)) {
       heldBytes += sign * (flow.bytes() + (open == null ? 0 : open.unfinishedBytes()));
     }
+    if (flow.hasBegun() && !isActive(job)) {
+      flow.wasDormant = true;
+      dormantBytes += sign * flow.bytes();
+      dormant.merge(flow.number(), sign, Integer::sum);
+      dormant.remove(flow.number(), 0);
+    }
     waitingChildren += flow.parent != null && !flow.hasBegun() && job.isWaiting() ? sign : 0;
     deferredGathers += flow.deferred != null && job.state == JobState.SUSPENDED ? sign : 0;
   }
 
-  /** Whether a job has begun, and waits neither for the calendar nor for a person. */
+  /** Whether a job has begun, and is not <i>dormant</i>: waiting for the calendar or a person. */
   private static boolean isActive(QueueJob job) {
     JobFlow flow = job.flow();
     return flow.hasBegun()
@@ -188,6 +196,21 @@ public final class FlowIndex {
   /** The heap of the running and gathering jobs' steps, and of their unfinished children. */
   public long heldBytes() {
     return heldBytes;
+  }
+
+  /**
+   * The heap of the steps of jobs that sleep, await a value or are dead; but 0 for a flow that is
+   * at least as old as all of those.
+   *
+   * @param flow its number; 0 for a job that has not begun
+   */
+  public long dormantBytes(long flow) {
+    return flow != 0 && dormant.lowerKey(flow) == null ? 0 : dormantBytes;
+  }
+
+  /** Whether a job has slept, awaited a value or been dead, as far as this server knows. */
+  public static boolean wasDormant(QueueJob job) {
+    return job.flow().wasDormant;
   }
 
   /** The ready and delayed children that have not begun. */
@@ -214,9 +237,9 @@ public final class FlowIndex {
     }
   }
 
-  /** Whether no flow is active, and no job of one is ready. */
+  /** Whether no flow has begun, and no job of one is ready. */
   public boolean isIdle() {
-    return roots.isEmpty() && ready.isEmpty() && !holdsDeliveries;
+    return roots.isEmpty() && dormant.isEmpty() && ready.isEmpty() && !holdsDeliveries;
   }
 
   // ---- the flows that may grow while memory is short

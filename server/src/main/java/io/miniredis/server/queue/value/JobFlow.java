@@ -31,6 +31,7 @@ public final class JobFlow {
   // Each server's own, for its FlowIndex:
   FlowIndex.@Nullable Ticket ticket;
   long quietSince;
+  boolean wasDormant;
   byte @Nullable [] noWorker;
 
   private @Nullable Map<String, JobStep> sent; // values that the job has not awaited yet

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.TableSnapshotIterator;
@@ -20,8 +21,10 @@ public final class JobHistory {
   /** The finished jobs that stay on a server that is nearly full. */
   private static final int MIN_FINISHED = 100;
 
-  /** The same for results and tokens. */
-  private static final long MIN_RESULT_BYTES = 4 << 20;
+  /** The same for results: a sixteenth of the server's memory, within these bounds. */
+  private static final long MIN_RESULT_BYTES = 64 << 10;
+
+  private static final long MAX_KEPT_RESULT_BYTES = 4 << 20;
 
   private static final int MIN_TOKENS = 10_000;
 
@@ -106,13 +109,18 @@ public final class JobHistory {
     }
   }
 
-  public boolean hasDispensableResults() {
-    return size(results) > 1 && entryBytes(results) > MIN_RESULT_BYTES;
+  /** Whether a server with this memory limit may evict results when it is nearly full. */
+  public boolean hasDispensableResults(long limit) {
+    return size(results) > 1 && entryBytes(results) > keptResultBytes(limit);
+  }
+
+  private static long keptResultBytes(long limit) {
+    return MoreMath.clamp(limit / 16, MIN_RESULT_BYTES, MAX_KEPT_RESULT_BYTES);
   }
 
   /** The number of results that stay if about {@code bytes} of the dispensable ones are evicted. */
-  public int resultsWithout(long bytes) {
-    long maxBytes = Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes);
+  public int resultsWithout(long bytes, long limit) {
+    long maxBytes = Math.max(keptResultBytes(limit), entryBytes(results) - bytes);
     return results == null ? 0 : results.newestWithin(maxBytes);
   }
 
@@ -279,7 +287,7 @@ public final class JobHistory {
   }
 
   private long nextMemoryCheck() {
-    return dispensableFinished() > 0 || dispensableTokens() > 0 || hasDispensableResults()
+    return dispensableFinished() > 0 || dispensableTokens() > 0 || hasDispensableResults(0)
         ? memoryCheck
         : Long.MAX_VALUE;
   }
