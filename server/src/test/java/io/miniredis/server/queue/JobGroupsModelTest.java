@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JobGroupsModelTest {
   private static final int STEPS = Integer.getInteger("groups.steps", 1000);
   private static final List<String> GROUPS = List.of("a", "b", "c");
-  private static final Pattern JOB = Pattern.compile("\\[\\[q (\\S+) p :\\d+ :(\\d+) (\\S+)]]");
+  private static final Pattern JOB = Pattern.compile("\\[\\[q (\\S+) p :\\d+ :(\\d+) .* (\\S+)]]");
 
   private final Random random = SeededRandom.random("job groups");
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();

@@ -37,7 +37,8 @@ class RandomFlowsTest extends ChangeLogTestBase {
               + perhaps("DEADLETTER d")
               + perhaps("GROUPLEASED 2")
               + perhaps("GROUPRATE 2 GROUPWINDOW 40")
-              + perhaps("MAXDEAD 2"));
+              + perhaps("MAXDEAD 2")
+              + perhaps("MAXSIZE 2"));
     }
     for (int i = 0; i < 400; i++) {
       step();
@@ -61,7 +62,7 @@ class RandomFlowsTest extends ChangeLogTestBase {
           send(
               "Q.PUT "
                   + queue
-                  + " p"
+                  + " p NOWAIT"
                   + oneOf("", " ID j1 REPLACE", " ID j2 REPLACE RESET")
                   + perhaps("GROUP " + random.nextInt(2))
                   + perhaps("TTL 30")
@@ -69,7 +70,9 @@ class RandomFlowsTest extends ChangeLogTestBase {
       case 2, 3, 4, 5, 6 ->
           JOB.matcher(send("Q.GET " + queue + " COUNT 2 NOWAIT")).results().forEach(held::add);
       case 7, 8, 9, 10, 11, 12, 13, 14 -> actAsAWorker();
-      case 15 -> send(oneOf("Q.CANCEL ", "Q.RETRY ") + queue + " " + id);
+      case 15 ->
+          send(
+              oneOf("Q.CANCEL ?", "Q.RETRY ?", "Q.SEND ? answer v").replace("?", queue + " " + id));
       case 16 ->
           send(oneOf("Q.RETRY " + queue + " ALL", "Q.UPDATE " + queue + " " + id + " RESET"));
       case 17 -> changeAWholeQueue(queue);
@@ -92,11 +95,21 @@ class RandomFlowsTest extends ChangeLogTestBase {
       case 0, 1, 2 -> {
         String gather = "Q.GATHER" + of + " gather" + into + delivery + " INTO " + QUEUES[into];
         String group = perhaps("GROUP " + job.group(3));
-        if (client.send(gather + group + " VALUES 2 x y").equals("+leased")) {
+        String more = into == 0 ? "" : " INTO c VALUES 1 z";
+        if (client
+            .send(gather + group + " VALUES 2 x y" + more + perhaps("TIMEOUT 25"))
+            .equals("+leased")) {
           send("Q.FAIL" + of + " DEAD" + delivery);
+          if (random.nextBoolean()) {
+            client.send("Q.RETRY" + of + " FROM " + oneOf("gather" + into, "value0"));
+          }
         }
       }
-      case 3 -> send("Q.SLEEP" + of + " sleep 12" + delivery);
+      case 3 ->
+          send(
+              oneOf(
+                  "Q.SLEEP" + of + " sleep 12" + delivery,
+                  "Q.AWAIT" + of + " answer" + delivery + " TIMEOUT 40"));
       case 4, 5 -> send("Q.DONE" + of + perhaps("RESULT r") + delivery);
       default -> send("Q.FAIL" + of + oneOf("", " DEAD", " RELEASE") + delivery);
     }
@@ -107,7 +120,11 @@ class RandomFlowsTest extends ChangeLogTestBase {
       case 0, 1, 2 -> send("Q.PURGE " + queue + " STATE " + oneOf("READY", "SUSPENDED", "DEAD"));
       case 3 -> send("DEL " + queue);
       case 4 -> send("COPY " + queue + " " + (queue.equals("c") ? "b" : "c") + " REPLACE");
-      case 5 -> send("Q.ALTER " + queue + " ORDER " + oneOf("FIFO", "LIFO"));
+      case 5 ->
+          send(
+              "Q.ALTER "
+                  + queue
+                  + oneOf(" ORDER FIFO", " ORDER LIFO", " ORDER PRIORITY", " GROUPLEASED 0"));
       case 6 -> send("Q.SHUTDOWN c IMMEDIATE");
       case 7 -> local.advance(Duration.ofSeconds(10));
       default -> {}

@@ -23,6 +23,7 @@ final class Uses {
           "Q.PUT $ a NOWAIT, Q.MPUT $ GROUP g NOWAIT VALUES 2 a b",
           "Q.PUT $ a ID j REPLACE NOWAIT",
           "Q.GET $ NOWAIT, Q.STEP $ <id> v 1 DELIVERY <delivery>, Q.DONE $ <id> RESULT r",
+          "Q.GET $ NOWAIT, Q.AWAIT $ <id> w DELIVERY <delivery> TIMEOUT 1000, Q.SEND $ 1 w yes",
           "Q.GET $ NOWAIT, Q.SLEEP $ <id> z 1000 DELIVERY <delivery>",
           "Q.GET $ NOWAIT, Q.GATHER $ <id> s DELIVERY <delivery> INTO a:c VALUES 2 x y",
           "Q.GET $ COUNT 9 NOWAIT, Q.FAIL $ <id> DEAD",

@@ -292,7 +292,7 @@ class QueueGroupTest extends QueueTestBase {
     TestClient worker = waiter("Q.GET q FULL");
     send(opens);
     pass(100);
-    assertThat(worker.read()).matches("\\[\\[q 3 a3 :1 :\\d+ anna]]");
+    assertThat(worker.read()).matches("\\[\\[q 3 a3 :1 :\\d+ :30000 \\[] :0 anna]]");
   }
 
   @Test

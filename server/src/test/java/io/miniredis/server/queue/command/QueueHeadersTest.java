@@ -37,7 +37,8 @@ class QueueHeadersTest extends QueueTestBase {
     for (String command : commands.split("; ", -1)) {
       assertThat(send(command)).as(command).doesNotStartWith("-");
     }
-    assertThat(send("Q.GET " + queue + " FULL NOWAIT")).endsWith(" :30000 " + headers + "]]");
+    assertThat(send("Q.GET " + queue + " FULL NOWAIT"))
+        .endsWith(" :30000 " + headers + " :0 nil]]");
   }
 
   @Test

@@ -129,7 +129,9 @@ class QueueLeaseTest extends QueueTestBase {
     String delivery = get();
     TestClient other = waiter("Q.GET q");
     TestClient busy = server.client();
-    busy.write("Q.GET", "q", "DONE", "1", delivery);
+    busy.write("Q.DONE", "q", "1", "DELIVERY", delivery);
+    busy.write("Q.GET", "q");
+    assertThat(busy.read()).isEqualTo(":1");
     assertThat(jobs(other.read())).isEqualTo("[[q 2 b :1]]");
     send("Q.DONE q 2");
     assertThat(jobs(busy.read())).isEqualTo("[[q 3 c :1]]");

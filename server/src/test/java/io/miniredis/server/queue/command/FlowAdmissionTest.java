@@ -1,0 +1,255 @@
+package io.miniredis.server.queue.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.engine.LocalEngine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A backlog of flows drains in a server that holds only a few of them, beside a plain queue that is
+ * never refused. The workers are the worst for that: they begin flows and run children as fast as
+ * the server lets them, and are slow to finish a parent.
+ */
+class FlowAdmissionTest {
+  private static final Pattern JOB = Pattern.compile("\\[(\\w+) (\\S+) (\\S+) :\\d+ :(\\d+)]");
+  private static final int FLOWS = 60;
+  private static final int ROUND_MILLIS = 20;
+
+  /**
+   * What a job does, by its payload. A number stores so many bytes: as a step, or as the result if
+   * it comes last. A queue, a count and a payload gather such children.
+   */
+  private static final Map<String, String> HANDLERS =
+      Map.ofEntries(
+          Map.entry("page", "10000"),
+          Map.entry("tiny", "1"),
+          Map.entry("report", "100, c 10 page, 100, 1"),
+          Map.entry("large", "c 100 page, 1"),
+          Map.entry("twice", "c 10 page, g 10 page, 1"),
+          Map.entry("late", "c 1 tiny, 100000, c 400 tiny, 1"),
+          Map.entry("early", "100000, c 1 tiny, 1"),
+          Map.entry("wide", "c 300 tiny, 1"),
+          Map.entry("own", "q 10 page, 1"),
+          Map.entry("nested", "c 4 chapter, 1"),
+          Map.entry("chapter", "g 4 page, 20000"),
+          Map.entry("circle", "c 3 own, 1"),
+          Map.entry("verbose", "c 10 page, 100000"),
+          Map.entry("rests", "c 10 page, sleep, 5000, 1"),
+          Map.entry("naps", "sleep, 100000, sleep, c 2 page, 1"),
+          Map.entry("patient", "g 2 rests, 1"),
+          Map.entry("stuck", "typo 3 page, 1"));
+
+  private final LocalEngine local = new LocalEngine();
+  private final LocalEngine.Client client = local.client();
+  private final List<MatchResult> storing = new ArrayList<>();
+  private int finished;
+  private boolean wasHeldBack;
+
+  @BeforeEach
+  void littleMemory() {
+    run("CONFIG SET maxmemory 3mb");
+  }
+
+  @AfterEach
+  void close() {
+    local.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          report  | PING
+          report  | Q.CREATE q ORDER LIFO; Q.CREATE c ORDER LIFO
+          report  | Q.CREATE q GROUPLEASED 0; Q.CREATE c GROUPLEASED 0
+          report  | Q.CREATE q MAXLEASED 3; Q.CREATE c MAXSIZE 4 MAXLEASED 3
+          twice   | Q.PUT q stuck
+          nested  | PING
+          """)
+  void aBacklogDrains(String flow, String before) {
+    run(before);
+    for (int i = 0; i < FLOWS; i++) {
+      run("Q.PUT q " + flow + " GROUP tenant" + i);
+    }
+
+    for (int round = 0; finished < FLOWS; round++) {
+      assertThat(round).as(() -> client.send("INFO queues")).isLessThan(10_000);
+      work(round);
+    }
+
+    assertThat(wasHeldBack).as("the backlog was too large for the server").isTrue();
+    assertThat(client.send("INFO queues")).doesNotContainPattern("total_(failed|expired)=[1-9]");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          large   | Q.CREATE c GROUPLEASED 0
+          twice   | Q.CREATE c GROUPLEASED 2; Q.CREATE g MAXSIZE 3
+          late    | PING
+          early   | PING
+          wide    | PING
+          own     | Q.CREATE q GROUPLEASED 0 MAXSIZE 60
+          nested  | Q.CREATE c ORDER LIFO MAXSIZE 20; Q.CREATE g GROUPLEASED 0 MAXSIZE 20
+          nested  | Q.MPUT q VALUES 3 stuck stuck stuck; Q.CREATE g GROUPLEASED 0
+          circle  | Q.CREATE q MAXSIZE 60; Q.CREATE c MAXSIZE 2
+          verbose | PING
+          rests   | PING
+          rests   | SETRANGE ballast 1500000 x
+          naps    | PING
+          patient | PING
+          report  | Q.PUT q report GROUP paused; Q.CREATE c GROUPLEASED 0; Q.PAUSE c GROUP paused
+          report  | SETRANGE ballast 2000000 x
+          report  | CONFIG SET maxmemory-policy allkeys-lru; SETRANGE cached 2600000 x
+          report  | CONFIG SET maxmemory-policy volatile-lru; SETRANGE kept 2000000 x
+          """)
+  void soDoesOneOfAnotherShape(String flow, String before) {
+    aBacklogDrains(flow, before);
+  }
+
+  @Test
+  void jobsThatSleepOrAwaitHoldUpNoNewJob() {
+    for (int i = 0; i < 200; i++) {
+      run("Q.PUT q trial");
+      MatchResult job = take("q", 1).getFirst();
+      assertThat(send("Q.STEP", job, "signup " + "x".repeat(10_000), "")).isEqualTo("+OK");
+      send(i % 2 == 0 ? "Q.SLEEP" : "Q.AWAIT", job, i % 2 == 0 ? "month 2592000000" : "paid", "");
+    }
+    run("Q.MPUT q VALUES 3 report report report");
+
+    take("q", 3).forEach(this::handle);
+
+    assertThat(take("c", 100)).hasSize(30);
+  }
+
+  @Test
+  void childrenWithoutAWorkerStopOnlyTheFlowsThatNeedThem() {
+    run("Q.MPUT q VALUES 101" + " stuck".repeat(100) + " report");
+    take("q", 101).forEach(this::handle);
+    take("c", 10).forEach(this::handle);
+    take("q", 1).forEach(this::handle);
+
+    assertThat(finished).isEqualTo(1);
+  }
+
+  @Test
+  void flowsThatAreHeldBackLetOtherJobsPassAndWakeTheirWorkersWhenThereIsMemory() {
+    run("Q.MPUT q VALUES " + FLOWS + " report".repeat(FLOWS));
+    take("q", FLOWS).forEach(this::handle);
+    for (List<MatchResult> jobs; !(jobs = take("c", 1)).isEmpty(); ) {
+      jobs.forEach(this::handle);
+    }
+    assertThat(client.send("Q.INFO c")).contains("waits-for memory");
+    LocalEngine.Client worker = local.client();
+
+    worker.send("Q.GET c");
+    run("Q.PUT c plain");
+    assertThat(worker.receive()).contains(" plain ");
+
+    worker.send("Q.GET c");
+    run("Q.PUT other late");
+    take("other", 1).forEach(this::handle);
+    assertThat(worker.receive()).as("the child of another queue").contains(" tiny ");
+
+    worker.send("Q.GET c");
+    run("CONFIG SET maxmemory 0");
+    local.advance(Duration.ofMillis(300));
+    assertThat(worker.receive()).contains(" page ");
+  }
+
+  @Test
+  void whatCanNeverBeStoredIsNotRefusedForNow() {
+    String huge = "x".repeat(4 << 20);
+    run("Q.PUT q report");
+    MatchResult job = take("q", 1).getFirst();
+
+    assertThat(send("Q.STEP", job, "s " + huge, "")).startsWith("-ERR the flow does not fit");
+    assertThat(send("Q.GATHER", job, "s", " INTO c VALUES 1 " + huge))
+        .startsWith("-ERR the flow does not fit");
+    send("Q.GATHER", job, "s", " INTO c VALUES 1 page");
+    send("Q.DONE", take("c", 1).getFirst(), "RESULT " + huge, "");
+    assertThat(client.send("Q.STEPS q 1 s 0 1")).contains("dead 'the flow does not fit");
+  }
+
+  private void work(int round) {
+    List<MatchResult> jobs = new ArrayList<>(storing);
+    storing.clear();
+    jobs.addAll(take("q", round == 0 ? FLOWS : round % 3 / 2));
+    jobs.addAll(take("c", 30));
+    jobs.addAll(take("g", 30));
+    jobs.forEach(this::handle);
+    run("Q.PUT plain job; Q.GET plain LEASE 0");
+    wasHeldBack |=
+        !storing.isEmpty()
+            || Stream.of("q", "c", "g")
+                .map(queue -> client.send("Q.INFO " + queue))
+                .anyMatch(
+                    info -> info.contains("waits-for memory") || info.contains("gathers-waiting"));
+    local.advance(Duration.ofMillis(ROUND_MILLIS));
+  }
+
+  /** Runs a handler from its start, until it ends, is suspended or must repeat a store. */
+  private void handle(MatchResult job) {
+    String[] steps = HANDLERS.get(job.group(3)).split(", ", -1);
+    for (int i = 0; i < steps.length; i++) {
+      String[] words = steps[i].split(" ", -1);
+      String reply;
+      if (words[0].equals("sleep")) {
+        reply = send("Q.SLEEP", job, "s" + i + " 8000", "");
+      } else if (words.length > 1) {
+        String payloads = (" " + words[2]).repeat(Integer.parseInt(words[1]));
+        reply =
+            send("Q.GATHER", job, "s" + i, " INTO " + words[0] + " VALUES " + words[1] + payloads);
+      } else {
+        String value = "x".repeat(Integer.parseInt(words[0]));
+        reply =
+            i + 1 < steps.length
+                ? send("Q.STEP", job, "s" + i + " " + value, "")
+                : send("Q.DONE", job, "RESULT " + value, "");
+      }
+      if (reply.startsWith("-OOM")) {
+        send("Q.EXTEND", job, "30000", "");
+        storing.add(job);
+        return;
+      } else if (reply.equals("+suspended")) {
+        return;
+      }
+      assertThat(reply).isIn("+OK", "+leased", ":1");
+    }
+    finished += job.group(1).equals("q") && steps.length > 1 ? 1 : 0;
+  }
+
+  private List<MatchResult> take(String queue, int count) {
+    return count == 0
+        ? List.of()
+        : JOB.matcher(client.send("Q.GET " + queue + " NOWAIT COUNT " + count)).results().toList();
+  }
+
+  private String send(String command, MatchResult job, String arguments, String rest) {
+    return client.send(
+        String.join(" ", command, job.group(1), job.group(2), arguments, "DELIVERY", job.group(4))
+            + rest);
+  }
+
+  private void run(String commands) {
+    for (String command : commands.split("; ", -1)) {
+      assertThat(client.send(command)).as(command).doesNotStartWith("-");
+    }
+  }
+}
