@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * is {@code everything} without files, {@code since-snapshot}, {@code since-fsync} if the machine
  * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds. With
  * GROUP the reply is the map of that group, as in Q.GROUPS. With CONSUMERS it {@linkplain
- * QConsumers lists those}.
+ * ConsumersReply lists those}.
  *
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
  */
@@ -38,7 +38,7 @@ final class QInfo implements Command {
   @Override
   public void execute(Call call) {
     if (call.argc() == 3 && call.argIs(2, "CONSUMERS")) {
-      QConsumers.reply(call);
+      ConsumersReply.reply(call);
       return;
     }
     Slice group = QueueArguments.group(call, 2);

@@ -11,7 +11,7 @@ import io.miniredis.server.queue.value.QueueValue;
  * Replies with jobs in a state (READY), each as Q.JOB replies, and takes none: from number {@code
  * start} (0) on, {@code count} (10) of them. Ready jobs come in the order in which they will be
  * taken, delayed and leased ones in that of their times, dead ones in that of their deaths.
- * FINISHED lists the history, the newest first. With CURSOR, it {@linkplain QScan searches}
+ * FINISHED lists the history, the newest first. With CURSOR, it {@linkplain JobSearch searches}
  * instead.
  *
  * <p>Checked in this order: the options in their order, the key's type.
@@ -34,7 +34,7 @@ final class QPeek implements Command {
   @Override
   public void execute(Call call) {
     if (call.argc() > 3 && call.argIs(2, "CURSOR")) {
-      QScan.reply(call);
+      JobSearch.reply(call);
       return;
     }
     boolean finished = call.argc() > 3 && call.argIs(2, "STATE") && call.argIs(3, "FINISHED");

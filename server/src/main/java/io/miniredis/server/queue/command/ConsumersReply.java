@@ -15,7 +15,7 @@ import java.util.TreeMap;
  *
  * <p>Checked: the key's type. Consumers may wait for a queue that does not exist yet.
  */
-final class QConsumers {
+final class ConsumersReply {
   private static final long RECENT_MILLIS = 60_000;
 
   private static final class Row {
@@ -24,7 +24,7 @@ final class QConsumers {
     long idle = -1;
   }
 
-  private QConsumers() {}
+  private ConsumersReply() {}
 
   static void reply(Call call) {
     QueueValue queue = call.find(1, QueueValue.TYPE);

@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checked in this order: the cursor, the options in their order, the key's type.
  */
-final class QScan {
+final class JobSearch {
   private static final int COUNT = 100;
   private static final int BYTES_PER_JOB = 1024;
   private static final int MAX_SEARCHED_BYTES = 1 << 20; // of one payload
   private static final int MAX_ERROR_BYTES = 256;
 
-  private QScan() {}
+  private JobSearch() {}
 
   static void reply(Call call) {
     long cursor = ScanArguments.cursor(call, 3);

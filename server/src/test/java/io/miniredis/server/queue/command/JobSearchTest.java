@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Q.PEEK with CURSOR finds jobs in small steps. */
-class QScanTest extends QueueTestBase {
+class JobSearchTest extends QueueTestBase {
   @ParameterizedTest
   @CsvSource({
     "'', 1 3 4 order-7",
