@@ -46,6 +46,10 @@ class Server:
         while not condition():
             await asyncio.sleep(0.002)
 
+    async def job_is(self, state, job="jobs 1"):
+        await self.until(lambda: self.map(f"Q.JOB {job}")["state"] == state)
+        return self.map(f"Q.JOB {job}")
+
     async def blocked(self, clients):
         await self.until(lambda: self.redis.info("clients")["blocked_clients"] == clients)
 

@@ -20,7 +20,7 @@ async def work():
         await asyncio.shield(go)
         return job.payload
 
-    async with Queue("orders", url=url, lease=3, isolate=0.1, max_deliveries=0) as orders:
+    async with Queue("orders", url=url, lease=3, max_deliveries=0) as orders:
         worker = Worker(orders, echo, concurrency=int(concurrency[0]) if concurrency else 3)
         await worker.stop_on_signals().run()
 

@@ -1,5 +1,6 @@
 import asyncio
 import runpy
+import socket
 import sys
 import threading
 from pathlib import Path
@@ -336,3 +337,107 @@ def test_a_program_without_asyncio_puts_jobs(server, mini_redis):
         blocked.start()
         assert [server.send("Q.GET jobs")[0][2] for _ in range(2)] == ['{"n":1}', "3"]
         blocked.join()
+
+
+@pytest.mark.parametrize("server_is", ["down", "silent"])
+def test_the_timeout_of_a_producer_holds_without_a_server(server_is, monkeypatch):
+    monkeypatch.setattr("mini_redis._producer._LAST_REPLY", 0.05)
+    failures = []
+
+    def put(url):
+        with Producer("jobs", url=url) as producer:
+            for call in (producer.put_nowait, lambda item: producer.put(item, timeout=0.05)):
+                failures.append(pytest.raises(QueueConnectionError, call, 1))
+
+    with socket.socket() as listener:
+        listener.bind(("127.0.0.1", 0))
+        if server_is == "silent":
+            listener.listen()
+        url = f"redis://127.0.0.1:{listener.getsockname()[1]}?socket_timeout=600"
+        thread = threading.Thread(target=put, args=[url], daemon=True)
+        thread.start()
+        thread.join(45)  # without a timeout, a put gives up after a minute
+        assert len(failures) == 2
+
+
+async def test_a_deleted_queue_has_its_options_before_the_next_put(server):
+    queue = server.queue(order="priority", max_deliveries=3)
+    await queue.put(1)
+    server.send("Q.ALTER jobs MAXDELIVERIES 4")
+    assert (await queue.info())["maxdeliveries"] == 4
+    server.send("FLUSHALL")
+    await queue.put(2, id="a", priority=1)
+    assert server.map("Q.INFO jobs")["maxdeliveries"] == 3
+
+
+async def test_a_bulk_put_adds_all_jobs_once_when_there_is_room(server, mini_redis):
+    queue = server.queue(maxsize=3)
+    mini_redis.faults.on("Q.MPUT", times=1).cut_after()
+    assert (await queue.put_all("ab", ttl=600), await queue.put_all([])) == (["1", "2"], [])
+    with pytest.raises(asyncio.QueueFull):
+        await queue.put_all("abcd")
+    blocked = asyncio.create_task(queue.put_all("cd"))
+    await server.blocked(1)
+    assert (await queue.cancel("1"), await queue.cancel("1")) == (True, False)
+    assert await blocked == ["3", "4"]
+    with Producer("others", url=server.url) as producer:
+        assert (producer.put_all("ab"), producer.cancel("2")) == (["1", "2"], True)
+
+
+async def test_dead_jobs_are_retried_and_a_lost_reply_retries_none_twice(server, mini_redis):
+    queue = server.queue(max_deliveries=1)
+    for _ in await queue.put_all("abc"):
+        (await queue.get_job()).fail("no luck")
+    assert (await queue.job("1"))["attempts"][0]["error"] == "no luck"
+    mini_redis.faults.cut_connections()
+    assert (await queue.retry("1"), await queue.retry("1")) == (True, False)
+    mini_redis.faults.on("Q.RETRY", times=1).cut_after()
+    with pytest.raises(QueueConnectionError, match="may have run"):
+        await queue.retry("2")
+    assert (await queue.retry_all(), await queue.job("4")) == (1, None)
+
+
+async def test_puts_are_debounced(server, mini_redis):
+    mini_redis.clock.freeze()
+    queue = server.queue()
+    for version in range(3):
+        await queue.put(version, max_delay=11, delay=5, replace=True, id="a")
+        assert (await queue.job("a"))["state"] == "delayed"
+        mini_redis.clock.advance(4)
+    assert (await queue.get_nowait(), await queue.qsize()) == (2, 0)
+
+
+async def test_schedules(server, mini_redis):
+    mini_redis.clock.freeze()
+    queue = server.queue()
+    await queue.repeat("tick", 1, every=60, group="g")
+    await queue.repeat("night", 2, zone="Europe/Berlin", cron="0 4 * * *", missed="run")
+    listed = {each["name"]: each["zone"] for each in await queue.repeats()}
+    assert listed == {"tick": None, "night": "Europe/Berlin"}
+    assert (await queue.unrepeat("night"), await queue.unrepeat("night")) == (True, False)
+    mini_redis.clock.advance(61)
+    with await queue.get_job() as job:
+        assert (job.payload, job.group) == (1, "g")
+
+
+async def test_a_queue_and_a_group_are_paused(server, mini_redis):
+    queue = server.queue()
+    await queue.put(1, group="g")
+    await queue.put(2)
+    await queue.pause(600)
+    await queue.pause(group="g")
+    with pytest.raises(asyncio.QueueEmpty):
+        await queue.get_nowait()
+    mini_redis.clock.advance(601)
+    assert await queue.get_nowait() == 2
+    await queue.resume(group="g")
+    assert await queue.get_nowait() == 1
+
+
+async def test_a_refused_result_holds_up_no_other_command(server, mini_redis):
+    queue = server.queue()
+    await queue.put(1)
+    with mini_redis.faults.on("Q.DONE").error("OOM full"):
+        (await queue.get_job()).done("large")
+        assert await queue.cancel("1")
+        await queue.aclose()

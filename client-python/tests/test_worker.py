@@ -1,4 +1,8 @@
+"""What is particular to Python. WorkerRulesTest has the rules that all workers share."""
+
 import asyncio
+import signal
+import threading
 from pathlib import Path
 
 import pytest
@@ -26,18 +30,20 @@ class Endless:
 
 
 async def test_it_runs_so_many_jobs_at_once_until_the_queue_is_drained(server):
-    queue, together = server.queue(), asyncio.Barrier(3)
+    queue, together, running, counts = server.queue(), asyncio.Barrier(3), set(), []
 
     async def double(job):
+        running.add(job)
+        counts.append(len(running))
         await job.progress(50)
         await together.wait()
-        assert len(worker._running) <= 3
+        running.remove(job)
         return 2 * job.payload
 
     ids = [await queue.put(number) for number in range(9)]
     queue.shutdown()
-    worker = Worker(queue, double, concurrency=3)
-    await worker.run()
+    await Worker(queue, double, concurrency=3).run()
+    assert max(counts) == 3
     assert [await queue.result(id) for id in ids] == list(range(0, 18, 2))
 
 
@@ -48,6 +54,8 @@ async def test_it_runs_so_many_jobs_at_once_until_the_queue_is_drained(server):
         (asyncio.CancelledError(), "delayed", 1),
         (DoNotRetry("hopeless"), "dead", 1),
         (RetryLater(60), "delayed", 0),
+        (ExceptionGroup("", [RetryLater(60), ValueError()]), "delayed", 1),
+        (ExceptionGroup("", [RetryLater(60), DoNotRetry()]), "dead", 1),
         (None, "dead", 1),
     ],
 )
@@ -92,6 +100,7 @@ async def test_it_renews_a_lease_and_ends_the_handler_of_a_cancelled_job(server,
     queue, handler = server.queue(lease=0.03), Endless()
     await queue.put("job", id="a")
     async with Worker(queue, handler):
+        await handler.started.wait()
         await server.until(lambda: len(mini_redis.journal.entries("Q.EXTEND jobs a 30")) >= 2)
         assert not handler.cancelled.is_set()
         server.send("Q.CANCEL jobs a")
@@ -125,25 +134,97 @@ async def test_a_job_that_cannot_finish_returns_without_using_an_attempt(server,
     assert (job["state"], job["deliveries"], handler.cancelled.is_set()) == ("ready", 0, True)
 
 
-async def test_an_acknowledgement_outlasts_an_outage(server, mini_redis):
+async def test_an_acknowledgement_outlasts_an_outage(server, mini_redis, caplog):
     queue, handler = server.queue(), Endless()
     await queue.put("job")
     async with Worker(queue, handler):
         await handler.started.wait()
-        generation = queue._link.generation
         with mini_redis.outage():
             handler.finish.set()
-            await server.until(lambda: queue._link.generation > generation + 2)
+            await server.until(lambda: "repeats the acknowledgement" in caplog.text)
         await queue.join()
     assert (await queue.info())["total-delivered"] == 1
 
 
-async def test_a_worker_that_may_not_acknowledge_stops(server):
-    server.send("ACL SETUSER app on >secret ~jobs +@queue -q.done")
-    queue = server.queue(url=server.url.replace("//", "//app:secret@"))
-    await queue.put("job")
-    with pytest.raises(QueueError, match="^NOPERM"):
-        await Worker(queue, lambda job: None, concurrency=1).run()
+async def test_each_plain_handler_has_a_thread_in_which_it_can_end_its_job(server):
+    queue, together = server.queue(), threading.Barrier(40)  # more than asyncio's pool has
+
+    def handle(job):
+        together.wait(60)
+        job.done(job.payload)
+
+    ids = await queue.put_all(range(40))
+    async with Worker(queue, handle, concurrency=40):
+        assert [await queue.result(id) for id in ids] == list(range(40))
+
+
+async def test_a_thread_that_ignores_its_time_limit_keeps_its_slot(server):
+    queue, go = server.queue(max_deliveries=1), threading.Event()
+    await queue.put_all([1, 2])
+    async with Worker(queue, lambda job: go.wait(60), concurrency=1, time_limit=0.01):
+        await server.job_is("dead")
+        assert [await queue.qsize() for _ in range(5)] == [1] * 5
+        go.set()
+        await queue.join()
+
+
+async def test_a_job_whose_lease_has_passed_in_a_blocked_loop_is_not_started(server, monkeypatch):
+    queue, loop, calls = server.queue(lease=5), asyncio.get_running_loop(), []
+    time = loop.time
+    monkeypatch.setattr(loop, "time", lambda: time() + (5 if calls else 0))
+
+    async def handle(job):
+        calls.append(job.payload)
+        server.send("Q.CANCEL jobs 2")  # as if another worker had done it by now
+
+    await queue.put_all([1, 2])
+    queue.shutdown()
+    await Worker(queue, handle).run()
+    assert calls == [1]
+
+
+async def test_jobs_that_repeat_a_store_are_bounded_and_go_on_within_the_concurrency(
+    server, mini_redis, monkeypatch
+):
+    monkeypatch.setattr("mini_redis._worker._MAX_STALLED", 2)
+    queue, charged, resumed, go = server.queue(), [], [], asyncio.Event()
+
+    async def handle(job):
+        await job.steps.run("charge", charged.append, job.id)
+        resumed.append(job.id)
+        await go.wait()
+
+    ids = await queue.put_all(range(5))
+    async with Worker(queue, handle, concurrency=1):
+        with mini_redis.faults.on("Q.STEP").error("OOM full") as fault:
+            await server.until(lambda: len(charged) >= 3 and fault.hits > 9)
+        await server.until(lambda: all(server.send(f"Q.STEPS jobs {id}") for id in ids[:3]))
+        await server.until(lambda: resumed)
+        assert (await queue.qsize(), len(resumed)) == (2, 1)
+        go.set()
+        await queue.join()
+    assert charged == ids
+
+
+async def test_a_stopping_worker_returns_a_job_whose_wait_is_refused(server, mini_redis):
+    queue, fault = server.queue(), mini_redis.faults.on("Q.SLEEP").error("OOM full")
+
+    async def handle(job):
+        await job.steps.sleep("pause", 1)
+
+    await queue.put(1)
+    async with Worker(queue, handle, grace=0):
+        await server.until(lambda: fault.hits)
+    assert (await server.job_is("ready"))["deliveries"] == 0
+
+
+async def test_signals_have_their_earlier_effect_after_the_last_worker(server):
+    before = signal.getsignal(signal.SIGTERM)
+    async with Worker(server.queue(), print).stop_on_signals():
+        async with Worker(server.queue(), print).stop_on_signals():
+            pass
+        assert signal.getsignal(signal.SIGTERM) != before
+    assert signal.getsignal(signal.SIGTERM) == before
 
 
 async def test_the_users_of_the_security_guide_run_a_flow(server):
@@ -172,69 +253,3 @@ async def test_the_users_of_the_security_guide_run_a_flow(server):
         assert await reports.result(await reports.put("job")) == ["done", "dead"]
     assert server.send("Q.LEN jobs:dead") == 1
     assert server.redis.acl_log() == []
-
-
-async def test_steps_run_once_through_a_retry_a_gather_and_a_sleep(server, mini_redis):
-    reports, pages, calls = server.queue("reports", backoff=0.001), server.queue("pages"), []
-
-    async def plan(count):
-        calls.append("plan")
-        return tuple(range(count))
-
-    async def report(job):
-        numbers = await job.steps.run("plan", plan, job.payload)
-        if "failed" not in calls:
-            calls.append("failed")
-            raise OSError("once")
-        squares = await job.steps.gather("render", pages, numbers)
-        await job.steps.sleep("cool-off", 3600)
-        return [numbers, squares, await job.steps.gather("none", pages, [])]
-
-    mini_redis.faults.on("Q.GATHER", times=1).cut_after()
-    async with Worker(reports, report), Worker(pages, lambda job: job.payload**2):
-        await reports.put(3, id="a")
-        await server.until(lambda: server.map("Q.JOB reports a").get("last-step") == "cool-off")
-        mini_redis.clock.advance(3601)
-        assert await reports.result("a") == [[0, 1, 2], [0, 1, 4], []]
-    assert calls == ["plan", "failed"]
-    assert (await pages.info())["total-done"] == 3
-
-
-async def test_a_dead_child_fails_a_gather_but_not_a_settled_one(server):
-    reports, pages = server.queue("reports"), server.queue("pages", max_deliveries=1)
-
-    async def report(job):
-        if job.payload == "strict":
-            return await job.steps.gather("all", pages, [1, 0])
-        return [
-            [c.state, c.result, c.error]
-            for c in await job.steps.gather_settled("all", pages, [1, 0])
-        ]
-
-    async with Worker(reports, report), Worker(pages, lambda job: 1 / job.payload):
-        done, dead = await reports.result(await reports.put("settled"))
-        assert (done, dead) == (
-            ["done", 1, None],
-            ["dead", None, "ZeroDivisionError: division by zero"],
-        )
-        with pytest.raises(QueueError, match="^JOBDEAD"):
-            await reports.result(await reports.put("strict"))
-
-
-@pytest.mark.parametrize("mistake", ["swallows", "same name", "no name", "too many"])
-async def test_a_handler_that_misuses_steps_makes_its_job_dead(server, mistake):
-    queue = server.queue()
-
-    async def handle(job):
-        await job.steps.run("" if mistake == "no name" else "a", lambda: 1)
-        if mistake == "too many":
-            await job.steps.gather("b", queue, range(10_001))
-        try:
-            await job.steps.sleep("a" if mistake == "same name" else "b", 1)
-        except BaseException as error:
-            if isinstance(error, Exception):
-                raise
-
-    async with Worker(queue, handle):
-        with pytest.raises(QueueError, match="^JOBDEAD"):
-            await queue.result(await queue.put("job"))

@@ -11,6 +11,7 @@ from ._errors import (
     QueueFull,
     QueueShutDown,
     RetryLater,
+    StepTimeout,
 )
 from ._job import Job
 from ._producer import Producer
@@ -39,6 +40,7 @@ __all__ = [
     "QueueOptions",
     "QueueShutDown",
     "RetryLater",
+    "StepTimeout",
     "Steps",
     "Worker",
 ]

@@ -41,8 +41,24 @@ class RetryLater(Exception):
         self.delay = delay
 
 
-class ChildFailed(DoNotRetry):
-    """A child of Steps.gather is dead, cancelled or lost."""
+class StepFailed(DoNotRetry):
+    """A wait has ended badly, and would do so again in every delivery."""
+
+    def __init__(self, message: str, step: str) -> None:
+        super().__init__(message)
+        self.step = step
+
+
+class ChildFailed(StepFailed):
+    """A child of Steps.gather is dead, cancelled or lost, or has not finished in time."""
+
+
+class StepTimeout(StepFailed, TimeoutError):
+    """The timeout of Steps.await_ or Steps.gather has passed."""
+
+
+class GatherTimeout(ChildFailed, StepTimeout):
+    """The timeout of a gather has cancelled children."""
 
 
 class Suspension(BaseException):

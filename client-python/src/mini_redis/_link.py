@@ -16,7 +16,7 @@ from typing import Any
 import redis.asyncio
 
 from ._errors import QueueConnectionError
-from ._protocol import POLL, REPLY_TIMEOUT, Command, Retries, millis
+from ._protocol import POLL, REPLY_TIMEOUT, Command, Retries, millis, with_wait
 from ._url import connection_pool
 
 _MAX_CONCURRENT = 32
@@ -25,8 +25,13 @@ _MAX_CONCURRENT = 32
 class Request:
     """One command. Its reply is None if it was blocking and has timed out, or was abandoned."""
 
-    def __init__(self, command: Command, patience: float, blocking: bool) -> None:
-        self.command = (*command, "TIMEOUT", millis(POLL)) if blocking else command
+    def __init__(
+        self, command: Command, patience: float, blocking: bool, prelude: Command, once: bool
+    ) -> None:
+        self.command = with_wait(command, "TIMEOUT", millis(POLL)) if blocking else command
+        self.prelude = prelude
+        self.once = once
+        self.may_have_run = False
         self.retries = Retries(command, patience)
         self.blocking = blocking
         self.abandoned = False
@@ -60,23 +65,28 @@ class Link:
         self._running: dict[asyncio.Task[Any], Request] = {}
         self.loop = asyncio.get_running_loop()
         self.closed = False
-        #: Changes when the server may be another one, or may have lost its data.
-        self.generation = 0
-        #: Tasks that finish what the program no longer waits for.
-        self.chores: set[asyncio.Task[None]] = set()
+        self._tasks: set[asyncio.Task[None]] = set()
+        #: What the program has started, and no longer waits for.
+        self.chores: set[asyncio.Future[None]] = set()
         #: Those of them that later puts and gets must not overtake.
-        self.barriers: set[asyncio.Task[None]] = set()
+        self.barriers: set[asyncio.Future[None]] = set()
 
     async def call(
         self,
         *command: Any,
         patience: float = math.inf,
         blocking: bool = False,
+        prelude: Command = (),
+        once: bool = False,
         unwanted: Callable[[Any], None] = lambda reply: None,
     ) -> Any:
-        """Returns the reply. If the caller is cancelled, `unwanted` gets it instead."""
+        """Returns the reply. If the caller is cancelled, `unwanted` gets it instead.
+
+        `prelude` is sent first in the same round trip, and its reply is ignored. With `once`, the
+        command is not repeated if it may have run.
+        """
         self._require_open()
-        request = Request(command, patience, blocking)
+        request = Request(command, patience, blocking, prelude, once)
         task = self.loop.create_task(self._repeat(request))
         self._running[task] = request
         task.add_done_callback(self._running.pop)
@@ -90,7 +100,7 @@ class Link:
                 if not task.cancelled() and task.exception() is None and task.result():
                     unwanted(task.result())
 
-            self.spawn(finish, barrier=True)
+            self.spawn(finish)
             raise
         if task.cancelled():
             self._require_open()
@@ -100,21 +110,45 @@ class Link:
         if self.closed:
             raise QueueConnectionError("the queue is closed")
 
-    def spawn(self, work: Callable[[], Coroutine[Any, Any, None]], barrier: bool = False) -> None:
-        """Runs a chore. It starts again if cancelled, as all tasks are when asyncio.run ends."""
+    def failure(self, *commands: str) -> QueueConnectionError | None:
+        """Why a command with one of these names is being repeated, if one is."""
+        for request in list(self._running.values()):  # a health check may ask from a thread
+            if request.command[0] in commands and request.retries.failure:
+                return request.retries.failure
+        return None
+
+    def background(self, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        """Runs a task. It starts again if cancelled, as all tasks are when asyncio.run ends."""
 
         def ended(task: asyncio.Task[None]) -> None:
-            self.chores.discard(task)
-            self.barriers.discard(task)
+            self._tasks.discard(task)
             if task.cancelled():
-                self.spawn(work, barrier)
+                self.background(work)
 
         if not self.closed:
             task = self.loop.create_task(work())
             task.add_done_callback(ended)
-            self.chores.add(task)
-            if barrier:
-                self.barriers.add(task)
+            self._tasks.add(task)
+
+    def expect(self, barrier: bool) -> asyncio.Future[None]:
+        """A chore that lasts until the caller resolves the future."""
+        chore = self.loop.create_future()
+        if not self.closed:
+            for chores in (self.chores, self.barriers) if barrier else (self.chores,):
+                chores.add(chore)
+                chore.add_done_callback(chores.discard)
+        return chore
+
+    def spawn(self, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        """Runs a chore that is a barrier."""
+        chore = self.expect(barrier=True)
+
+        async def run() -> None:
+            await work()
+            if not chore.done():
+                chore.set_result(None)
+
+        self.background(run)
 
     async def _repeat(self, request: Request) -> Any:
         while not request.abandoned:
@@ -125,7 +159,9 @@ class Link:
                 if request.interrupted and isinstance(failure, redis.ConnectionError):
                     break
                 pause = request.retries.pause_after(failure)
-            self.generation += 1
+                if request.once and request.may_have_run:
+                    lost = f"the reply to {request.command[0]} is lost, and it may have run"
+                    raise QueueConnectionError(lost) from failure
             await self._drop_idle()  # they may lead to a deposed leader
             await asyncio.sleep(0 if request.abandoned else pause)
         return None
@@ -137,18 +173,26 @@ class Link:
         timer = self.loop.call_later(3 * POLL, request.interrupt)
         try:
             async with asyncio.timeout(self._timeout + (3 * POLL if request.blocking else 0)):
+                if request.once:  # a stale connection would look like a lost reply
+                    await _disconnect(connection)
                 await connection.connect()
                 if request.abandoned:
                     reusable = True
                     return None
-                await connection.send_command(*request.command)
+                commands = filter(None, (request.prelude, request.command))
+                packed = connection.pack_commands(commands)
+                request.may_have_run = True
+                await connection.send_packed_command(packed)
                 request.connection = connection
                 if request.abandoned:
                     request.interrupt()
+                if request.prelude:
+                    with contextlib.suppress(redis.ResponseError):
+                        await connection.read_response()
                 try:
                     reply = await connection.read_response()
                 except redis.ResponseError:
-                    reusable = True
+                    reusable, request.may_have_run = True, False
                     raise
                 reusable = True
                 return reply
@@ -170,7 +214,7 @@ class Link:
 
     async def close(self) -> None:
         self.closed = True
-        tasks = [*self._running, *self.chores]
+        tasks = [*self._running, *self._tasks, *self.chores]
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
@@ -185,7 +229,7 @@ async def _disconnect(connection: Any) -> None:
         await connection.disconnect()
 
 
-async def drain(tasks: set[asyncio.Task[None]]) -> None:
+async def drain(tasks: set[asyncio.Future[None]]) -> None:
     """Waits for these tasks, and for the tasks that they start in turn."""
     for _ in range(2):  # no more, so that a busy program cannot keep the caller waiting
         if tasks:

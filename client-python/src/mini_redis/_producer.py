@@ -1,8 +1,12 @@
 """Puts jobs from programs without asyncio."""
 
+import contextlib
 import math
+import os
 import time
-from typing import Any, Generic, Self, TypeVar, Unpack
+from collections import deque
+from collections.abc import Iterable
+from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis
 
@@ -12,53 +16,91 @@ from ._protocol import (
     PATIENCE,
     POLL,
     REPLY_TIMEOUT,
+    Command,
+    JobOptions,
     PutOptions,
     Retries,
     job_id,
     millis,
+    put_all_command,
     put_command,
+    text,
+    with_wait,
 )
 from ._url import connection_pool
 
 T = TypeVar("T")
 
+#: The reply to a call's last attempt may take this long, although its timeout has passed.
+_LAST_REPLY = 1.5
+
 
 class Producer(Generic[T]):
-    """The blocking `put` of a queue, as in queue.Queue. Threads can share it."""
+    """The blocking `put` of a queue, as in queue.Queue. Threads can share it.
+
+    Without a server, each method raises QueueConnectionError after `timeout` seconds, and at the
+    latest after a minute. A server that is silent gets another 1.5 seconds.
+    """
 
     def __init__(self, name: str, *, url: str = DEFAULT_URL, codec: Codec[T] = JSON) -> None:
         self.name = name
         self.codec = codec
-        self._pool = connection_pool(
-            redis.ConnectionPool,
-            url,
-            socket_timeout=REPLY_TIMEOUT,
-            socket_connect_timeout=REPLY_TIMEOUT,
-        )
-        self._client: Any = redis.Redis(connection_pool=self._pool)
+        # The pool itself would connect with one timeout for all calls.
+        pool = connection_pool(redis.ConnectionPool, url)
+        self._connection_class = pool.connection_class
+        self._settings = pool.connection_kwargs
+        self._idle: deque[Any] = deque()
 
+    @overload
+    def put(
+        self, item: T, *, timeout: float | None = None, **options: Unpack[JobOptions]
+    ) -> str: ...
+
+    @overload
     def put(
         self, item: T, *, timeout: float | None = None, **options: Unpack[PutOptions]
-    ) -> str | None:
+    ) -> str | None: ...
+
+    def put(self, item: T, *, timeout: float | None = None, **options: Any) -> str | None:
         """Adds a job, and returns its ID, or None if the given ID is taken.
 
         Raises QueueFull if the queue stays full for `timeout` seconds.
         """
-        command = put_command(self.name, self.codec.encode(item), options)
-        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
-        while (left := deadline - time.monotonic()) > 0:
-            if (
-                reply := self._call(*command, "TIMEOUT", max(1, millis(min(left, POLL))))
-            ) is not None:
-                return job_id(reply)
-        return job_id(self._call(*command, "NOWAIT"))
+        return job_id(self._put(put_command(self.name, self.codec.encode(item), options), timeout))
 
     def put_nowait(self, item: T, **options: Unpack[PutOptions]) -> str | None:
-        """Like `put`, but raises QueueFull at once."""
+        """Like `put`, but waits neither for room nor for a server that is down."""
         return self.put(item, timeout=0, **options)
 
+    def put_all(
+        self, items: Iterable[T], *, timeout: float | None = None, **options: Unpack[JobOptions]
+    ) -> list[str]:
+        """Like `put`, for all of these jobs or none."""
+        payloads = [self.codec.encode(item) for item in items]
+        command = put_all_command(self.name, payloads, options)
+        return [text(id) for id in self._put(command, timeout)] if payloads else []
+
+    def send(
+        self,
+        id: str,
+        name: str,
+        value: Any,
+        *,
+        codec: Codec[Any] = JSON,
+        timeout: float | None = None,
+    ) -> bool:
+        """See Queue.send."""
+        command = ("Q.SEND", self.name, id, name, codec.encode(value))
+        return bool(self._call(command, _deadline(timeout)))
+
+    def cancel(self, id: str, *, timeout: float | None = None) -> bool:
+        """See Queue.cancel."""
+        return bool(self._call(("Q.CANCEL", self.name, id), _deadline(timeout)))
+
     def close(self) -> None:
-        self._pool.disconnect()
+        with contextlib.suppress(IndexError):
+            while True:
+                self._idle.pop().disconnect()
 
     def __enter__(self) -> Self:
         return self
@@ -66,11 +108,48 @@ class Producer(Generic[T]):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _call(self, *command: Any) -> Any:
-        retries = Retries(command, PATIENCE)
+    def _put(self, command: Command, timeout: float | None) -> Any:
+        deadline, reply = _deadline(timeout), None
+        while reply is None:
+            reply = self._call(command, deadline, blocking=True)
+        return reply
+
+    def _call(self, command: Command, deadline: float, blocking: bool = False) -> Any:
+        retries = Retries(command, min(PATIENCE, deadline - time.monotonic()))
         while True:
+            left = deadline - time.monotonic()
+            wait = ("TIMEOUT", max(1, millis(min(left, POLL)))) if left > 0 else ("NOWAIT",)
             try:
-                return self._client.execute_command(*command)
+                words = with_wait(command, *wait) if blocking else command
+                return self._attempt(words, max(0.01, left + _LAST_REPLY))
             except (redis.RedisError, OSError) as failure:
-                time.sleep(retries.pause_after(failure))
-                self._pool.disconnect(inuse_connections=False)  # they may lead to a deposed leader
+                pause = retries.pause_after(failure)
+            self.close()  # the other connections may lead to a deposed leader
+            time.sleep(pause)
+
+    def _attempt(self, command: Command, limit: float) -> Any:
+        connection = self._take_connection()
+        try:
+            for name in ("socket_timeout", "socket_connect_timeout"):
+                setattr(connection, name, min(limit, self._settings.get(name) or REPLY_TIMEOUT))
+            connection.connect()
+            connection._sock.settimeout(connection.socket_timeout)  # redis-py sets it only once
+            connection.send_command(*command)
+            return connection.read_response()
+        except BaseException as error:
+            if not isinstance(error, redis.ResponseError):
+                connection.disconnect()
+            raise
+        finally:
+            self._idle.append(connection)
+
+    def _take_connection(self) -> Any:
+        with contextlib.suppress(IndexError):
+            while True:
+                if (connection := self._idle.pop()).pid == os.getpid():  # not from before a fork
+                    return connection
+        return self._connection_class(**self._settings)
+
+
+def _deadline(timeout: float | None) -> float:
+    return time.monotonic() + (math.inf if timeout is None else max(0, timeout))

@@ -29,17 +29,41 @@ IN_HANDLER = ContextVar("mini_redis_in_handler", default=False)
 Command = tuple[Any, ...]
 
 
-class PutOptions(TypedDict, total=False):
-    """The options of Q.PUT, with times in seconds."""
+class GatherOptions(TypedDict, total=False):
+    """The options of the children of Q.GATHER."""
 
-    id: str
     priority: int
-    delay: float
     group: str
+    headers: Mapping[str, str]
+
+
+class JobOptions(GatherOptions, total=False):
+    """The options of Q.MPUT, with times in seconds."""
+
+    delay: float
     ttl: float
     max_deliveries: int
     time_limit: float
-    headers: Mapping[str, str]
+
+
+class PutOptions(JobOptions, total=False):
+    """The options of Q.PUT, with times in seconds."""
+
+    id: str
+    replace: bool
+    max_delay: float
+    reset: bool
+
+
+class RepeatOptions(TypedDict, total=False):
+    """The options of Q.REPEAT: `every` in seconds, or `cron`."""
+
+    every: float
+    cron: str
+    zone: str
+    missed: Literal["skip", "run"]
+    group: str
+    priority: int
 
 
 class QueueOptions(TypedDict, total=False):
@@ -51,11 +75,11 @@ class QueueOptions(TypedDict, total=False):
     dead_letter: str
     dedup: float
     backoff: float
-    factor: float
-    max_backoff: float
+    backoff_factor: float
+    backoff_max: float
     jitter: int
-    isolate: float
     results: float
+    history_bytes: int
     time_limit: float
     max_leased: int
     group_leased: int
@@ -78,24 +102,42 @@ def millis(duration: float | timedelta) -> int:
 def option_words(options: Mapping[str, Any], known: type) -> Command:
     """Translates keyword arguments. Of the options in `known`, the floats are times."""
     words: list[Any] = []
-    for name, value in options.items():
-        if name not in known.__annotations__:
-            raise TypeError(f"unknown option {name!r}: use {', '.join(known.__annotations__)}")
-        if value is None:
+    if unknown := options.keys() - known.__annotations__.keys():
+        raise TypeError(f"unknown option {min(unknown)!r}: use {', '.join(known.__annotations__)}")
+    for name, kind in known.__annotations__.items():  # in the order of the command's syntax
+        if (value := options.get(name)) is None:
             continue
+        keyword = name.removeprefix("backoff_").replace("_", "").upper()
         if name == "headers":
             words += [word for header in value.items() for word in ("HEADER", *header)]
+        elif kind is bool:
+            words += [keyword] if value else []
         else:
-            is_time = known.__annotations__[name] is float and name != "factor"
-            keyword = "MAX" if name == "max_backoff" else name.replace("_", "").upper()
-            words += [keyword, millis(value) if is_time else value]
+            words += [keyword, millis(value) if kind is float and keyword != "FACTOR" else value]
     return tuple(words)
 
 
-def put_command(queue: str, payload: bytes, options: PutOptions) -> Command:
-    """A put that is safe to repeat. That of a handler may use a full server's reserve."""
-    words = ("Q.PUT", queue, payload, *option_words(options, PutOptions))
-    return (*words, "TOKEN", os.urandom(16).hex(), *(["FOLLOWUP"] if IN_HANDLER.get() else []))
+def optional(keyword: str, value: Any) -> Command:
+    return () if value is None else (keyword, value)
+
+
+def put_command(queue: str, payload: bytes, options: Mapping[str, Any]) -> Command:
+    return ("Q.PUT", queue, payload, *option_words(options, PutOptions), *_put_words())
+
+
+def put_all_command(queue: str, payloads: list[bytes], options: JobOptions) -> Command:
+    words = (*option_words(options, JobOptions), *_put_words())
+    return ("Q.MPUT", queue, *words, "VALUES", len(payloads), *payloads)
+
+
+def _put_words() -> Command:
+    """Makes a put safe to repeat. That of a handler may use a full server's reserve."""
+    return ("TOKEN", os.urandom(16).hex(), *(["FOLLOWUP"] if IN_HANDLER.get() else []))
+
+
+def with_wait(command: Command, *wait: Any) -> Command:
+    """Adds TIMEOUT or NOWAIT to a blocking command."""
+    return (*command[:2], *wait, *command[2:]) if command[0] == "Q.MPUT" else (*command, *wait)
 
 
 def job_id(reply: bytes | int) -> str | None:
@@ -110,6 +152,20 @@ def fields(reply: Any) -> dict[str, Any]:
     """A map in a reply of RESP2 or RESP3."""
     pairs = reply.items() if isinstance(reply, dict) else zip(reply[::2], reply[1::2])
     return {name if isinstance(name, str) else text(name): value for name, value in pairs}
+
+
+def description(reply: Any) -> dict[str, Any]:
+    """The map of a job, a step or a schedule, in which only payloads and values stay bytes."""
+
+    def readable(value: Any) -> Any:
+        if isinstance(value, list):
+            return [description(v) if isinstance(v, (list, dict)) else readable(v) for v in value]
+        return text(value) if isinstance(value, bytes) else value
+
+    return {
+        name: value if name in ("payload", "value") else readable(value)
+        for name, value in fields(reply).items()
+    }
 
 
 # redis-py removes the code from ERR, and from the errors for which its version has a class.
@@ -127,7 +183,9 @@ _CODES = {
     "TryAgainError": "TRYAGAIN",
 }
 _TRANSIENT = "BUSY CLUSTERDOWN LOADING MASTERDOWN MISCONF NOREPLICAS READONLY TRYAGAIN".split()
-_OTHERS = "DENIED JOBCANCELLED JOBDEAD JOBDONE NOQUEUE NORESULT WRONGPASS WRONGTYPE".split()
+_OTHERS = (
+    "DENIED JOBCANCELLED JOBDEAD JOBDONE NOJOB NOQUEUE NORESULT TIMEDOUT WRONGPASS WRONGTYPE"
+).split()
 _TYPES = {"NOTLEASED": NotLeased, "QUEUEFULL": QueueFull, "QUEUESHUTDOWN": QueueShutDown}
 
 
@@ -139,6 +197,8 @@ class Retries:
         self._deadline = time.monotonic() + patience
         self._pause = 0.02
         self._next_warning = 0.0
+        #: Of the last attempt. The first one does not count: its connection may just be stale.
+        self.failure: QueueConnectionError | None = None
 
     def pause_after(self, failure: Exception) -> float:
         """Returns the time until the next attempt, or raises our exception if there is none."""
@@ -158,10 +218,12 @@ class Retries:
         elif isinstance(failure, exceptions.DataError):
             raise TypeError(f"{self._subject}: {message}") from None
         now = time.monotonic()
-        if now >= self._deadline:
-            raise QueueConnectionError(f"{self._subject} has failed: {message}") from failure
-        if now >= self._next_warning and self._pause > 0.02:  # once is just a stale connection
-            self._next_warning = now + 30
-            LOG.warning("%s has failed, retrying: %s", self._subject, message)
+        if self._pause > 0.02:
+            self.failure = QueueConnectionError(f"{self._subject} has failed: {message}")
+            if now >= self._deadline:
+                raise self.failure from failure
+            if now >= self._next_warning:
+                self._next_warning = now + 30
+                LOG.warning("%s has failed, retrying: %s", self._subject, message)
         self._pause = min(2 * self._pause, 1.0)
-        return self._pause * random.uniform(0.5, 1)
+        return max(0, min(self._pause * random.uniform(0.5, 1), self._deadline - now))

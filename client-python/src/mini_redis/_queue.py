@@ -7,26 +7,36 @@ import contextlib
 import math
 import sys
 from collections import deque
-from collections.abc import Awaitable, Callable, Coroutine, Generator, Iterator
-from typing import Any, Generic, Self, TypeVar, Unpack
+from collections.abc import Awaitable, Callable, Coroutine, Generator, Iterable, Iterator
+from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis.asyncio
 
 from ._codecs import JSON, Codec
 from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown
-from ._job import Job, is_interruption
+from ._failures import is_interruption
+from ._job import Job
+from ._lease import Leases
 from ._link import Link, drain
 from ._protocol import (
     DEFAULT_URL,
     LOG,
     PATIENCE,
     Command,
+    JobOptions,
     PutOptions,
     QueueOptions,
+    RepeatOptions,
+    description,
     fields,
     job_id,
+    millis,
     option_words,
+    optional,
+    put_all_command,
     put_command,
+    text,
+    with_wait,
 )
 from ._url import connection_pool
 
@@ -39,8 +49,9 @@ class Queue(Generic[T]):
     """A durable asyncio.Queue that programs in any language can share.
 
     It connects on first use, and sets `maxsize` and the options on the server then, if any are
-    given. Create it once, and close it with `aclose` or `async with`; the end of asyncio.run does
-    so too. Like asyncio.Queue, it is not thread-safe.
+    given; a queue that the server has lost gets them again. Create it once, and close it with
+    `aclose` or `async with`; the end of asyncio.run does so too. Like asyncio.Queue, it is not
+    thread-safe.
     """
 
     def __init__(
@@ -66,12 +77,11 @@ class Queue(Generic[T]):
             self._options += ("MAXSIZE", maxsize)
         self._link: Link | None = None
         self._closed = False
-        self._altered = False
-        self._declared = -1  # the generation of the link whose server has the options
-        self._held: dict[Job[T], None] = {}  # in the order of their delivery
+        #: Precedes each command, since nothing tells a client that its queue was deleted.
+        self._create = ("Q.CREATE", name, *self._options, "NX") if self._options else ()
+        self._declared = not self._options
         # With each job, the exception that its task was already handling when it called get.
         self._owned: dict[asyncio.Task[Any], deque[tuple[Job[T], BaseException | None]]] = {}
-        self._refusal: Exception | None = None  # of an acknowledgement
         self._unawaited: list[_Sending] = []  # those that have failed
 
     def __repr__(self) -> str:
@@ -96,28 +106,45 @@ class Queue(Generic[T]):
 
     async def info(self) -> dict[str, Any]:
         """The fields of Q.INFO; empty if the queue does not exist."""
-        with self._unless_missing():
+        with _ignoring("NOQUEUE"):
             return fields(await self._call("Q.INFO", self.name))
         return {}
 
-    async def put(self, item: T, **options: Unpack[PutOptions]) -> str | None:
+    @overload
+    async def put(self, item: T, **options: Unpack[JobOptions]) -> str: ...
+
+    @overload
+    async def put(self, item: T, **options: Unpack[PutOptions]) -> str | None: ...
+
+    async def put(self, item: T, **options: Any) -> str | None:
         """Adds a job, and waits while the queue is full.
 
         Returns its ID once the server has it, or None if the given ID is taken. If the call is
         cancelled, the job is added either once or not at all.
         """
-        command = put_command(self.name, self.codec.encode(item), options)
+        return job_id(await self._put(put_command(self.name, self.codec.encode(item), options)))
+
+    async def put_all(self, items: Iterable[T], **options: Unpack[JobOptions]) -> list[str]:
+        """Adds all of these jobs or none, once there is room, and returns their IDs.
+
+        Raises QueueFull if they are more than the queue's maximum size.
+        """
+        payloads = [self.codec.encode(item) for item in items]
+        command = put_all_command(self.name, payloads, options)
+        return [text(id) for id in await self._put(command)] if payloads else []
+
+    async def _put(self, command: Command) -> Any:
         link = self._connect()
         await drain(link.barriers)
         try:
-            return job_id(await self._send(link, (*command, "NOWAIT")))
+            return await self._send(link, with_wait(command, "NOWAIT"))
         except QueueFull:
             pass
         async with self._putting:
             while True:
                 await drain(link.barriers)
                 if (reply := await self._send(link, command, blocking=True)) is not None:
-                    return job_id(reply)
+                    return reply
 
     def put_nowait(self, item: T, **options: Unpack[PutOptions]) -> Awaitable[str | None]:
         """Sends a job in the background, in the order of the calls.
@@ -168,7 +195,7 @@ class Queue(Generic[T]):
     async def join(self) -> None:
         """Waits until all jobs of the queue are finished, also those of other programs."""
         link = self._connect()
-        with self._unless_missing():
+        with _ignoring("NOQUEUE"):
             while True:
                 await drain(link.chores)
                 self._raise_failure()
@@ -198,12 +225,66 @@ class Queue(Generic[T]):
             raise
         return self.result_codec.decode(reply)
 
+    async def job(self, id: str) -> dict[str, Any] | None:
+        """The fields of Q.JOB, with times in milliseconds; None for an unknown job."""
+        reply = await self._call("Q.JOB", self.name, id)
+        return None if reply is None else description(reply)
+
+    async def steps(self, id: str) -> list[dict[str, Any]]:
+        """The fields of Q.STEPS for each step of a job, also of a finished one in the history."""
+        return [description(step) for step in await self._call("Q.STEPS", self.name, id) or []]
+
+    async def send(self, id: str, name: str, value: Any, *, codec: Codec[Any] = JSON) -> bool:
+        """Gives a job the value for its `steps.await_(name)`, also before it waits.
+
+        Returns False if it has one already: the first counts. Raises QueueError with the code
+        TIMEDOUT if the wait has timed out, and NOJOB or NOQUEUE if there is no such job.
+        """
+        return bool(await self._call("Q.SEND", self.name, id, name, codec.encode(value)))
+
+    async def cancel(self, id: str) -> bool:
+        """Removes a job in any state, with its children. Returns False if it was gone already."""
+        return bool(await self._call("Q.CANCEL", self.name, id))
+
+    async def retry(self, id: str, *, from_step: str | None = None) -> bool:
+        """Makes a dead or delayed job ready, and returns whether it was one.
+
+        With `from_step`, that step and the later ones of a dead job run again. Without it, a job
+        that would only fail the same way raises a QueueError that names the step.
+        """
+        command = ("Q.RETRY", self.name, id, *optional("FROM", from_step))
+        return bool(await self._call(*command, once=True))
+
+    async def retry_all(self) -> int:
+        """Makes the dead jobs ready, and returns their number."""
+        return int(await self._call("Q.RETRY", self.name, "ALL", once=True))
+
+    async def pause(self, seconds: float | None = None, *, group: str | None = None) -> None:
+        """Stops the deliveries of the queue or of one job group, for a time or until `resume`."""
+        time = () if seconds is None else ("FOR", millis(seconds))
+        await self._call("Q.PAUSE", self.name, *optional("GROUP", group), *time)
+
+    async def resume(self, *, group: str | None = None) -> None:
+        await self._call("Q.RESUME", self.name, *optional("GROUP", group))
+
+    async def repeat(self, name: str, item: T, **options: Unpack[RepeatOptions]) -> None:
+        """Creates or replaces a schedule that puts this job, by `every` or by `cron`."""
+        words = option_words(options, RepeatOptions)
+        await self._call("Q.REPEAT", self.name, name, *words, self.codec.encode(item))
+
+    async def repeats(self) -> list[dict[str, Any]]:
+        """The fields of Q.REPEATS for each schedule, with times in milliseconds."""
+        return [description(schedule) for schedule in await self._call("Q.REPEATS", self.name)]
+
+    async def unrepeat(self, name: str) -> bool:
+        """Deletes a schedule. Returns False if it was gone already."""
+        return bool(await self._call("Q.UNREPEAT", self.name, name))
+
     async def delete(self) -> None:
         """Deletes the queue with its jobs, which also ends a shutdown."""
         link = self._connect()
         await drain(link.chores)
         await link.call("DEL", self.name, patience=PATIENCE)
-        self._declared = -1
 
     async def aclose(self) -> None:
         """Returns the jobs that are still held, waits until everything is sent, and disconnects.
@@ -229,16 +310,16 @@ class Queue(Generic[T]):
         link = self._link
         if link is None or link.closed or link.loop.is_closed():
             link = self._link = Link(self._url)
-            self._declared = -1
+            self._leases = Leases(self.name, link)
             self._getting, self._putting = asyncio.Lock(), asyncio.Lock()
             self._declaring, self._ordering = asyncio.Lock(), asyncio.Lock()
             self._closing = asyncio.Event()
-            self._keeper = link.loop.create_task(self._keep(link), name=f"{self!r}")
+            self._keeper = link.loop.create_task(self._keep(link, self._leases), name=f"{self!r}")
         elif link.loop is not asyncio.get_running_loop():
             raise RuntimeError(f"{self!r} is bound to a different event loop")
         return link
 
-    async def _keep(self, link: Link) -> None:
+    async def _keep(self, link: Link, leases: Leases) -> None:
         """Closes the link after `aclose`, or when asyncio.run cancels the remaining tasks."""
         try:
             await self._closing.wait()
@@ -247,55 +328,52 @@ class Queue(Generic[T]):
         try:
             link.interrupt_all()
             async with asyncio.timeout(_CLOSE_TIMEOUT):
-                while self._held or link.chores:
-                    for job in reversed(list(self._held)):
-                        job.release()
+                while leases.held or link.chores:
+                    for lease in reversed(list(leases.held)):
+                        lease.release()
+                        lease.interrupt("its queue was closed")
+                    await drain({lease.ended for lease in leases.held})
                     await drain(link.chores)
         except TimeoutError:
-            self._refusal = QueueConnectionError(
+            leases.refusal = QueueConnectionError(
                 f"queue {self.name} was closed before the server confirmed everything: jobs may run"
                 " again, and those of put_nowait may be missing"
             )
-            LOG.error("%s", self._refusal)
+            LOG.error("%s", leases.refusal)
         finally:
+            for lease in list(leases.held):
+                lease.drop()
             await link.close()
 
-    async def _declare(self, link: Link, patience: float = PATIENCE) -> None:
-        """Sets the options once. Later it restores them only if the server has lost the queue."""
-        if self._options and self._declared != link.generation:
-            async with self._declaring:
-                if self._declared != (generation := link.generation):
-                    try:
-                        await link.call(
-                            "Q.CREATE", self.name, *self._options, "NX", patience=patience
-                        )
-                        if not self._altered:
-                            await link.call("Q.ALTER", self.name, *self._options, patience=patience)
-                    except QueueError as error:
-                        if error.code != "OOM":  # the backlog of a full server must still drain
-                            raise
-                    else:
-                        self._declared, self._altered = generation, True
+    async def _declare(self, link: Link, patience: float) -> None:
+        """Sets the options once. Later, `_create` restores them if the server loses the queue."""
+        async with self._declaring:
+            if not self._declared:
+                with _ignoring("OOM"):  # the backlog of a full server must still drain
+                    await link.call(*self._create, patience=patience)
+                with _ignoring("OOM", "NOQUEUE"):
+                    await link.call("Q.ALTER", self.name, *self._options, patience=patience)
+                    self._declared = True
+
+    async def _restore(self) -> None:
+        """Gives the queue its options before a gather would create it without them."""
+        if self._create:
+            with _ignoring("OOM"), contextlib.suppress(QueueShutDown):  # the gather finds out
+                await self._send(self._connect(), self._create, math.inf)
 
     async def _send(
         self, link: Link, command: Command, patience: float = PATIENCE, **how: Any
     ) -> Any:
-        await self._declare(link, patience)
+        if not self._declared:
+            await self._declare(link, patience)
         if how.get("blocking") and self._closed:
             raise QueueConnectionError("the queue is closed")
-        reply = await link.call(*command, patience=patience, **how)
-        if self._options and self._declared != link.generation:
-            link.spawn(lambda: self._redeclare(link))  # a wait here could drop the reply
-        return reply
+        return await link.call(*command, patience=patience, prelude=self._create, **how)
 
-    async def _redeclare(self, link: Link) -> None:
-        with contextlib.suppress(QueueError, QueueShutDown):  # the next command raises it
-            await self._declare(link)
-
-    async def _call(self, *command: Any) -> Any:
+    async def _call(self, *command: Any, once: bool = False) -> Any:
         link = self._connect()
         await drain(link.chores)
-        return await self._send(link, command)
+        return await self._send(link, command, once=once)
 
     def _send_soon(self, command: Command) -> _Sending:
         link, sending = self._connect(), _Sending()
@@ -315,43 +393,30 @@ class Queue(Generic[T]):
                 sending.error = QueueConnectionError("the queue is closed")
             sending.ended.set()
 
-        link.spawn(send, barrier=True)
+        link.spawn(send)
         return sending
 
-    @contextlib.contextmanager
-    def _unless_missing(self) -> Iterator[None]:
-        """A queue that does not exist, or was deleted meanwhile, is an empty one."""
-        try:
-            yield
-        except QueueError as error:
-            if error.code != "NOQUEUE":
-                raise
-            self._declared = -1
-
-    def _raise_refusal(self) -> None:
-        error, self._refusal = self._refusal, None
-        if error is not None:
-            raise error
-
     def _raise_failure(self) -> None:
-        self._raise_refusal()
+        if self._link and (error := self._leases.refusal):
+            self._leases.refusal = None
+            raise error
         failed, self._unawaited = self._unawaited, []
         for sending in failed:
             if sending.error is not None and not sending.awaited:
                 raise sending.error
 
-    async def _fetch(self, count: int, blocking: bool) -> list[Job[T]]:
+    async def _fetch(self, count: int, blocking: bool, consumer: str | None = None) -> list[Job[T]]:
         """One Q.GET. Jobs that cannot be decoded fail, and are left out."""
-        link = self._connect()
+        link, leases = self._connect(), self._leases
 
         def release(reply: list[Any]) -> None:
             for each in reversed(reply):
-                Job(self, link, each).release()
+                Job(leases, self.result_codec, each).release()
 
         await drain(link.barriers)
-        command = ("Q.GET", self.name, "COUNT", count, "WITHLEASE", "WITHHEADERS", "WITHGROUP")
+        command = ("Q.GET", self.name, "COUNT", count, *optional("CONSUMER", consumer), "FULL")
         reply = None
-        with self._unless_missing():
+        with _ignoring("NOQUEUE"):
             if blocking:
                 reply = await self._send(link, command, math.inf, blocking=True, unwanted=release)
             else:
@@ -359,7 +424,8 @@ class Queue(Generic[T]):
         if not reply and not blocking:
             raise QueueEmpty
         jobs = []
-        for job in [Job(self, link, each) for each in reply or []]:
+        for each in reply or []:
+            job: Job[T] = Job(leases, self.result_codec, each)
             try:
                 job.payload = self.codec.decode(job._raw)
                 jobs.append(job)
@@ -403,7 +469,7 @@ class Queue(Generic[T]):
         for job, _ in reversed(self._owned.pop(task)):
             if task.cancelled():
                 job.release()
-            elif job in self._held:
+            elif job._lease.is_open:
                 LOG.warning("the task that got %s has ended without task_done()", job)
                 job.fail(f"{task.get_name()} has ended without task_done()")
 
@@ -423,6 +489,15 @@ class _Sending:
         if self.error is not None:
             raise self.error
         return job_id(self.reply)
+
+
+@contextlib.contextmanager
+def _ignoring(*codes: str) -> Iterator[None]:
+    try:
+        yield
+    except QueueError as error:
+        if error.code not in codes:
+            raise
 
 
 def _calling_task() -> asyncio.Task[Any] | None:

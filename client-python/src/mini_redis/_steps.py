@@ -1,32 +1,47 @@
 """The named steps of a job, which the server keeps until the job is finished."""
 
-from __future__ import annotations
-
+import asyncio
 import inspect
-from collections.abc import Awaitable, Callable, Iterable
+import weakref
+from collections.abc import Awaitable, Callable, Iterable, Mapping
+from contextvars import ContextVar
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, cast
+from typing import Any, Literal, NoReturn, Protocol, TypeVar, Unpack, cast, overload
 
 from ._codecs import JSON, Codec
-from ._errors import ChildFailed, DoNotRetry, QueueError, Suspension
-from ._protocol import Command, PutOptions, fields, millis, option_words, text
-
-if TYPE_CHECKING:
-    from ._job import Job
-    from ._queue import Queue
-
-R = TypeVar("R")
+from ._errors import ChildFailed, DoNotRetry, GatherTimeout, NotLeased, StepTimeout, Suspension
+from ._lease import Lease
+from ._protocol import LOG, Command, GatherOptions, fields, millis, option_words, text
+from ._threads import in_thread, is_async
 
 _CHILDREN_PER_READ = 1000
+_MAX_NAME_BYTES = 512
 _NO_VALUE = (b"", b"\0null")  # of a step of the Java client
+
+#: The step whose work the current task belongs to.
+_ENCLOSING = ContextVar[asyncio.Future[None] | None]("mini_redis_step", default=None)
+
+
+class ChildQueue(Protocol):
+    """What a gather needs of a Queue."""
+
+    name: str
+    codec: Codec[Any]
+    result_codec: Codec[Any]
+
+    async def _restore(self) -> None: ...
+
+
+R = TypeVar("R")
 
 
 @dataclass(frozen=True)
 class ChildOutcome:
     """How a child has ended: with a result, or with the first line of its error."""
 
+    queue: str
     id: str
-    state: Literal["done", "dead", "cancelled", "lost"]
+    state: Literal["done", "dead", "cancelled", "lost", "timeout"]
     result: Any = None
     error: str | None = None
 
@@ -34,121 +49,246 @@ class ChildOutcome:
 class Steps:
     """Every delivery runs the handler from its beginning, and a stored step returns at once.
 
-    `gather` and `sleep` end the handler, so that the job holds no lease while it waits.
+    `gather`, `sleep` and `await_` end the handler, so that the job holds no lease while it waits.
+    They first let the steps finish that run in other tasks. A job has one such wait at a time.
     """
 
-    def __init__(self, job: Job[Any]) -> None:
-        self._job = job
+    def __init__(self, lease: Lease) -> None:
+        self._lease = lease
         self._stored: dict[str, dict[str, Any]] | None = None
+        self._loading = asyncio.Lock()
         self._used: set[str] = set()
-        self._suspension: Command | None = None
+        #: Sent once the handler has ended, so that deliveries never overlap.
+        self._wait: Command | None = None
+        self._suspended = False
+        self._handler: asyncio.Task[Any] | None = None  # if a worker runs the job
+        self._held_up: weakref.WeakSet[asyncio.Task[Any]] | None = None  # by an earlier wait
 
-    async def run(self, name: str, work: Callable[..., Awaitable[R] | R], *args: Any) -> R:
+    @overload
+    async def run(self, name: str, work: Callable[..., Awaitable[R]], *args: Any) -> R: ...
+
+    @overload
+    async def run(self, name: str, work: Callable[..., R], *args: Any) -> R: ...
+
+    async def run(self, name: str, work: Callable[..., Any], *args: Any) -> Any:
         """Calls `work(*args)` and stores its value as JSON, or returns the stored one.
 
-        The first call also returns a decoded copy, so that all deliveries see the same.
+        The first call also returns a decoded copy, so that all deliveries see the same. A function
+        that is not async runs in a thread. If the server refuses the value for now, the store is
+        repeated, and not the work.
         """
-        step = await self._begin(name, "value")
-        if step is not None:
-            stored = step["value"]
-        else:
-            value = work(*args)
-            stored = _encode(name, JSON, await value if inspect.isawaitable(value) else value)
-            try:
-                await self._job._call("Q.STEP", name, stored)
-            except QueueError as error:
-                if error.code == "ERR":
-                    raise DoNotRetry(f"step {name} was refused: {error}") from error
-                raise
-        return cast(R, None if stored in _NO_VALUE else JSON.decode(stored))
+        running = self._lease.track(self._lease.link.loop.create_future())
+        token = _ENCLOSING.set(running)
+        try:
+            step = await self._begin(name, "value")
+            stored = step["value"] if step else await self._compute(name, work, args)
+        finally:
+            running.set_result(None)
+            _ENCLOSING.reset(token)
+        return None if stored in _NO_VALUE else JSON.decode(stored)
+
+    async def _compute(self, name: str, work: Callable[..., Any], args: Command) -> bytes:
+        async def store(value: Any) -> bytes:
+            stored = self._encode(name, JSON, value)
+            await self._call(name, self._lease.command("Q.STEP", name, stored))
+            return stored
+
+        async def call_and_store() -> Awaitable[Any] | bytes:
+            value = await in_thread(work, *args)
+            return value if inspect.isawaitable(value) else await store(value)
+
+        if is_async(work):
+            return await store(await work(*args))
+        # A thread cannot be cancelled, so its value is stored in any case.
+        value = await asyncio.shield(self._lease.track(asyncio.create_task(call_and_store())))
+        return await store(await value) if inspect.isawaitable(value) else value
 
     async def sleep(self, name: str, seconds: float) -> None:
         """Suspends the job for a time on the server's clock."""
         if await self._begin(name, "sleep") is None:
-            self._suspend(self._job._command("Q.SLEEP", name, millis(seconds)))
+            await self._suspend(self._lease.command("Q.SLEEP", name, millis(seconds)))
+
+    async def await_(
+        self, name: str, *, timeout: float | None = None, codec: Codec[Any] = JSON
+    ) -> Any:
+        """Suspends the job until Queue.send gives it a value of this name, and returns that.
+
+        Raises StepTimeout, a TimeoutError, after `timeout` seconds on the server's clock.
+        """
+        step = await self._begin(name, "await")
+        if step is None or step["outcome"] == b"waiting":
+            await self._suspend((*self._lease.command("Q.AWAIT", name), *_timeout_words(timeout)))
+        if step["value"] is None:
+            raise StepTimeout(f"no value was sent for step {name} in time", name)
+        return None if codec is JSON and step["value"] in _NO_VALUE else codec.decode(step["value"])
 
     async def gather(
         self,
         name: str,
-        queue: Queue[Any],
-        payloads: Iterable[Any],
+        queue: ChildQueue | Mapping[Any, Iterable[Any]],
+        payloads: Iterable[Any] | None = None,
         *,
-        group: str | None = None,
-        priority: int | None = None,
+        timeout: float | None = None,
+        **options: Unpack[GatherOptions],
     ) -> list[Any]:
         """Puts a child for each payload, only once, and returns their results in that order.
 
-        Raises ChildFailed if a child is dead, cancelled or lost.
+        It takes a queue and its payloads, or a dict of several queues with theirs. Every delivery
+        must pass the same ones. Raises ChildFailed if a child is dead, cancelled or lost. After
+        `timeout` seconds, unfinished children are cancelled, and that is also a StepTimeout.
         """
-        children = await self.gather_settled(name, queue, payloads, group=group, priority=priority)
-        failed = [child for child in children if child.state != "done"]
-        if failed:
+        children = await self.gather_settled(name, queue, payloads, timeout=timeout, **options)
+        share = f"of {len(children)} children of step {name}"
+        if late := [child for child in children if child.state == "timeout"]:
+            raise GatherTimeout(f"{len(late)} {share} have not finished in time", name)
+        if failed := [child for child in children if child.state != "done"]:
+            first = failed[0]
             raise ChildFailed(
-                f"{len(failed)} of {len(children)} children of step {name} have failed; job"
-                f" {failed[0].id} of queue {queue.name} is {failed[0].state}: {failed[0].error}"
+                f"{len(failed)} {share} have failed; job {first.id} of queue {first.queue} is"
+                f" {first.state}" + (f": {first.error}" if first.error else ""),
+                name,
             )
         return [child.result for child in children]
 
     async def gather_settled(
         self,
         name: str,
-        queue: Queue[Any],
-        payloads: Iterable[Any],
+        queue: ChildQueue | Mapping[Any, Iterable[Any]],
+        payloads: Iterable[Any] | None = None,
         *,
-        group: str | None = None,
-        priority: int | None = None,
+        timeout: float | None = None,
+        **options: Unpack[GatherOptions],
     ) -> list[ChildOutcome]:
         """Like `gather`, but returns how each child has ended."""
+        if isinstance(queue, Mapping) and payloads is None:
+            given = list(queue.items())
+        elif not isinstance(queue, Mapping) and payloads is not None:
+            given = [(queue, payloads)]
+        else:
+            raise TypeError("a gather takes a queue and its payloads, or a dict of both")
+        words = option_words(options, GatherOptions)
         step = await self._begin(name, "gather")
-        if step is None or step["retries"]:
-            values = [_encode(name, queue.codec, payload) for payload in payloads]
-            if step is None and not values:
-                return []
-            await queue._declare(queue._connect())
-            options = option_words({"group": group, "priority": priority}, PutOptions)
-            into = ("INTO", queue.name, *options, "VALUES", len(values), *values)
-            self._suspend((*self._job._command("Q.GATHER", name), *into))
-        return [
-            _outcome(child, queue.result_codec)
-            for start in range(0, step["children"], _CHILDREN_PER_READ)
-            for child in await self._job._call("Q.STEPS", name, start, _CHILDREN_PER_READ)
+        sections = [
+            (target, [self._encode(name, target.codec, item) for item in items])
+            for target, items in given
         ]
+        targets = [target for target, values in sections for _ in values]
+
+        def command(*words: Any) -> Command:
+            into = [
+                word
+                for target, values in sections
+                for word in ("INTO", target.name, *words, "VALUES", len(values), *values)
+            ]
+            nothing = ("INTO", self._lease.queue, "VALUES", 0)
+            return (*self._lease.command("Q.GATHER", name), *(into or nothing))
+
+        if targets and (step is None or step["retries"]):
+            await self._suspend((*command(*words), *_timeout_words(timeout)), set(targets))
+        if await self._call(name, command()) != b"leased":  # the server compares the children
+            self._wait, self._suspended = command(), True
+            self._lease.drop()
+            raise Suspension
+        children = []
+        for start in range(0, len(targets), _CHILDREN_PER_READ):
+            read = self._lease.command("Q.STEPS", name, start, _CHILDREN_PER_READ)
+            children += await self._call(name, read)
+        return [_outcome(*each) for each in zip(children, targets, strict=True)]
 
     async def _begin(self, name: str, kind: str) -> dict[str, Any] | None:
         """Returns what an earlier delivery has stored for a step."""
-        if self._suspension:
-            raise Suspension
+        self._require_running()
+        if not 0 < len(name.encode()) <= _MAX_NAME_BYTES:
+            raise DoNotRetry(f"the name of a step has 1 to {_MAX_NAME_BYTES} bytes, was {name!r}")
         if name in self._used:
             raise DoNotRetry(f"two steps have the name {name}: give each its own")
         self._used.add(name)
-        if self._stored is None:
-            steps = map(fields, await self._job._call("Q.STEPS"))
-            self._stored = {text(step["name"]): step for step in steps}
+        async with self._loading:
+            if self._stored is None:
+                read = self._lease.command("Q.STEPS")
+                steps = map(fields, await self._lease.call("the reading of its steps", read))
+                self._stored = {text(step["name"]): step for step in steps}
+        self._require_running()
         step = self._stored.get(name)
         if step is not None and text(step["type"]) != kind:
             raise ValueError(
-                f"step {name} was stored as a {text(step['type'])}: give it a new name"
+                f"step {name} was stored with the type {text(step['type'])}: give it a new name"
             )
+        if kind != "value":
+            self._warn_if_held_up(name, is_new=step is None)
         return step
 
-    def _suspend(self, command: Command) -> NoReturn:
-        """The command is sent once the handler has ended, so that deliveries never overlap."""
-        self._suspension = self._suspension or command
+    def _require_running(self) -> None:
+        """No work starts whose value could not be stored, nor in `finally` after a suspension."""
+        if self._suspended:
+            raise Suspension
+        if not self._lease.millis:
+            raise DoNotRetry(f"steps need a lease, but queue {self._lease.queue} has none")
+        if self._lease.is_interrupted and self._lease.holder:
+            raise asyncio.CancelledError
+        if not self._lease.is_open:
+            raise NotLeased(f"NOTLEASED the delivery of {self._lease} has ended")
+
+    def _warn_if_held_up(self, name: str, is_new: bool) -> None:
+        """Two tasks that reach their waits at different times show only in the next delivery."""
+        task = asyncio.current_task()
+        if self._handler is None or task is self._handler:
+            return
+        if not is_new:
+            self._held_up = weakref.WeakSet(asyncio.all_tasks() - {task})
+        elif self._held_up and task in self._held_up:
+            LOG.warning(
+                "step %s of %s begins only after the wait of another task has ended: a job has one"
+                " wait at a time",
+                name,
+                self._lease,
+            )
+
+    async def _suspend(self, command: Command, targets: Iterable[ChildQueue] = ()) -> NoReturn:
+        name = command[3]
+        if _ENCLOSING.get() in self._lease.work:
+            raise self._lease.condemn(
+                f"step {name} waits inside the work of another step, which would run twice: move"
+                " it out of steps.run"
+            )
+        if self._wait:
+            raise self._lease.condemn(
+                f"steps {self._wait[3]} and {name} wait at the same time, but a job has one wait at"
+                " a time: await one after the other, or give one gather all queues, as in"
+                " steps.gather(name, {pages: [...], images: [...]})"
+            )
+        self._wait = command
+        try:
+            for target in targets:
+                await target._restore()
+            await asyncio.sleep(0)  # the tasks that were created with this one begin their steps
+            async with self._loading:  # and a second wait shows before any child is put
+                pass
+            await self._lease.idle()
+        except BaseException:
+            self._wait = None
+            raise
+        self._suspended = True
         raise Suspension
 
+    async def _call(self, name: str, command: Command) -> Any:
+        return await self._lease.call(f"step {name}", command)
 
-def _encode(step: str, codec: Codec[Any], value: Any) -> bytes:
-    try:
-        return codec.encode(value)
-    except Exception as error:
-        raise DoNotRetry(f"cannot encode a value of step {step}: {error}") from error
+    def _encode(self, name: str, codec: Codec[Any], value: Any) -> bytes:
+        try:
+            return codec.encode(value)
+        except Exception as error:
+            raise self._lease.condemn(f"cannot encode a value of step {name}") from error
 
 
-def _outcome(reply: list[Any], codec: Codec[Any]) -> ChildOutcome:
-    child, state, value = reply
-    if state != b"done":
-        return ChildOutcome(
-            text(child), cast(Any, text(state)), error=text(value) if value else None
-        )
+def _timeout_words(timeout: float | None) -> Command:
+    return () if timeout is None else ("TIMEOUT", max(1, millis(timeout)))
+
+
+def _outcome(reply: list[Any], target: ChildQueue) -> ChildOutcome:
+    child, state, value = text(reply[0]), cast(Any, text(reply[1])), reply[2]
+    if state != "done":
+        return ChildOutcome(target.name, child, state, error=text(value) if value else None)
+    codec = target.result_codec
     absent = value is None or (not value and codec is JSON)
-    return ChildOutcome(text(child), "done", None if absent else codec.decode(value))
+    return ChildOutcome(target.name, child, state, None if absent else codec.decode(value))

@@ -12,16 +12,16 @@ _INVALID = (
 )
 
 
-def connection_pool(pool_class: Any, url: str, **defaults: Any) -> Any:
+def connection_pool(pool_class: Any, url: str) -> Any:
     """A pool of redis-py, blocking or for asyncio, that has not connected yet."""
     try:
-        return _connection_pool(pool_class, url, defaults)
+        return _connection_pool(pool_class, url)
     except Exception:  # urllib and redis-py quote what they cannot use
         pass
     raise ValueError(_INVALID)  # outside of the handler, so that it has no __context__
 
 
-def _connection_pool(pool_class: Any, url: str, defaults: dict[str, Any]) -> Any:
+def _connection_pool(pool_class: Any, url: str) -> Any:
     parts = urlsplit(url)
     # An unescaped /, ? or # in a password ends the authority. Its start would pass for a host or
     # port, and its rest for a path, which errors of connections name.
@@ -31,10 +31,9 @@ def _connection_pool(pool_class: Any, url: str, defaults: dict[str, Any]) -> Any
     if parts.scheme == "unix":
         if not url.lower().startswith("unix://") or "password=" in parts.path.lower():
             raise ValueError
-        defaults.pop("socket_connect_timeout", None)  # older redis-py has it only for TCP
     elif not re.fullmatch(r"[\w.:%-]*", parts.hostname or ""):
         raise ValueError
-    pool = pool_class.from_url(url, **defaults)
+    pool = pool_class.from_url(url)
     settings = pool.connection_kwargs
     settings["decode_responses"] = False
     if parts.scheme == "rediss":  # redis-py checks the host name by default only since 6.0

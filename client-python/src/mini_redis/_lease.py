@@ -1,0 +1,302 @@
+"""A delivery on the server: its renewal, what it stores, and its outcome.
+
+Finished work is never dropped. The lease is renewed until the server has the outcome, which is
+sent only after the steps that still run, and a store that is refused for now is repeated. That ends
+when the store succeeds, when the lease is lost, or with a dead job at the time limit or at the end
+of the worker. docs/reference/worker-rules.md has the rules.
+"""
+
+import asyncio
+import contextlib
+import random
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+import redis
+
+from ._errors import DoNotRetry, NotLeased, QueueConnectionError, QueueError, QueueShutDown
+from ._failures import fail_words, release_words
+from ._link import Link
+from ._protocol import LOG, Command, text
+
+R = TypeVar("R")
+
+_CHECK_INTERVAL = 0.25
+_TIME_LIMIT = "the job has reached its time limit"
+
+
+class Holder:
+    """Whoever runs a job. A worker overrides these methods."""
+
+    def interrupt(self) -> None:
+        """The job's work is no longer wanted."""
+
+    def stall(self) -> None:
+        """The job waits for the server to accept a command."""
+
+    async def resume(self) -> None:
+        """Waits until a job that has stalled may go on."""
+
+
+class Leases:
+    """The leases that a queue holds over one link. It asks whether they are still wanted."""
+
+    def __init__(self, queue: str, link: Link) -> None:
+        self.queue = queue
+        self.link = link
+        self.held: dict[Lease, None] = {}  # in the order of their delivery
+        #: Of an outcome that no worker is responsible for.
+        self.refusal: Exception | None = None
+        self._watching = False
+
+    def add(self, lease: "Lease") -> None:
+        self.held[lease] = None
+        if not self._watching:
+            self._watching = True
+            self.link.background(self._watch)
+
+    async def _watch(self) -> None:
+        has_warned = False
+        while earlier := list(self.held):
+            await asyncio.sleep(_CHECK_INTERVAL)
+            try:
+                await self.check([lease for lease in earlier if lease in self.held])
+            except QueueError as error:
+                if not has_warned:
+                    has_warned = True
+                    LOG.error("the jobs of queue %s cannot be checked: %s", self.queue, error)
+        self._watching = False
+
+    async def check(self, leases: list["Lease"]) -> None:
+        if words := [word for lease in leases for word in (lease.id, lease.delivery)]:
+            for lease, state in zip(leases, await self.link.call("Q.CHECK", self.queue, *words)):
+                if state == b"overtime":
+                    lease.time_out("the TIMELIMIT of its job or queue")
+                elif state == b"lost":
+                    lease.lose()
+
+
+class Lease:
+    """One delivery. With a duration of 0, the job was finished by it, and nothing is sent."""
+
+    def __init__(self, leases: Leases, id: bytes, delivery: int, millis: int) -> None:
+        self.queue = leases.queue
+        self.id = id
+        self.delivery = delivery
+        self.millis = millis
+        self.link = leases.link
+        self.holder: Holder | None = None
+        #: Whether its outcome is undecided.
+        self.is_open = True
+        self.is_interrupted = False
+        #: Done when the server has the outcome, or the lease is lost.
+        self.ended = self.link.loop.create_future()
+        #: The steps and threads that are running.
+        self.work: set[asyncio.Future[Any]] = set()
+        self._stores: set[asyncio.Future[Any]] = set()
+        self._leases = leases
+        self._renewed = self.link.loop.time()
+        self._timer: asyncio.TimerHandle | None = None
+        self._fatal: DoNotRetry | None = None
+        self._no_time = self.link.loop.create_future()  # with the reason not to repeat a store
+        self._unwanted = self.link.loop.create_future()  # the outcome no longer waits for work
+        self._sent: asyncio.Future[None] | None = None  # what later commands of the queue wait for
+        self._is_sending = False  # its outcome, so the server may know no lease
+        if millis:
+            leases.add(self)
+            self._renew_later()
+        else:
+            self.drop()
+
+    def __repr__(self) -> str:
+        return f"job {text(self.id)} of queue {self.queue}"
+
+    def command(self, name: str, *words: Any) -> Command:
+        return (name, self.queue, self.id, *words, "DELIVERY", self.delivery)
+
+    def may_have_expired(self) -> bool:
+        return 0 < self.millis <= 1000 * (self.link.loop.time() - self._renewed)
+
+    def track(self, work: asyncio.Future[R]) -> asyncio.Future[R]:
+        """Makes the outcome wait for it."""
+        return _keep_until_done(self.work, work)
+
+    async def idle(self) -> None:
+        while self.work:
+            await asyncio.wait(self.work)
+
+    def condemn(self, reason: str) -> DoNotRetry:
+        """Makes the job dead when its handler ends, even if that catches the returned exception."""
+        error = DoNotRetry(reason)
+        self._fatal = self._fatal or error
+        return error
+
+    async def call(self, subject: str, command: Command) -> Any:
+        """Sends a command of a running handler. A cancellation of the caller does not stop it."""
+        task = self.link.loop.create_task(self._repeat(subject, command))
+        reply = await asyncio.shield(_keep_until_done(self._stores, self.track(task)))
+        if self.holder:
+            await self.holder.resume()
+        return reply
+
+    def end(self, command: Command | Callable[[], Command], barrier: bool = False) -> None:
+        """Sends the outcome in the background. Only the first one counts."""
+        if self.is_open:
+            self.is_open = False
+            if not self.work:
+                self._sent = self.link.expect(barrier)
+            self.link.background(lambda: self._finish(command))
+
+    def fail(self, error: BaseException | str) -> None:
+        words = fail_words(error)
+        self.end(self.command("Q.FAIL", *words), barrier=words[0] == "RELEASE")
+
+    def release(self, delay: float = 0) -> None:
+        self.end(self.command("Q.FAIL", *release_words(delay)), barrier=True)
+
+    def time_out(self, limit: str) -> None:
+        """Fails the job before its handler ends, since that may ignore the interruption."""
+        if self.is_open:
+            LOG.warning("%s has exceeded %s", self, limit)
+        self.fail(TimeoutError(f"the handler exceeded {limit}"))
+        self.interrupt(_TIME_LIMIT)
+
+    def interrupt(self, reason: str) -> None:
+        """Stops the handler, and gives each store one more attempt."""
+        _resolve(self._no_time, reason)
+        _resolve(self._unwanted)
+        if not self.is_interrupted:
+            self.is_interrupted = True
+            if self.holder:
+                self.holder.interrupt()
+
+    def lose(self) -> None:
+        if not self.ended.done() and not self._is_sending:
+            LOG.warning("%s was cancelled, or has lost its lease", self)
+            self.drop()
+            self.interrupt("the lease is lost")
+
+    def drop(self) -> None:
+        """Ends the delivery without sending anything."""
+        self.is_open = False
+        self._leases.held.pop(self, None)
+        if self._timer:
+            self._timer.cancel()
+        _resolve(self._sent)
+        _resolve(self.ended)
+
+    async def _finish(self, outcome: Command | Callable[[], Command]) -> None:
+        command = outcome() if callable(outcome) else outcome
+        while self.work and not self._unwanted.done():
+            await asyncio.wait([*self.work, self._unwanted], return_when=asyncio.FIRST_COMPLETED)
+        while self._stores:
+            await asyncio.wait(self._stores)
+        try:
+            if not self._fatal:
+                with contextlib.suppress(DoNotRetry):
+                    await self._report(command)
+            if self._fatal:
+                await self._report(self.command("Q.FAIL", *fail_words(self._fatal)))
+                LOG.warning("%s is dead: %s", self, self._fatal)
+        except NotLeased as error:
+            if command[0] == "Q.DONE":  # the others also get this reply when repeated
+                LOG.warning("%s was not acknowledged and may run again: %s", self, error)
+        except (DoNotRetry, QueueError) as error:
+            LOG.error("%s will run again when its lease expires: %s", self, error)
+        self.drop()
+
+    async def _report(self, outcome: Command) -> None:
+        if subject := {"Q.DONE": "the acknowledgement", "Q.FAIL": "the failure"}.get(outcome[0]):
+            await self._repeat(subject, outcome, ends=True)
+            return
+        try:
+            if await self._repeat(f"step {outcome[3]}", outcome, ends=True) != b"leased":
+                return
+        except QueueError as error:
+            if isinstance(error, NotLeased):
+                raise
+        await self._report(self.command("Q.FAIL", "RELEASE"))  # it is not suspended
+
+    async def _repeat(self, subject: str, command: Command, ends: bool = False) -> Any:
+        """Raises NotLeased, DoNotRetry if it cannot succeed, or QueueError on shutdown."""
+        attempts = 0
+        while not self.ended.done():
+            self._is_sending = ends
+            try:
+                return await self.link.call(*command, patience=0)
+            except (QueueError, QueueShutDown, TypeError) as error:
+                self._raise_unless_passing(subject, command, error, ends)
+                if attempts % 60 == 0:
+                    LOG.warning("%s repeats %s until the server takes it: %s", self, subject, error)
+            finally:
+                self._is_sending = False
+            _resolve(self._sent)
+            if self.holder:
+                self.holder.stall()
+            attempts += 1
+            pause = min(0.02 * 2 ** min(attempts, 6), 1) * random.uniform(0.5, 1)
+            alarm = self.ended if self._no_time.done() else self._no_time
+            await asyncio.wait([alarm], timeout=pause)
+        raise NotLeased(f"NOTLEASED the delivery of {self} has ended")
+
+    def _raise_unless_passing(
+        self, subject: str, command: Command, error: Exception, ends: bool
+    ) -> None:
+        code = error.code if isinstance(error, QueueError) else None
+        if self.link.closed:
+            raise error
+        if code in ("NOTLEASED", "NOQUEUE"):
+            self.lose()
+            raise NotLeased(str(error)) from None
+        if code != "OOM" and not isinstance(error, QueueConnectionError):
+            if ends and not self.holder:
+                self._leases.refusal = error
+            raise self.condemn(f"{subject} was refused: {error}") from None
+        # Without a server, the job cannot be made dead either.
+        has_replied = code == "OOM" or isinstance(error.__cause__, redis.ResponseError)
+        if self._no_time.done() and has_replied and command[0] != "Q.FAIL":
+            if self._no_time.result() != _TIME_LIMIT and command[0] not in ("Q.STEP", "Q.DONE"):
+                raise error  # no work is lost, so another worker can go on
+            reason = f"{self._no_time.result()} while {subject} was refused: {error}"
+            raise self.condemn(reason) from None
+
+    def _renew_later(self) -> None:
+        delay = self.millis / 3000
+        self._timer = self.link.loop.call_later(delay, self.link.background, self._renew)
+
+    async def _renew(self) -> None:
+        start = self.link.loop.time()
+        try:
+            left = await self.link.call(*self.command("Q.EXTEND", self.millis))
+            self._renewed = start
+            if left < self.millis:  # it expires at the time limit: too late to make the job dead
+                delay = max(0, left / 1000 - 1)
+                self.link.loop.call_later(delay, _resolve, self._no_time, _TIME_LIMIT)
+        except QueueError as error:
+            if error.code in ("NOTLEASED", "NOQUEUE"):
+                with contextlib.suppress(QueueError):
+                    await self._leases.check([self])  # it may be the time limit
+                if not self.is_interrupted:
+                    self.lose()
+            else:
+                LOG.error("the lease of %s cannot be renewed: %s", self, error)
+        if not self.ended.done():
+            self._renew_later()
+
+
+def _resolve(future: asyncio.Future[Any] | None, value: Any = None) -> None:
+    if future is not None and not future.done():
+        future.set_result(value)
+
+
+def _keep_until_done(
+    futures: set[asyncio.Future[Any]], future: asyncio.Future[R]
+) -> asyncio.Future[R]:
+    def forget(_: object) -> None:
+        futures.discard(future)
+        if not future.cancelled():
+            future.exception()  # the task that awaited it may be cancelled
+
+    futures.add(future)
+    future.add_done_callback(forget)
+    return future
