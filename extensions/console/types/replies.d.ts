@@ -109,7 +109,9 @@ interface QueueInfo
     Partial<Record<`finished-${Exclude<JobOutcome, 'done'>}`, number>> {
   'dead-letters'?: number;
   letters?: number;
-  'waits-for'?: 'pause' | 'rate' | 'lease' | 'isolation' | 'group';
+  'waits-for'?: 'pause' | 'rate' | 'lease' | 'isolation' | 'group' | 'memory';
+  'gathers-waiting'?: number;
+  'no-worker'?: number;
   'next-group'?: Stored;
   groups: number;
   'groups-paused': number;
@@ -148,7 +150,13 @@ interface JobGroupInfo extends GroupWait, Record<Exclude<JobState, 'finished'>, 
   'next-age': number;
 }
 
-interface QueueJob extends GroupWait {
+interface QueueJob extends Omit<GroupWait, 'waits-for'> {
+  'waits-for'?: GroupWait['waits-for'] | 'sleep' | 'children' | 'value' | 'memory' | 'maxsize';
+  'waits-in'?: Stored;
+  'full-queue'?: Stored;
+  'no-worker'?: Stored;
+  'failed-step'?: Stored;
+  sent?: Stored[];
   'holds-group'?: number;
   id: Stored;
   state: Exclude<JobState, 'finished'> | JobOutcome;
@@ -172,30 +180,37 @@ interface QueueJob extends GroupWait {
   'parent-queue'?: Stored;
   'parent-id'?: Stored;
   steps?: number;
-  'last-step'?: Stored;
   children?: number;
   'children-unfinished'?: number;
 }
 
-interface GatherStep {
+/** The history keeps a step without the optional fields of its type. */
+interface StepRecord {
   name: Stored;
+  outcome: 'waiting' | 'done' | 'failed' | 'timeout' | 'cancelled';
+  started: number;
+  ended: number;
+}
+
+interface GatherStep extends StepRecord {
   type: 'gather';
-  queue: Stored;
   children: number;
-  unfinished: number;
   failed: number;
-  'first-failed': number;
+  queues?: Stored[];
+  unfinished?: number;
+  'first-failed'?: number;
 }
 
 type JobStep =
-  | { name: Stored; type: 'value'; value: Stored }
-  | { name: Stored; type: 'sleep'; duration: number }
+  | (StepRecord & { type: 'value' | 'await'; value?: Stored | null })
+  | (StepRecord & { type: 'sleep'; duration?: number })
   | GatherStep;
 
 type JobChild = [
   id: Bytes,
-  outcome: 'unfinished' | 'done' | 'dead' | 'cancelled' | 'lost',
+  outcome: 'unfinished' | 'done' | 'dead' | 'cancelled' | 'lost' | 'timeout',
   value: Stored | null,
+  queue: Stored,
 ];
 
 interface JobAttempt {

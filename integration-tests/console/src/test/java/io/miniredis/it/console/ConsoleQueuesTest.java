@@ -272,7 +272,7 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.sees("render waits for 10 of 14 children");
 
     browser.click("march");
-    browser.sees("plan done fourteen", "14 children in pages: 3 done, 1 failed, 10 unfinished");
+    browser.sees("plan done", "fourteen", "14 children in pages: 3 done, 1 failed, 10 unfinished");
     browser.sees("job 11 done pdf", "job 12 dead no-font", "job 13 leased 40 %", "job 14 ready");
     browser.click("job 12");
 

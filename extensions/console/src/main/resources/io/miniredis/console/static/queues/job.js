@@ -12,8 +12,16 @@ import { Empty, Facts, Loaded, mono, Problem } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { Value } from '../ui/value.js';
 import { firstLine, LOOKS, POLL_MILLIS, stateBadge } from './figures.js';
+import { RetryFromStep, SendValue } from './step-dialogs.js';
 import { linkToJob, Steps } from './steps.js';
-import { groupLink, groupReason, queueLink, queueReason, reasonNotice } from './waiting.js';
+import {
+  groupLink,
+  groupReason,
+  queueLink,
+  queueReason,
+  reasonNotice,
+  suspensionReason,
+} from './waiting.js';
 
 /** @import { QueueSample } from './figures.js' */
 /** @import { Reason } from './waiting.js' */
@@ -124,8 +132,15 @@ function explain(name, info, job) {
     return reason('bad', 'It died in ', mono(job.origin), '. A retry sends it back.');
   if (job.state === 'delayed' && job.error)
     return reason('warn', 'It has failed, and waits for its next attempt.');
+  if (job.state === 'suspended') return suspensionReason(job);
   if (job.state !== 'ready') return null;
   return groupReason(name, info, job) ?? queueReason(name, info);
+}
+
+/** @param {QueueJob} job */
+function dueLabel(job) {
+  if (job.state === 'leased') return 'Lease expires in';
+  return job.state === 'suspended' && job['waits-for'] !== 'sleep' ? 'Times out in' : 'Ready in';
 }
 
 /** @type {(name: Bytes, job: QueueJob) => Record<string, Child>} */
@@ -133,8 +148,7 @@ const facts = (name, job) => ({
   State: stateBadge(job.state),
   Enqueued: dateTime(job.put),
   Finished: job.finished && dateTime(job.finished),
-  [job.state === 'leased' ? 'Lease expires in' : 'Ready in']:
-    job['due-in'] >= 0 && duration(job['due-in']),
+  [dueLabel(job)]: job['due-in'] >= 0 && duration(job['due-in']),
   Deliveries: job.maxdeliveries ? `${job.deliveries} of ${job.maxdeliveries}` : job.deliveries,
   'Time limit': job.timelimit && duration(job.timelimit),
   Priority: job.priority || null,
@@ -149,6 +163,8 @@ const facts = (name, job) => ({
     mono(job['parent-queue']),
   ],
   'Dead letter of': job.origin && mono(job.origin),
+  'Failed in step': job['failed-step'] && mono(job['failed-step']),
+  'Values sent ahead': job.sent?.map((step) => div(mono(step))),
   Progress: job.progress !== undefined && [
     progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }),
     ` ${job.progress} % ${show(job['progress-message'] ?? '')}`,
@@ -167,7 +183,10 @@ export function Job({ name, id, info, onChange }) {
   const may = useJobPermissions(name);
   const onClose = () => go({ job: null });
   const job = useLoad(() => run('Q.JOB', name, id), [name, id], POLL_MILLIS);
-  const mayEdit = usePermissions({ update: ['Q.UPDATE', name, id, 'PAYLOAD', ''] }).update;
+  const { mayEdit, maySend } = usePermissions({
+    mayEdit: ['Q.UPDATE', name, id, 'PAYLOAD', ''],
+    maySend: ['Q.SEND', name, id, 'step', ''],
+  });
   const [dialog, open] = useDialog();
   const save = useAction(async () => {
     const scalars = await runWhole('Q.JOB', name, id);
@@ -202,6 +221,18 @@ export function Job({ name, id, info, onChange }) {
     return button({ onClick }, retries ? 'Edit and retry' : 'Edit the payload');
   }
 
+  /** @param {QueueJob} data */
+  function stepButton(data) {
+    if (data['waits-for'] === 'value' && maySend) {
+      const step = startOf(data['waits-in'] ?? '');
+      const onClick = () => open(SendValue, { name, id, step, onDone });
+      return button({ class: 'primary', onClick }, 'Send the value');
+    }
+    if (!data.steps || !may.retry || !ACTIONS[0].fits(data)) return null;
+    const onClick = () => open(RetryFromStep, { name, id, failed: data['failed-step'], onDone });
+    return button({ onClick }, 'Retry from a step');
+  }
+
   /** @param {QueueJob | null} data */
   function content(data) {
     if (data === null) return h(Missing);
@@ -211,6 +242,7 @@ export function Job({ name, id, info, onChange }) {
         actionsFor(data)
           .filter(({ danger }) => !danger)
           .map(actionButton),
+        stepButton(data),
         editButton(data),
         data.payload !== null && button({ 'aria-busy': save.busy, onClick: save.run }, 'Download'),
         actionsFor(data)

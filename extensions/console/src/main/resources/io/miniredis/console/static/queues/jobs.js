@@ -14,8 +14,14 @@ import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
 import { firstLine, outcomes, pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
 import { indexOf, loadJobs, PAGE } from './job-list.js';
 import { actionsFor, Job, useJobPermissions } from './job.js';
-import { suspension } from './steps.js';
-import { groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
+import {
+  groupLink,
+  groupReason,
+  queueLink,
+  reasonBadge,
+  suspension,
+  suspensionReason,
+} from './waiting.js';
 
 /** @import { QueueSample } from './figures.js' */
 /** @import { JobList } from './job-list.js' */
@@ -65,7 +71,12 @@ function columns(name, info, state, jobs) {
     state === 'delayed' &&
       numberColumn('Ready in', (job) => (job['due-in'] < 0 ? '–' : duration(job['due-in']))),
     state === 'suspended' &&
-      column('Step', (job) => [mono(job['last-step'] ?? '', 40), ' ', suspension(job)]),
+      column('Step', (job) => [
+        mono(job['waits-in'] ?? '', 40),
+        ' ',
+        suspension(job),
+        job['no-worker'] !== undefined && reasonBadge(suspensionReason(job)),
+      ]),
     state === 'ready' && minor(numberColumn('Enqueued', (job) => moment(job.put))),
     state === 'dead' && minor(numberColumn('Failed', failedAt)),
     state === 'finished' && numberColumn('Finished', (job) => job.finished && moment(job.finished)),

@@ -3,12 +3,12 @@ import { useState } from 'preact/hooks';
 import { isError, run, tryAll } from '../core/api.js';
 import { show, startOf } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
-import { count, duration, plural } from '../core/format.js';
+import { count, duration, moment, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { Badge, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, Table } from '../ui/table.js';
 import { pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
-import { queueLink } from './waiting.js';
+import { childCount, linkToQueue, queueLink, suspension } from './waiting.js';
 
 const { div, h3, li, ol, p, progress, span } = tags;
 
@@ -21,18 +21,8 @@ const PAGE = 10;
 export const linkToJob = (queue, id) =>
   queueLink(startOf(queue), { job: startOf(id) }, ['job ', mono(id, 40)]);
 
-/**
- * What a suspended job waits for.
- *
- * @param {QueueJob} job
- */
-export const suspension = ({ children = 0, 'children-unfinished': unfinished, ...job }) =>
-  unfinished
-    ? `waits for ${count(unfinished)} of ${childCount(children)}`
-    : `sleeps for another ${duration(job['due-in'])}`;
-
-/** @param {number} children */
-const childCount = (children) => (children === 1 ? '1 child' : `${count(children)} children`);
+/** @type {Record<JobStep['outcome'], 'good' | 'warn' | 'bad'>} */
+const TONES = { waiting: 'warn', done: 'good', failed: 'bad', timeout: 'bad', cancelled: 'bad' };
 
 /** @param {{ name: Bytes, id: Bytes, job: QueueJob }} props */
 export function Steps({ name, id, job }) {
@@ -54,25 +44,49 @@ export function Steps({ name, id, job }) {
 
 /** @param {{ name: Bytes, id: Bytes, job: QueueJob, step: JobStep, isLast: boolean }} props */
 function Step({ name, id, job, step, isLast }) {
-  const waits = isLast && job.state === 'suspended';
-  const failed = step.type === 'gather' && step.failed > 0;
-  const tone = waits ? 'warn' : failed ? 'bad' : 'good';
-  const label = waits ? suspension(job) : failed ? `${count(step.failed)} failed` : 'done';
+  const tone = TONES[step.outcome];
+  const time =
+    step.ended < 0
+      ? `since ${moment(step.started)}`
+      : `${moment(step.started)}, took ${duration(Math.max(0, step.ended - step.started))}`;
   return li(
     { class: `step-${tone}` },
-    div(mono(step.name, 80), ' ', h(Badge, { tone }, label)),
-    step.type === 'value' && step.value !== '' && div({ class: 'muted' }, mono(step.value, 200)),
-    step.type === 'sleep' && div({ class: 'muted' }, `A sleep of ${duration(step.duration)}`),
-    step.type === 'gather' && h(Gather, { name, id, step, isLast }),
+    div(
+      { class: 'step-head' },
+      span(mono(step.name, 80), ' ', h(Badge, { tone }, outcomeText(job, step))),
+      span({ class: 'muted' }, time),
+    ),
+    'value' in step && step.value && div({ class: 'muted' }, mono(step.value, 200)),
+    step.type === 'sleep' &&
+      div(
+        { class: 'muted' },
+        'A sleep',
+        step.duration !== undefined && ` of ${duration(step.duration)}`,
+      ),
+    step.type === 'await' &&
+      !step.value &&
+      step.ended >= 0 &&
+      div({ class: 'muted' }, 'A wait for a value'),
+    step.type === 'gather' &&
+      (step.queues
+        ? h(Gather, { name, id, step, isLast })
+        : div({ class: 'muted' }, childCount(step.children))),
   );
+}
+
+/** @type {(job: QueueJob, step: JobStep) => string} */
+function outcomeText(job, step) {
+  if (step.outcome === 'waiting' && job.state === 'suspended') return suspension(job);
+  if (step.outcome === 'failed' && step.type === 'gather') return `${count(step.failed)} failed`;
+  return step.outcome === 'timeout' ? 'timed out' : step.outcome;
 }
 
 /** @param {{ name: Bytes, id: Bytes, step: GatherStep, isLast: boolean }} props */
 function Gather({ name, id, step, isLast }) {
-  const { children, unfinished, failed } = step;
+  const { children, unfinished = 0, failed, queues = [] } = step;
   const [chosen, choose] = useState(/** @type {number | null} */ (null));
   const [opened, open] = useState(false);
-  const start = chosen ?? Math.floor(Math.max(0, step['first-failed']) / PAGE) * PAGE;
+  const start = chosen ?? Math.floor(Math.max(0, step['first-failed'] ?? 0) / PAGE) * PAGE;
   const parts = Object.entries({ done: children - unfinished - failed, failed, unfinished }).filter(
     ([, jobs]) => jobs > 0,
   );
@@ -88,8 +102,8 @@ function Gather({ name, id, step, isLast }) {
     div(
       { class: 'toolbar' },
       span(
-        `${childCount(children)} in `,
-        queueLink(startOf(step.queue), {}, mono(step.queue, 60)),
+        childCount(children),
+        queues.map((queue, i) => [i ? ', ' : ' in ', linkToQueue(queue)]),
         parts.map(([part, jobs], i) => `${i ? ',' : ':'} ${count(jobs)} ${part}`),
       ),
       isListed
@@ -107,12 +121,13 @@ function Gather({ name, id, step, isLast }) {
  * @param {{ name: Bytes, id: Bytes, step: GatherStep, start: number }} props
  */
 function Children({ name, id, step, start }) {
-  const queue = startOf(step.queue);
   /** @returns {Promise<ChildRow[]>} */
   async function load() {
     const children = (await run('Q.STEPS', name, id, startOf(step.name), start, PAGE)) ?? [];
     const jobs = await tryAll(
-      ...children.map(([child]) => /** @type {const} */ (['Q.JOB', queue, child])),
+      ...children.map(
+        ([child, , , queue]) => /** @type {const} */ (['Q.JOB', startOf(queue), child]),
+      ),
     );
     return children.map((child, i) => {
       const job = jobs[i];
@@ -120,9 +135,15 @@ function Children({ name, id, step, start }) {
     });
   }
   const page = useLoad(load, [name, id, start], POLL_MILLIS);
-  /** @type {Column<ChildRow>[]} */
+  /** @type {(Column<ChildRow> | false)[]} */
   const columns = [
-    column('Child', ({ child }) => linkToJob(queue, child[0]), 'unbroken'),
+    column(
+      'Child',
+      ({ child: [child, , , queue] }) => (child === '0' ? 'never put' : linkToJob(queue, child)),
+      'unbroken',
+    ),
+    (step.queues ?? []).length > 1 &&
+      column('Queue', ({ child }) => mono(child[3], 40), 'unbroken'),
     column('State', childState, 'unbroken'),
     column('Result', childDetail, 'wide'),
   ];
@@ -134,6 +155,7 @@ function Children({ name, id, step, start }) {
 /** @param {ChildRow} row */
 function childState({ child: [, outcome], job }) {
   if (outcome === 'lost') return h(Badge, { tone: 'bad' }, 'lost');
+  if (outcome === 'timeout') return h(Badge, { tone: 'bad' }, 'timed out');
   if (outcome !== 'unfinished') return stateBadge(outcome);
   return job ? stateBadge(job.state) : h(Badge, { tone: '' }, 'unfinished');
 }

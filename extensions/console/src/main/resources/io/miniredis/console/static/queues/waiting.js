@@ -1,4 +1,4 @@
-// Why the jobs of a queue or a job group wait, in a badge and in a sentence.
+// Why a job, or the jobs of a queue or a job group, wait, in a badge and in a sentence.
 import { run } from '../core/api.js';
 import { isCut, startOf } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
@@ -18,6 +18,9 @@ const { a, p } = tags;
 export const queueLink = (queue, params, content) =>
   a({ href: hrefInDatabase('queues', { queue, ...params }) }, content);
 
+/** @param {Stored} queue */
+export const linkToQueue = (queue) => queueLink(startOf(queue), {}, mono(queue, 60));
+
 /** @type {(queue: Bytes, group: Stored) => Child} */
 export const groupLink = (queue, group) =>
   isCut(group) ? mono(group, 40) : queueLink(queue, { group }, mono(group, 40));
@@ -29,12 +32,75 @@ const pause = (subject, left) => ({
   text: `The ${subject} is paused ${left === undefined ? 'until someone resumes it' : `for another ${duration(left)}`}.`,
 });
 
+/** @param {number} children */
+export const childCount = (children) =>
+  children === 1 ? '1 child' : `${count(children)} children`;
+
+/**
+ * What a suspended job waits for.
+ *
+ * @param {QueueJob} job
+ */
+export function suspension(job) {
+  switch (job['waits-for']) {
+    case 'children':
+      return `waits for ${count(job['children-unfinished'] ?? 0)} of ${childCount(job.children ?? 0)}`;
+    case 'value':
+      return 'waits for a value';
+    case 'memory':
+      return 'waits for memory';
+    case 'maxsize':
+      return 'waits for room in a queue';
+    default:
+      return `sleeps for another ${duration(job['due-in'])}`;
+  }
+}
+
+/**
+ * What keeps a suspended job from going on; null if it only needs time.
+ *
+ * @param {QueueJob} job
+ * @returns {Reason | null}
+ */
+export function suspensionReason(job) {
+  const step = ['Step ', mono(job['waits-in'] ?? '', 80)];
+  if (job['no-worker'] !== undefined)
+    return {
+      tone: 'bad',
+      label: 'no worker',
+      text: [
+        step,
+        ' waits for ',
+        linkToQueue(job['no-worker']),
+        ', which has no worker. Start one, or check the name of the queue.',
+      ],
+    };
+  /** @type {(...text: Child[]) => Reason} */
+  const reason = (...text) => ({ tone: 'warn', label: suspension(job), text: [step, text] });
+  switch (job['waits-for']) {
+    case 'value':
+      return reason(' waits until someone sends its value.');
+    case 'memory':
+      return reason(
+        ' puts its children when the server has memory for them. Older flows go first.',
+      );
+    case 'maxsize':
+      return reason(
+        ' puts its children when ',
+        linkToQueue(job['full-queue'] ?? ''),
+        ' is below its MAXSIZE.',
+      );
+    default:
+      return null;
+  }
+}
+
 /**
  * Why a group delivers nothing; null if it does.
  *
  * @param {Bytes} queue
  * @param {QueueInfo} info
- * @param {GroupWait} wait
+ * @param {GroupWait | QueueJob} wait
  * @returns {Reason | null}
  */
 export function groupReason(queue, info, wait) {
@@ -114,6 +180,12 @@ export function queueReason(queue, info) {
         label: 'at its concurrency limit',
         text: `The queue has reached its limit of ${plural(info.maxleased, 'leased job')} (MAXLEASED).`,
       };
+    case 'memory':
+      return {
+        tone: 'warn',
+        label: 'waits for memory',
+        text: 'Memory is short, so ready jobs are held back until older flows have finished.',
+      };
     case 'isolation':
       return {
         tone: 'warn',
@@ -161,6 +233,10 @@ function NextGroup({ queue, info }) {
 export function conditions(queue, info) {
   const { letters = 0, 'groups-held': held, 'groups-paused': paused } = info;
   const groups = queueLink(queue, { tab: 'groups' }, 'Show the job groups');
+  const { 'no-worker': unserved = 0, 'gathers-waiting': gathers = 0 } = info;
+  const suspended = queueLink(queue, { state: 'suspended' }, 'Show the suspended jobs');
+  /** @param {number} jobs */
+  const jobsWait = (jobs) => `${plural(jobs, 'job')} ${jobs === 1 ? 'waits' : 'wait'}`;
   /** @type {(Reason | null | false)[]} */
   const all = [
     info.shutdown > 0 && {
@@ -177,6 +253,19 @@ export function conditions(queue, info) {
       tone: 'warn',
       label: `${plural(paused, 'group')} paused`,
       text: [`${plural(paused, 'job group')} ${paused === 1 ? 'is' : 'are'} paused. `, groups],
+    },
+    unserved > 0 && {
+      tone: 'bad',
+      label: 'children without a worker',
+      text: [`${jobsWait(unserved)} for a queue that has no worker. `, suspended],
+    },
+    gathers > 0 && {
+      tone: 'warn',
+      label: `${plural(gathers, 'gather')} waiting`,
+      text: [
+        `${jobsWait(gathers)} to put children, because their queue is full or memory is short. `,
+        suspended,
+      ],
     },
     letters > 0 && {
       tone: 'bad',
