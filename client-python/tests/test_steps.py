@@ -270,3 +270,22 @@ async def test_a_flow_is_repaired_from_the_gather_that_failed(server):
         async with Worker(pages, echo):
             assert await queue.result("1") == [2, 0]
     assert calls == ["charge", "alert"]
+
+
+async def test_a_backlog_that_is_larger_than_the_memory_drains(server):
+    queue, pages, calls = server.queue(), server.queue("pages"), []
+
+    async def handle(job):
+        await job.steps.run("charge", calls.append, job.id)
+        return len(await job.steps.gather("render", pages, range(10)))
+
+    async def render(job):
+        calls.append("page")
+        return "x" * 20_000
+
+    server.send(f"CONFIG SET maxmemory {server.redis.info('memory')['used_memory'] + 3_000_000}")
+    ids = await queue.put_all(range(60))
+    async with Worker(queue, handle), Worker(pages, render):
+        await queue.join()
+    assert (await queue.info())["total-done"] == 60
+    assert sorted(calls) == sorted(ids + 600 * ["page"])

@@ -17,13 +17,15 @@ type Command = readonly [name: string, ...args: (Bytes | number)[]];
 /** The reply to a command: by its first two words, else by its name, else unknown. */
 type ReplyTo<C extends Command> = C extends readonly ['Q.INFO', unknown, 'GROUP', unknown]
   ? JobGroupInfo
-  : C extends readonly ['Q.STEPS', unknown, unknown, unknown, unknown, unknown]
-    ? JobChild[] | null
-    : `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
-      ? Replies[Words]
-      : C[0] extends keyof Replies
-        ? Replies[C[0]]
-        : unknown;
+  : C extends readonly ['Q.INFO', unknown, 'CONSUMERS']
+    ? QueueConsumer[]
+    : C extends readonly ['Q.STEPS', unknown, unknown, unknown, unknown, unknown]
+      ? JobChild[] | null
+      : `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
+        ? Replies[Words]
+        : C[0] extends keyof Replies
+          ? Replies[C[0]]
+          : unknown;
 
 /** The replies to a list of commands. Each may also be an `Other`. */
 type RepliesTo<L extends readonly Command[], Other = never> = {
@@ -52,7 +54,6 @@ interface Replies
   LRANGE: Stored[];
   'MEMORY USAGE': number | null;
   PTTL: number;
-  'Q.CONSUMERS': QueueConsumer[];
   'Q.INFO': QueueInfo;
   'Q.JOB': QueueJob | null;
   'Q.PEEK': QueueJob[];

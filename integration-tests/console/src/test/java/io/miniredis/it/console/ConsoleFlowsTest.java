@@ -112,6 +112,24 @@ class ConsoleFlowsTest extends BrowserTestBase {
     browser.sees("Step render puts its children when pages is below its MAXSIZE");
   }
 
+  @Test
+  void aGatherAndItsQueueSayThatMemoryIsShort() {
+    given("CONFIG SET maxmemory 8mb", "Q.MPUT reports VALUES 3 march april may");
+    server.clock().freeze(); // the oldest flow keeps its turn
+    deliver("Q.GATHER reports 1 render # INTO pages VALUES 2 a b");
+    given("Q.GET pages COUNT 2");
+    deliver(
+        "Q.DONE pages 1 RESULT " + "x".repeat(3_500_000),
+        "Q.GATHER reports 2 render # INTO pages VALUES 1 c",
+        "Q.GET reports NOWAIT");
+    open("queues?queue=reports&state=suspended");
+    browser.sees("Memory is short, so ready jobs are held back", "render waits for memory");
+
+    browser.click("april");
+
+    browser.sees("Step render puts its children when the server has memory");
+  }
+
   private void advance(Duration time) {
     server.clock().advance(time);
   }

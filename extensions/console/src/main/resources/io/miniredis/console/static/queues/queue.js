@@ -45,7 +45,7 @@ export function Queue({ name, params }) {
   async function load() {
     const [reply, consumers, repeats] = await tryAll(
       ['Q.INFO', name],
-      ['Q.CONSUMERS', name],
+      ['Q.INFO', name, 'CONSUMERS'],
       ['Q.REPEATS', name],
     );
     if (isError(reply) && reply.$error.startsWith('NOQUEUE')) return null;
