@@ -11,7 +11,7 @@ class ConsoleFlowsTest extends BrowserTestBase {
   void aValueIsSentToAWaitingJobWhoseStepsRemainWhenItIsDone() {
     given("Q.PUT reports march");
     deliver("Q.STEP reports 1 plan two #", "Q.GATHER reports 1 render # INTO pages VALUES 2 a b");
-    advance(Duration.ofMinutes(125));
+    server.clock().advance(Duration.ofMinutes(125));
     given("Q.GET pages COUNT 2", "Q.DONE pages 1 2", "Q.SEND reports 1 payment paid");
     deliver("Q.AWAIT reports 1 approval # TIMEOUT 300000000");
     open("queues?queue=reports&state=suspended&job=1");
@@ -59,11 +59,14 @@ class ConsoleFlowsTest extends BrowserTestBase {
     browser.photograph("flow-dead");
     browser.click("Retry from a step");
     browser.sees("From step");
+    assertThat(browser.script("return document.querySelector('dialog option:checked').text"))
+        .isEqualTo("render");
     assertThat(browser.accessibilityViolations()).isEmpty();
     browser.photograph("flow-retry");
     browser.click("Retry");
     browser.sees("State ready", "charge done");
-    server.journal().assertCount(1, "Q.RETRY reports 1 FROM render");
+    browser.seesNo("FROM render");
+    assertThat(server.execute("Q.STEPS", "reports", "1").list()).hasSize(2);
 
     deliver("Q.FAIL reports 1 DEAD #");
     browser.click("Retry from a step");
@@ -79,7 +82,7 @@ class ConsoleFlowsTest extends BrowserTestBase {
     deliver(
         "Q.GATHER reports 1 render # INTO pages VALUES 1 a INTO chrats VALUES 1 b TIMEOUT 3600000");
     given("Q.GET pages", "Q.DONE pages 1 RESULT pdf");
-    advance(Duration.ofMinutes(2));
+    server.clock().advance(Duration.ofMinutes(2));
     open("queues?queue=reports");
     browser.sees("1 job waits for a queue that has no worker");
     browser.click("Show the suspended jobs");
@@ -91,7 +94,7 @@ class ConsoleFlowsTest extends BrowserTestBase {
     browser.sees("job 1 pages done pdf", "job 1 chrats ready");
     browser.photograph("flow-no-worker");
 
-    advance(Duration.ofHours(1));
+    server.clock().advance(Duration.ofHours(1));
     browser.sees("render timed out", "job 1 chrats timed out");
   }
 
@@ -128,10 +131,6 @@ class ConsoleFlowsTest extends BrowserTestBase {
     browser.click("april");
 
     browser.sees("Step render puts its children when the server has memory");
-  }
-
-  private void advance(Duration time) {
-    server.clock().advance(time);
   }
 
   /** Leases the next report, and runs commands in which # stands for that delivery. */

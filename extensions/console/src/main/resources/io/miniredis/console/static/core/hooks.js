@@ -92,7 +92,7 @@ export function useAction(action) {
       setState({ error: toError(error) });
     }
   }
-  return { ...state, run };
+  return { ...state, run, clear: () => setState({}) };
 }
 
 /**

@@ -229,7 +229,10 @@ export function Job({ name, id, info, onChange }) {
       return button({ class: 'primary', onClick }, 'Send the value');
     }
     if (!data.steps || !may.retry || !ACTIONS[0].fits(data)) return null;
-    const onClick = () => open(RetryFromStep, { name, id, failed: data['failed-step'], onDone });
+    const onClick = () => {
+      act.clear(); // the refusal of a plain retry
+      open(RetryFromStep, { name, id, failed: data['failed-step'], onDone });
+    };
     return button({ onClick }, 'Retry from a step');
   }
 
