@@ -1,4 +1,4 @@
-"""The Python program of WorkerRulesTest; worker-rules.txt beside that test says what it does."""
+"""The Python program of WorkerRulesTest; worker-rules.txt says what it does."""
 
 import asyncio
 import contextlib

@@ -8,9 +8,9 @@ import io.miniredis.client.Job;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
-import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueDefinition;
 import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueTimeoutException;
 import io.miniredis.client.RetryLaterException;
 import io.miniredis.client.Steps;
 import io.miniredis.client.Worker;
@@ -72,7 +72,7 @@ public final class RuleWorker {
       case "put" -> {
         try {
           queue(words[1]).put("any", PutOptions.defaults(), millis(words[2]));
-        } catch (QueueConnectionException e) {
+        } catch (QueueTimeoutException e) {
           return "unreachable";
         }
       }

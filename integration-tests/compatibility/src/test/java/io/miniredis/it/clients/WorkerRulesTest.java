@@ -116,7 +116,7 @@ class WorkerRulesTest {
     String[] parts = line.split(" -> ", 2);
     if (parts.length == 2) {
       try {
-        Await.until(line, () -> replies(program, parts[0], parts[1]));
+        Await.patiently(line, () -> replies(program, parts[0], parts[1]));
       } catch (AssertionError e) {
         throw new AssertionError(line + ", but the last reply was: " + lastReply, e);
       }
