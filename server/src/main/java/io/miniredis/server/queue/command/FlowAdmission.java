@@ -294,7 +294,7 @@ final class FlowAdmission {
         wake(call, queue, line, now);
       }
     }
-    flows.checked(call.monotonicMillis());
+    flows.checked(call.monotonicMillis()::nextCheck);
     return queue.isShortOfMemory() && next(call, 1, queue) != null;
   }
 

@@ -286,8 +286,8 @@ final class Flows {
     }
     int n = giveUpVanished(call, queue, job, max);
     if (job.state() == JobState.SUSPENDED) {
-      queue.reschedule(
-          job, n == max ? now : QueueFlows.nextTimer(job, call.monotonicMillis()), now);
+      long check = call.monotonicMillis().nextCheck(QueueFlows.CHECK_MILLIS);
+      queue.reschedule(job, n == max ? now : QueueFlows.nextTimer(job, check), now);
       Objects.requireNonNull(queue.flowIndex()).noWorker(job, queueWithoutWorker(call, job));
     }
     return n;

@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -336,9 +336,9 @@ public final class FlowIndex {
     return holdsDeliveries || deferredGathers > 0 ? nextCheck : Long.MAX_VALUE;
   }
 
-  /** Schedules the next check. */
-  public void checked(MonotonicMillis ticks) {
-    nextCheck = ticks.nextCheck(checkMillis);
+  /** Schedules the next check, with a function from a delay to its tick. */
+  public void checked(LongUnaryOperator after) {
+    nextCheck = after.applyAsLong(checkMillis);
     checkMillis = Math.min(MAX_CHECK_MILLIS, 2 * checkMillis);
   }
 }

@@ -106,7 +106,12 @@ public final class JobGroup extends RecordTable.Holder {
 
   /** The ready job at the front of the group; null if there is none. */
   public @Nullable QueueJob firstReady() {
-    return older(older(line.offered, suspects == null ? null : suspects.offered), oldestInLine());
+    return older(offered(), oldestInLine());
+  }
+
+  /** The older one of the jobs that it offers to the queue; null if there is none. */
+  @Nullable QueueJob offered() {
+    return older(line.offered, suspects == null ? null : suspects.offered);
   }
 
   /** The first of the ready jobs that are not offered; null if there is none. */

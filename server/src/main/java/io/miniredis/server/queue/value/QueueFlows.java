@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
@@ -39,7 +38,7 @@ public final class QueueFlows {
   private static final int KEPT_REPORTS = 16;
 
   /** The milliseconds between two checks of a parent that its children still exist. */
-  private static final long CHECK_MILLIS = 10_000;
+  public static final long CHECK_MILLIS = 10_000;
 
   /** A child whose outcome may have changed. */
   public static final class Report {
@@ -139,11 +138,11 @@ public final class QueueFlows {
   }
 
   /** Stores a sleep, and suspends its leased job until a tick. */
-  void sleep(QueueJob job, Slice name, long millis, long until, MonotonicMillis ticks) {
+  void sleep(QueueJob job, Slice name, long millis, long until, long now) {
     long deadline = until - job.putAt();
     JobStep step = new JobStep(name, JobStep.Type.SLEEP, deadline - millis, deadline, null);
     step.value = new Slice().number(millis).toBytes();
-    waitIn(job, step, until, ticks);
+    waitIn(job, step, until, now);
   }
 
   /**
@@ -151,7 +150,7 @@ public final class QueueFlows {
    *
    * @param until a tick; 0 for no timeout
    */
-  void await(QueueJob job, Slice name, long at, long until, MonotonicMillis ticks) {
+  void await(QueueJob job, Slice name, long at, long until, long now) {
     long deadline = until == 0 ? JobStep.NEVER : until - job.putAt();
     JobStep step = new JobStep(name, JobStep.Type.AWAIT, at - job.putAt(), deadline, null);
     change(
@@ -163,7 +162,7 @@ public final class QueueFlows {
             step.end(JobStep.Outcome.DONE, step.started);
           }
         });
-    waitIn(job, step, at, ticks);
+    waitIn(job, step, at, now);
   }
 
   /** Passes a value to the step that waits for it, or keeps it until the job reaches that step. */
@@ -188,7 +187,7 @@ public final class QueueFlows {
   /**
    * Stores a gather or repeats the open one, and ends the delivery of its job if it has children.
    */
-  void gather(QueueJob job, JobStep step, long at, MonotonicMillis ticks) {
+  void gather(QueueJob job, JobStep step, long at, long now) {
     JobChildren children = Objects.requireNonNull(step.children());
     JobChildren former = job.flow().open();
     if (former != null) {
@@ -198,34 +197,33 @@ public final class QueueFlows {
     if (children.count() == 0) {
       put(job, step);
     } else {
-      waitIn(job, step, at, ticks);
+      waitIn(job, step, at, now);
     }
   }
 
   /** Lets a leased job wait for room, or changes what a suspended one waits for. */
-  void defer(QueueJob job, DeferredGather gather, MonotonicMillis ticks) {
+  void defer(QueueJob job, DeferredGather gather, long now) {
     change(
         job,
         flow -> {
           begin(job);
           flow.deferred = gather;
         });
-    jobs.suspend(job, nextTimer(job, ticks), ticks.now());
+    jobs.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
   }
 
-  private void waitIn(QueueJob job, JobStep step, long at, MonotonicMillis ticks) {
+  private void waitIn(QueueJob job, JobStep step, long at, long now) {
     put(job, step);
-    jobs.suspend(job, nextTimer(job, ticks), ticks.now());
+    jobs.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
     if (!job.flow().isWaiting()) {
       ready(job, at);
     }
   }
 
   /** The tick at which this server next looks at a suspended job. It is not logged. */
-  public static long nextTimer(QueueJob job, MonotonicMillis ticks) {
+  public static long nextTimer(QueueJob job, long nextCheck) {
     boolean needsOthers = job.flow().awaitsChildren() || job.flow().deferred != null;
-    return Math.min(
-        job.deadline(), ticks.nextCheck(needsOthers ? CHECK_MILLIS : QueueOptions.MAX_MILLIS));
+    return Math.min(job.deadline(), needsOthers ? nextCheck : nextCheck + QueueOptions.MAX_MILLIS);
   }
 
   /** Ends the wait of a suspended job at a tick. For children or a value, that is a timeout. */

@@ -152,7 +152,7 @@ final class QueueJobs {
     if (group != null && group.waitsFor(options) != null) {
       return null;
     }
-    QueueJob job = group != null && options.ordersGroups() ? group.lineOf(wanted).offered : wanted;
+    QueueJob job = group != null && options.ordersGroups() ? group.offered() : wanted;
     SuspectJobs s = suspects;
     return job != null && s != null && job.isSuspect() && !s.admits(job, spread()) ? null : job;
   }

@@ -44,7 +44,7 @@ public final class StepOperations {
     public void apply(
         Call call, QueueValue queue, QueueJob job, Slice name, long millis, long until) {
       prepare(call, queue, job, Jobs.HELD);
-      queue.flows().sleep(job, name, millis, until, call.monotonicMillis());
+      queue.flows().sleep(job, name, millis, until, now(call));
       begin(call, 1).id(job).text(name).number(millis).number(until).end();
     }
 
@@ -66,7 +66,7 @@ public final class StepOperations {
 
     public void apply(Call call, QueueValue queue, QueueJob job, Slice name, long at, long until) {
       prepare(call, queue, job, Jobs.HELD);
-      queue.flows().await(job, name, at, until, call.monotonicMillis());
+      queue.flows().await(job, name, at, until, now(call));
       begin(call, 1).id(job).text(name).number(at).number(until).end();
     }
 
@@ -109,7 +109,7 @@ public final class StepOperations {
     /** The job is held, or waits for room already. */
     public void apply(Call call, QueueValue queue, QueueJob job, DeferredGather gather) {
       prepare(call, queue, job, job.isHeld() ? Jobs.HELD : Jobs.SUSPENDED);
-      queue.flows().defer(job, gather, call.monotonicMillis());
+      queue.flows().defer(job, gather, now(call));
       begin(call, 1).id(job).text(gather.pack()).end();
     }
 
@@ -207,7 +207,7 @@ public final class StepOperations {
       prepare(call, queue, job, Jobs.HELD);
       Slice packed = children.pack();
       JobStep step = new JobStep(name, JobStep.Type.GATHER, started, deadline, children);
-      queue.flows().gather(job, step, at, call.monotonicMillis());
+      queue.flows().gather(job, step, at, now(call));
       OperationWriter out = begin(call, 1).id(job).text(name).text(packed);
       out.number(started).number(deadline).number(at).end();
     }

@@ -1,9 +1,6 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.server.engine.clock.Clock;
-import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.bytes.Slice;
-import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 
@@ -101,7 +98,6 @@ public final class QueueSamples {
     Slice id = Slice.of(job.id(new Slice()).toBytes());
     queue.deliver(job, queue.consumer(Slice.of("c" + random.nextInt(3)), now), now);
     queue.lease(job, queue.nextDelivery(now), now + 1 + random.nextInt(9999), now);
-    MonotonicMillis ticks = new MonotonicMillis(Clock.of(() -> Instant.ofEpochMilli(now)));
     switch (random.nextInt(17)) {
       case 0 -> {
         queue.finish(job, JobOutcome.DONE, now);
@@ -124,9 +120,9 @@ public final class QueueSamples {
         queue.delay(job, 0, now);
       }
       case 10 -> queue.flows().store(job, Slice.of("step"), Slice.of("value"), now);
-      case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, ticks);
-      case 12 -> gather(queue, job, random, ticks);
-      case 13 -> queue.flows().await(job, Slice.of("answer"), now, now + 70, ticks);
+      case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, now);
+      case 12 -> gather(queue, job, random, now);
+      case 13 -> queue.flows().await(job, Slice.of("answer"), now, now + 70, now);
       case 14 -> queue.flows().send(job, Slice.of("early"), Slice.of("yes"), now);
       case 15 ->
           queue
@@ -134,14 +130,13 @@ public final class QueueSamples {
               .defer(
                   job,
                   new DeferredGather(Slice.of("all"), Slice.of("full"), 2, 5, 900, 0, 80),
-                  ticks);
+                  now);
       default -> {}
     }
   }
 
   /** Lets a job gather two children, of which one ends. It may be cancelled, leaving an orphan. */
-  private static void gather(QueueValue queue, QueueJob job, Random random, MonotonicMillis ticks) {
-    long now = ticks.now();
+  private static void gather(QueueValue queue, QueueJob job, Random random, long now) {
     List<byte[]> queues = List.of(new byte[] {'a'}, new byte[] {'b'});
     JobChildren children =
         new JobChildren(
@@ -154,8 +149,7 @@ public final class QueueSamples {
             400);
     queue
         .flows()
-        .gather(
-            job, new JobStep(Slice.of("all"), JobStep.Type.GATHER, 0, 80, children), now, ticks);
+        .gather(job, new JobStep(Slice.of("all"), JobStep.Type.GATHER, 0, 80, children), now, now);
     queue.flows().settle(job, 1, ChildOutcome.DONE, new byte[] {4, 2}, now);
     if (random.nextInt(3) == 0) {
       queue.cancel(job);
