@@ -46,6 +46,8 @@ class StepsTest {
 
   record Page(int number) {}
 
+  record Pdf(int size) {}
+
   interface Flow {
     Object run(Steps steps) throws Exception;
   }
@@ -444,6 +446,23 @@ class StepsTest {
         .isEqualTo(
             "[children DONE Optional[A], others DONE Optional[Page[number=2]],"
                 + " others TIMEOUT Optional.empty]");
+  }
+
+  @Test
+  void theResultsOfSeveralQueuesComeInTheOrderOfTheirPayloads() throws Exception {
+    String id = start(steps -> render(steps, List.of("cover"), List.of("sales")));
+    for (String name : List.of("charts", "pages")) {
+      Queue<String> queue = queues.queue(name, Codec.string());
+      queue.taskDone(queue.get(), JsonCodec.of(Pdf.class).encode(new Pdf(name.length())));
+    }
+
+    assertThat(result(id)).isEqualTo("[Pdf[size=5], Pdf[size=6]]");
+  }
+
+  private static List<Pdf> render(Steps steps, List<String> pages, List<String> charts) {
+    Children<Pdf> text = Children.of("pages", pages, Pdf.class);
+    Children<Pdf> figures = Children.of("charts", charts, Pdf.class);
+    return steps.gather("render", List.of(text, figures), Duration.ofMinutes(10));
   }
 
   @Test

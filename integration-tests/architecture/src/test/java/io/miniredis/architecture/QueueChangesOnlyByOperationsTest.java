@@ -45,7 +45,6 @@ class QueueChangesOnlyByOperationsTest {
         .as("Make a new one package-private, and call it from an operation in QueueOperations")
         .containsExactlyInAnyOrder(
             // timers, and the limits that only hold back the leader
-            "QueueValue.turn",
             "QueueValue.reschedule",
             "QueueValue.endSpacing",
             "QueueValue.isIdle",

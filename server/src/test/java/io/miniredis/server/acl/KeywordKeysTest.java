@@ -56,6 +56,11 @@ class KeywordKeysTest {
             new Case("Q.CREATE ok", queue, "DEADLETTER LEASE 1", "Q.INFO ok"),
             new Case("Q.ALTER ok", queue, "DEADLETTER LEASE 1", "Q.INFO ok"),
             new Case("Q.GET ok", queue, "NOWAIT COUNT 1"),
+            new Case(
+                "Q.GATHER ok j s DELIVERY 7 INTO ok VALUES",
+                queue + "; Q.PUT ok a ID j; Q.APPLY ok DELIVERTO c 1 4102444800000 7 j",
+                "INTO VALUES 0 1",
+                "Q.STEPS ok j"),
             new Case("JSON.DEBUG", "SET secret hidden", "MEMORY HELP"))
         .filter(Case::exists);
   }
