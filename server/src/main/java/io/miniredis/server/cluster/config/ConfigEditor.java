@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * so the log orders concurrent changes and loses none.
  *
  * <p>Operations that depend on the files run in one sequence, from asking the members until the
- * commit of the result, so that no ACL SAVE comes in between.
+ * commit of the result, so that no ACL SAVE comes in between. For the same reason they stay within
+ * one leadership.
  */
 public final class ConfigEditor {
   /** The refusal of a node that has done nothing, since it cannot order the change now. */
@@ -174,19 +175,24 @@ public final class ConfigEditor {
   // ---- commands
 
   private CompletableFuture<Outcome> commit(ConfigChange change) {
+    Leadership own = member.serving();
+    if (own == null) {
+      throw NOT_NOW;
+    }
     return switch (change.kind()) {
       case LOAD_USERS, REMEMBER_LOAD, REVERT_USERS, REVERT_SETTINGS, SAVE_FILES ->
-          onFiles.run(() -> askMembers().thenCompose(rule -> commit(change, rule)));
-      default -> commit(change, null);
+          onFiles.run(() -> askMembers().thenCompose(rule -> commit(own, change, rule)));
+      default -> commit(own, change, null);
     };
   }
 
-  private CompletableFuture<Outcome> commit(ConfigChange change, @Nullable FilesRule rule) {
-    AtomicReference<@Nullable Leadership> begunIn = new AtomicReference<>();
+  private CompletableFuture<Outcome> commit(
+      Leadership own, ConfigChange change, @Nullable FilesRule rule) {
+    AtomicBoolean hasBegun = new AtomicBoolean();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Consumer<GroupState> edit =
         state -> {
-          begunIn.set(member.serving());
+          hasBegun.set(true);
           if (rule != null) {
             applyFiles(rule, state);
           }
@@ -196,15 +202,12 @@ public final class ConfigEditor {
           outcome.complete(new Outcome(before.size() - after.size(), revokes(before, after)));
         };
     return Futures.recoverWith(
-        () -> users.catchUp().thenCompose(done -> edit(edit)).thenCompose(done -> outcome),
+        () -> users.catchUp().thenCompose(done -> edit(own, edit)).thenCompose(done -> outcome),
         error -> {
-          Leadership leadership = begunIn.get();
-          if (leadership == null) {
+          if (!hasBegun.get()) {
             throw NOT_NOW;
           }
-          return outcome.isDone()
-              ? CompletableFuture.failedFuture(error)
-              : refuse(error, leadership);
+          return outcome.isDone() ? CompletableFuture.failedFuture(error) : refuse(error, own);
         });
   }
 
@@ -342,9 +345,10 @@ public final class ConfigEditor {
   }
 
   /** Commits an edit of the state, which has the newest users that this node has fetched. */
-  private CompletableFuture<Void> edit(Consumer<GroupState> change) {
+  private CompletableFuture<Void> edit(Leadership own, Consumer<GroupState> change) {
     return member
         .commit(
+            own,
             () ->
                 editor.update(
                     state -> {
@@ -359,9 +363,11 @@ public final class ConfigEditor {
   /** Commits the users that this leader has fetched, or makes its own those of a new cluster. */
   public CompletableFuture<Void> commitUsers() {
     GroupState state = view.state();
-    if (member.serving() != null
+    Leadership own = member.serving();
+    if (own != null
         && (enforced.users().version().isNewerThan(state.users.version()) || isFirstHome(state))) {
       return edit(
+          own,
           next -> {
             if (isFirstHome(next)) {
               next.users = nextUsers(next, next.users.lines());
@@ -411,7 +417,7 @@ public final class ConfigEditor {
     return askMembers()
         .thenCompose(
             rule ->
-                commitMajority(rule)
+                commitMajority(own, rule)
                     .thenCompose(
                         done ->
                             loop.compute(
@@ -426,12 +432,14 @@ public final class ConfigEditor {
   }
 
   /** Most often nothing has changed, and that needs no entry. Many users take long to compare. */
-  private CompletableFuture<Void> commitMajority(FilesRule rule) {
+  private CompletableFuture<Void> commitMajority(Leadership own, FilesRule rule) {
     List<String> changed = new ArrayList<>();
     return loop.compute(() -> rule.hasNews(view.state()) && wouldChange(rule))
         .thenCompose(
             changes ->
-                changes ? edit(state -> changed.addAll(applyFiles(rule, state))) : Futures.done())
+                changes
+                    ? edit(own, state -> changed.addAll(applyFiles(rule, state)))
+                    : Futures.done())
         .thenRun(
             () ->
                 changed.forEach(

@@ -201,7 +201,7 @@ final class FilesWorkload {
     }
   }
 
-  private static void write(Path file, List<String> lines) {
+  static void write(Path file, List<String> lines) {
     try {
       Files.write(file, lines);
     } catch (IOException e) {
