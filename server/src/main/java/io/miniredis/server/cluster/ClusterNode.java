@@ -67,6 +67,7 @@ import io.miniredis.server.cluster.state.FeatureNegotiation;
 import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.state.MemoryLimits;
 import io.miniredis.server.cluster.topology.ClusterLayout;
+import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
@@ -508,6 +509,11 @@ public final class ClusterNode {
   /** Whether this node has the users of its group, and not only those of its own files. */
   public boolean hasUsers() {
     return users.areKnown();
+  }
+
+  /** The version of the users that this node enforces. */
+  public ConfigVersion usersVersion() {
+    return view.status().users();
   }
 
   public ConfigDrift configDrift() {

@@ -32,7 +32,7 @@ final class BulkWorkload {
 
   /** Begins with the keys beside one, unless others are still there. */
   void begin(DataWorkload.Key key) {
-    if (active == null) {
+    if (active == null && !FlowWorkload.hasLittleMemory(simulation)) {
       active = key;
       confirmed = 0;
       mayBeDeleted = false;

@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.topology.ConfigVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -202,27 +204,25 @@ final class ConfigWorkload {
   }
 
   /**
-   * A follower that restarts just after {@link #replacePassword} never accepts the old one, though
-   * it passes that in its log.
+   * A follower that restarts just after {@link #replacePassword} never goes back to earlier users,
+   * though it passes them in its log. With an empty disk, it has those of its files at first.
    */
   void restartAfterRevocation(SimulatedNode follower) {
+    ConfigVersion before = follower.server().cluster().usersVersion();
+    boolean wipes = simulation.oneIn(2);
     follower.crash();
-    if (simulation.oneIn(2)) {
+    if (wipes) {
       follower.storage.wipe(follower.group.members());
     }
     follower.start();
-    follower.server().log().applier.lag(2);
-    SimulatedClient intruder = follower.connect();
-    long end = simulation.now() + 1500;
-    while (simulation.now() < end && !follower.server().cluster().isCaughtUp()) {
-      intruder = intruder.isOpen() ? intruder : follower.connect();
-      simulation.require(
-          !intruder.call("AUTH app old").equals(OK),
-          () -> follower + " accepts a revoked password after its restart");
-      simulation.runFor(2);
+    ClusterNode node = follower.server().cluster();
+    if (wipes) {
+      simulation.runUntil(
+          follower + " has users", () -> !node.usersVersion().equals(ConfigVersion.NONE));
     }
-    intruder.disconnect();
-    follower.server().log().applier.lag(0);
+    simulation.require(
+        !before.isNewerThan(node.usersVersion()) && !follower.call("AUTH app old").equals(OK),
+        () -> follower + " enforces old users after its restart");
   }
 
   /** A shard that misses a revocation accepts the password, but later ends those connections. */

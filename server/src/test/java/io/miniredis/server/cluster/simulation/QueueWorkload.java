@@ -201,7 +201,7 @@ final class QueueWorkload {
 
   /** Makes the queue so large that a snapshot saves it in steps, while it changes. */
   void addBallast() {
-    if (creations.isEmpty()) {
+    if (creations.isEmpty() && !FlowWorkload.hasLittleMemory(simulation)) {
       send(
           "Q.MPUT "
               + work
@@ -526,7 +526,7 @@ final class QueueWorkload {
     for (int i = 0; i < CHILDREN; i++) {
       Job child = job(children.get(i));
       require(
-          outcomes[i].endsWith("done " + child.name)
+          outcomes[i].endsWith("done " + child.name + " '" + parts + "'")
               || (outcomes[i].contains("dead") && !child.isDone),
           child,
           "has the outcome " + outcomes[i] + " when its parent continues");

@@ -30,6 +30,7 @@ final class RandomRun {
   private final Simulation simulation;
   private final DataWorkload data;
   private final QueueWorkload queue;
+  private final FlowWorkload flows;
   private final ConfigWorkload config;
   private final ReplayWorkload replay;
   private final FilesWorkload files;
@@ -42,11 +43,15 @@ final class RandomRun {
     this.simulation = simulation;
     data = new DataWorkload(simulation);
     queue = new QueueWorkload(simulation, data);
+    flows = new FlowWorkload(simulation, data);
     config = new ConfigWorkload(simulation);
     replay = new ReplayWorkload(simulation, data);
     faults = new Faults(simulation);
     files = new FilesWorkload(simulation, config, faults, directory);
     operator = new Operator(simulation, data, files.allowsNewMembers());
+    if (simulation.oneIn(3)) { // so much that no flow is ever held back
+      simulation.nodes.forEach(node -> node.heapBytes = 256 << 20);
+    }
     // Swarm testing: a few kinds of faults, often, reach states that all of them together do not.
     Collections.shuffle(kinds, simulation.random);
     kinds.subList(3 + simulation.random.nextInt(kinds.size() - 3), kinds.size()).clear();
@@ -63,7 +68,15 @@ final class RandomRun {
       RandomRun run = new RandomRun(simulation, directory.path);
       simulation.members().forEach(SimulatedNode::start);
       run.disturb();
-      new Recovery(simulation, run.faults, run.data, run.queue, run.replay, run.config, run.files)
+      new Recovery(
+              simulation,
+              run.faults,
+              run.data,
+              run.queue,
+              run.flows,
+              run.replay,
+              run.config,
+              run.files)
           .verify();
       return new Result(simulation.now(), simulation.trace.hash(), simulation.counts);
     } catch (IOException e) {
@@ -98,6 +111,8 @@ final class RandomRun {
       "cluster-digest-interval " + (5 + random.nextInt(20)),
       "cluster-node-timeout " + (random.nextBoolean() ? 15_000 : 3000),
       "cluster-disk-timeout 1000",
+      seed % 3 == 0 ? FlowWorkload.LITTLE_MEMORY : "maxmemory 0",
+      "latency-tracking no", // its histograms would be a third of all allocation
       "rdbcompression " + (random.nextInt(4) == 0 ? "yes" : "no")
     };
     return switch (Math.floorMod(seed, 10)) {
@@ -131,6 +146,8 @@ final class RandomRun {
     }
     repeat(250, data::step);
     repeat(200, queue::step);
+    soon(FAULTS_MILLIS - 5000, () -> flows.begin(FAULTS_MILLIS));
+    repeat(400, flows::step);
     repeat(500, replay::step);
     repeat(3000, files::step);
     repeat(1500, this::administer);

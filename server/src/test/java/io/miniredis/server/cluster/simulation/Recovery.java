@@ -19,6 +19,7 @@ final class Recovery {
   private final Faults faults;
   private final DataWorkload data;
   private final QueueWorkload queue;
+  private final FlowWorkload flows;
   private final ReplayWorkload replay;
   private final ConfigWorkload config;
   private final FilesWorkload files;
@@ -28,6 +29,7 @@ final class Recovery {
       Faults faults,
       DataWorkload data,
       QueueWorkload queue,
+      FlowWorkload flows,
       ReplayWorkload replay,
       ConfigWorkload config,
       FilesWorkload files) {
@@ -35,6 +37,7 @@ final class Recovery {
     this.faults = faults;
     this.data = data;
     this.queue = queue;
+    this.flows = flows;
     this.replay = replay;
     this.config = config;
     this.files = files;
@@ -50,6 +53,7 @@ final class Recovery {
     simulation.awaitNo(this::openSnapshot);
     simulation.groups.forEach(group -> simulation.awaitNo(() -> difference(group)));
     awaitHealthy();
+    flows.verify();
     data.verify();
     queue.verify();
     replay.verify();
@@ -71,6 +75,7 @@ final class Recovery {
     restartAll();
     files.verify();
     config.verify();
+    flows.verify();
     data.verify();
     queue.verify();
     replay.verify();

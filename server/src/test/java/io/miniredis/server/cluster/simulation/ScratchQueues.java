@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 final class ScratchQueues implements ReplayWorkload.Subject {
   private static final long LONG = 10_000_000;
   private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
+  private static final Pattern OF_LEADER =
+      Pattern.compile(" (waits-for (isolation|memory)|no-worker [^ \\]]+)");
   private static final Pattern DELIVERY = Pattern.compile("\\['(\\S+)' (\\S+) \\S+ :\\d+ :(\\d+)]");
   private static final List<String> STATES =
       List.of("READY", "DELAYED", "LEASED", "SUSPENDED", "DEAD");
@@ -23,6 +25,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private final List<String> creations;
   private final List<String> description = new ArrayList<>();
   private final List<MatchResult> deliveries = new ArrayList<>();
+  private String lastEnded = "a"; // the job of the last delivery
   private int lastPayload;
 
   ScratchQueues(Simulation simulation, String tag) {
@@ -55,11 +58,11 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     return description;
   }
 
-  /** Durations are rounded to what a run does not last. Only a leader ends a spacing. */
+  /** Durations are rounded to what a run does not last. */
   @Override
   public String normalize(String replies) {
     return DURATION
-        .matcher(hasTimers ? replies.replace(" waits-for isolation", "") : replies)
+        .matcher(OF_LEADER.matcher(replies).replaceAll(""))
         .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
   }
 
@@ -139,6 +142,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
           + number;
     }
     deliveries.remove(index);
+    lastEnded = delivery.group(2);
     if (index > 0
         && deliveries.get(index - 1).group(1).equals(delivery.group(1))
         && simulation.oneIn(4)) {
@@ -146,26 +150,46 @@ final class ScratchQueues implements ReplayWorkload.Subject {
       return ("Q.DONE " + job + " " + second.group(2) + maybe("RESULT " + payload()))
           + (number + " " + second.group(3) + maybe("REPEATABLE"));
     }
-    String children =
-        " INTO " + (simulation.oneIn(4) ? main : other) + rarely("GROUP h") + " VALUES 2 x y";
-    if (hasTimers && simulation.oneIn(3)) {
-      return "Q.GATHER " + job + " all" + number + children;
+    if (hasTimers && simulation.oneIn(3)) { // a timer cancels grandchildren
+      return "Q.GATHER "
+          + job
+          + " "
+          + anyOf("all", "all", "more")
+          + number
+          + children()
+          + rarely("TIMEOUT " + time());
     }
     return anyOf(
         "Q.DONE " + job + maybe("RESULT " + payload()) + number + maybe("REPEATABLE"),
         "Q.FAIL " + job + maybe("DELAY " + anyOf("0", time())) + maybe("ERROR oops") + number,
-        "Q.FAIL " + job + " DEAD" + maybe("ERROR fatal") + number,
+        "Q.FAIL " + job + " DEAD" + maybe("ERROR fatal") + maybe("STEP all") + number,
         "Q.FAIL " + job + " RELEASE" + maybe("DELAY " + time()) + number,
         "Q.SLEEP " + job + " nap " + time() + number,
+        "Q.AWAIT " + job + " answer" + number + maybe("TIMEOUT " + time()),
         "Q.DONE " + job);
+  }
+
+  /** Mostly the same, since a later delivery must repeat them. */
+  private String children() {
+    String usual =
+        " INTO " + other + rarely("GROUP h") + rarely("HEADER trace child") + " VALUES 2 x y";
+    String own = " INTO " + main + rarely("PRIORITY 1") + " VALUES " + anyOf("0", "1 z", "1 z");
+    return anyOf(usual, usual, usual, own, usual + own);
   }
 
   private String administer(String queue) {
     String schedule = hasTimers ? anyOf("EVERY 700", "EVERY 3000") : "EVERY " + LONG;
-    return switch (simulation.random.nextInt(12)) {
+    return switch (simulation.random.nextInt(13)) {
       case 0 -> "Q.CANCEL " + queue + " " + id() + " " + id();
       case 1, 2 ->
-          "Q.RETRY " + anyOf(main, other) + " " + anyOf("ALL", id() + maybe("PAYLOAD again"));
+          "Q.RETRY "
+              + anyOf(main, other)
+              + " "
+              + anyOf(
+                  "ALL",
+                  anyId()
+                      + maybe("FROM " + anyOf("one", "all", "nap", "answer"))
+                      + maybe("PAYLOAD again"));
       case 3 ->
           ("Q.UPDATE " + queue + " " + id() + " ")
               + anyOf("PAYLOAD " + payload(), "PRIORITY 3", "DELAY 0", "DELAY " + time(), "RESET");
@@ -179,6 +203,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
               "Q.TRIGGER " + main + " r",
               "Q.UNREPEAT " + main + " r");
       case 9 -> simulation.oneIn(5) ? "Q.SHUTDOWN " + queue + maybe("IMMEDIATE") : "Q.GET " + other;
+      case 10 -> "Q.SEND " + queue + " " + anyId() + " answer " + payload();
       default -> "Q.ALTER " + queue + " " + option();
     };
   }
@@ -210,6 +235,10 @@ final class ScratchQueues implements ReplayWorkload.Subject {
         hasTimers && !simulation.oneIn(5)
             ? 1 + simulation.random.nextInt(1500)
             : LONG * (1 + simulation.random.nextInt(3)));
+  }
+
+  private String anyId() {
+    return anyOf(id(), lastEnded);
   }
 
   private String id() {

@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode {
 
   private static final int DATABASES = 4;
-  private static final HeapLimits HEAP = HeapLimits.ofEmbedded(64 << 20);
 
   /** One run of the server, from its start to its crash. */
   record Server(
@@ -64,6 +63,9 @@ final class SimulatedNode {
 
   /** The open connections. */
   final List<SimulatedClient> clients = new ArrayList<>();
+
+  /** The heap of the next start. */
+  long heapBytes = 64 << 20;
 
   /** What the next start reads beside the settings of the {@link Simulation.Shape}. */
   Map<String, String> settings = Map.of();
@@ -111,7 +113,9 @@ final class SimulatedNode {
     Config config = config();
     Environment environment = host.environment().withClock(new CorrectedClock(host.clock()));
     int databases = simulation.shape.hasSlots() ? 1 : DATABASES;
-    Engine engine = new Engine(config, environment, 1, databases, HEAP, new Control());
+    Engine engine =
+        new Engine(
+            config, environment, 1, databases, HeapLimits.ofEmbedded(heapBytes), new Control());
     CrashingDisk disk = new CrashingDisk();
     ServerParts parts = ServerParts.around(engine, disk);
     AllCommands.define(parts);
