@@ -57,7 +57,7 @@ class KeywordKeysTest {
             new Case("Q.ALTER ok", queue, "DEADLETTER LEASE 1", "Q.INFO ok"),
             new Case("Q.GET ok", queue, "NOWAIT COUNT 1"),
             new Case(
-                "Q.GATHER ok j s DELIVERY 7 INTO ok VALUES",
+                "Q.GATHER ok j s DELIVERY 7 INTO ok VALUES 0 INTO",
                 queue + "; Q.PUT ok a ID j; Q.APPLY ok DELIVERTO c 1 4102444800000 7 j",
                 "INTO VALUES 0 1",
                 "Q.STEPS ok j"),
