@@ -106,13 +106,14 @@ def measure(options, figures):
         take_turns([] if options.flows_only else turns)
         *ours, redis = servers
         with contextlib.ExitStack() as drivers:
-            turns, with_history = [], []
+            turns, with_history, jars = [], [], []
             for server in ours:
                 jar = benchmarks_jar() if server.name == OURS else builds(options)[server.name] / "benchmarks/target/benchmarks.jar"
                 if not jar.exists():
                     continue
                 worker = drivers.enter_context(Driver(java("QueueWorkers", server.port, class_path=[jar])))
                 workers[worker] = server
+                jars.append((server, jar))
                 turns.append((WORKER, server.name, worker, (options.jobs, CONCURRENCY, PAYLOAD_BYTES, 0)))
                 if options.flows_only:
                     continue
@@ -122,19 +123,21 @@ def measure(options, figures):
             turns.append((WORKER, "BullMQ", bullmq, (options.jobs // 10, CONCURRENCY, PAYLOAD_BYTES)))
             take_turns(turns)
             take_turns(with_history)  # after the others, since the finished jobs stay in the heap
-            # Flows come last: only this build runs them, and they change what the JIT compiler makes of the rows above.
+            # Flows come last: they change what the JIT compiler makes of the rows above.
             turns = []
-            current = next(server for server in ours if server.name == OURS)
-            current.client.call("DEL", "benchmark")
-            flows = drivers.enter_context(Driver(java("QueueFlows", current.port)))
-            workers[flows] = current
+            flows = {}
+            for server, jar in jars:
+                server.client.call("DEL", "benchmark")
+                flows[server.name] = drivers.enter_context(Driver(java("QueueFlows", server.port, class_path=[jar])))
+                workers[flows[server.name]] = server
             bullmq_flows = drivers.enter_context(Driver(["node", BULLMQ / "flows.mjs", redis.port]))
             for result_bytes, row in FLOWS.items():
                 words = (CHILDREN, CONCURRENCY, PAYLOAD_BYTES, result_bytes)
-                turns.append((row, OURS, flows, (options.jobs // CHILDREN, *words)))
+                turns += [(row, name, driver, (options.jobs // CHILDREN, *words)) for name, driver in flows.items()]
                 turns.append((row, "BullMQ", bullmq_flows, (max(1, options.jobs // 10 // CHILDREN), *words)))
             take_turns(turns)
             for number in range(-5 * options.warm_up, 5 * options.rounds):  # these rounds are short
-                for row, value in large_parent(current.client).items():
-                    if number >= 0:
-                        figures.add(row, OURS, value)
+                for server in ours:
+                    for row, value in large_parent(server.client).items():
+                        if number >= 0:
+                            figures.add(row, server.name, value)
