@@ -211,7 +211,7 @@ final class LeasedJobs {
   }
 
   /** Aborts a job whose lease is lost, and logs the reason. */
-  private void lose(LeasedJob job) {
+  void lose(LeasedJob job) {
     boolean wasRunning = !job.lost && !job.hasEnded();
     job.lost = true;
     if (!wasRunning) {

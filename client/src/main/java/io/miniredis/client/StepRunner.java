@@ -29,6 +29,7 @@ final class StepRunner {
   private final LeasedJob job;
   private final Stores stores;
   private final Places places;
+  private final Runnable loseLease;
   private final CompletableFuture<Void> aborted = new CompletableFuture<>();
   private final CompletableFuture<Void> allStored = new CompletableFuture<>();
   private final AtomicInteger waitingForMemory = new AtomicInteger(); // threads
@@ -38,10 +39,11 @@ final class StepRunner {
   private @Nullable DoNotRetryException fatal;
   private boolean handlerEnded;
 
-  StepRunner(LeasedJob job, Stores stores, Places places) {
+  StepRunner(LeasedJob job, Stores stores, Places places, Runnable loseLease) {
     this.job = job;
     this.stores = stores;
     this.places = places;
+    this.loseLease = loseLease;
   }
 
   /** Throws unless a step may begin. One inside a running step is part of that step's work. */
@@ -49,7 +51,7 @@ final class StepRunner {
     if (fatal != null) {
       throw new DoNotRetryException(String.valueOf(fatal.getMessage()), fatal.getCause());
     }
-    if (job.isAborted()) {
+    if (job.lost || job.isAborted()) {
       throw job.notLeased();
     }
     if (working.contains(Thread.currentThread())) {
@@ -144,10 +146,16 @@ final class StepRunner {
     }
     if (!reply.isDone()) {
       request.abandon(job.notLeased());
+      throw job.notLeased();
     }
     try {
       return Queue.await(reply);
     } catch (QueueException e) {
+      if (e instanceof NotLeasedException
+          || e.getCause() instanceof NotLeasedException
+          || e instanceof NoSuchQueueException) {
+        loseLease.run();
+      }
       throw Stores.isRefusedForGood(e) ? fatal(Stores.refused("step " + name, e)) : e;
     }
   }

@@ -233,7 +233,9 @@ public final class Worker implements AutoCloseable {
               + " has none: its jobs are done when they are delivered");
     }
     if (leased.steps == null) {
-      StepRunner stepRunner = new StepRunner(leased, worker.stores, worker.new HandlerPlaces());
+      StepRunner stepRunner =
+          new StepRunner(
+              leased, worker.stores, worker.new HandlerPlaces(), () -> worker.held.lose(leased));
       leased.stepRunner = stepRunner;
       leased.steps = new Steps(worker.client, leased, stepRunner, support);
     }
@@ -268,6 +270,10 @@ public final class Worker implements AutoCloseable {
       parked--;
       reentering.remove().complete(null);
     }
+  }
+
+  private boolean repeatsTooMuch() {
+    return stores.repeatedCount() - MAX_EXTRA_REPEATS >= options.maxLeased();
   }
 
   private void storesChanged() {
@@ -329,7 +335,7 @@ public final class Worker implements AutoCloseable {
 
   /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
   private int wanted() {
-    if (stores.repeatedCount() - MAX_EXTRA_REPEATS >= options.maxLeased()) {
+    if (repeatsTooMuch()) {
       return 0;
     }
     int room = room();
@@ -570,8 +576,9 @@ public final class Worker implements AutoCloseable {
 
   /**
    * Returns why the worker cannot fetch jobs at present, for a health check: it has no connection,
-   * the server is silent or has no leader, or it refuses the command. The worker keeps trying. This
-   * method sends nothing; a silent server shows within about five seconds.
+   * the server is silent or has no leader, or it refuses the command, or the finished work of about
+   * a thousand jobs. The worker keeps trying. This method sends nothing; a silent server shows
+   * within about five seconds.
    *
    * @return empty if the worker can fetch, or has {@linkplain #terminated ended}
    */
@@ -580,6 +587,9 @@ public final class Worker implements AutoCloseable {
       return Optional.empty();
     }
     QueueException failure = fetcher.failure();
+    if (failure == null && repeatsTooMuch()) {
+      failure = new QueueException("the server refuses too many steps or results of " + names);
+    }
     return failure == null && !declared
         ? Optional.of(new QueueException("no server has answered the declaration of " + names))
         : Optional.ofNullable(failure);

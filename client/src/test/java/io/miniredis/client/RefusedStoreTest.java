@@ -193,6 +193,25 @@ class RefusedStoreTest {
   }
 
   @Test
+  void noStepBeginsAfterOneHasFoundTheLeaseLost() throws Exception {
+    queue.put("a");
+    Handler<String> handler =
+        job -> {
+          Steps steps = queue.steps(job);
+          try {
+            steps.run("x", () -> work.add("cancelled " + queue.cancel(job.id())));
+          } finally {
+            steps.run("cleanup", () -> work.add("cleanup"));
+          }
+        };
+    try (Worker worker = Worker.builder(queue, handler).start()) {
+      queue.join();
+    }
+
+    assertEnds("cancelled true", JobState.CANCELLED);
+  }
+
+  @Test
   void aHandlerContinuesOnlyWhenItHasAPlaceAgain() throws Exception {
     Fault full = server.faults().on("Q.STEP").error(OOM);
     queue.putAll(List.of("step", "other", "last"));
@@ -217,8 +236,8 @@ class RefusedStoreTest {
   void theNumberOfRepeatedCommandsIsBounded() throws Exception {
     Fault full = server.faults().on("Q.DONE").error(OOM);
     queue.putAll(Collections.nCopies(1999, ""));
-    worker("result").start();
-    Await.until("many repetitions", () -> full.hits() > 12_000);
+    Worker worker = worker("result").start();
+    Await.until("the bound", () -> worker.fetchFailure().isPresent() && full.hits() > 12_000);
 
     assertThat(queue.size()).isPositive();
     full.close();
