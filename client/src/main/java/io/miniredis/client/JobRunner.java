@@ -2,17 +2,13 @@ package io.miniredis.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +36,9 @@ final class JobRunner {
   private final Function<String, AckBatcher> newBatcher;
 
   /** Outcomes on their way to the server. One that causes another ends after that has begun. */
-  private final Set<CompletableFuture<?>> pending = Collections.synchronizedSet(new HashSet<>());
+  private int pending;
+
+  private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
 
   /** The handler, including decoding and encoding. */
   interface Body {
@@ -340,8 +338,8 @@ final class JobRunner {
   }
 
   /** Whether no outcome waits for a reply. */
-  boolean isIdle() {
-    return pending.isEmpty();
+  synchronized boolean isIdle() {
+    return pending == 0;
   }
 
   private void succeeded(LeasedJob job, byte @Nullable [] result) {
@@ -550,8 +548,23 @@ final class JobRunner {
   }
 
   private void track(CompletableFuture<?> outcome) {
-    pending.add(outcome);
-    outcome.whenComplete((reply, problem) -> pending.remove(outcome));
+    synchronized (this) {
+      if (pending++ == 0) {
+        idle = new CompletableFuture<>();
+      }
+    }
+    outcome.whenComplete((reply, problem) -> untrack());
+  }
+
+  private void untrack() {
+    CompletableFuture<Void> reached;
+    synchronized (this) {
+      if (--pending > 0) {
+        return;
+      }
+      reached = idle;
+    }
+    reached.complete(null);
   }
 
   private void lost(LeasedJob job, Throwable problem) {
@@ -562,17 +575,7 @@ final class JobRunner {
   }
 
   /** Completes when the server has answered all outcomes, and those that follow from them. */
-  CompletableFuture<Void> whenIdle() {
-    CompletableFuture<?>[] all = pending.toArray(CompletableFuture<?>[]::new);
-    if (all.length == 0) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return CompletableFuture.allOf(all)
-        .exceptionally(problem -> null)
-        .thenCompose(
-            answered -> {
-              Stream.of(all).forEach(pending::remove);
-              return whenIdle();
-            });
+  synchronized CompletableFuture<Void> whenIdle() {
+    return idle;
   }
 }
