@@ -36,7 +36,6 @@ final class Tutorial {
 
   private final PageShell shell;
   private final List<MatchResult> blocks;
-  private String terminal = "first";
   private String output = "";
 
   /** Opens a page, with the current version of Mini-Redis in its POM. */
@@ -51,7 +50,7 @@ final class Tutorial {
     assertThat(text.split("```", -1)).as("the fences of " + page).hasSize(2 * blocks.size() + 1);
     shell.run(
         """
-        first=$PWD second=$PWD
+        [ -n "${terminal-}" ] || terminal=first first=$PWD second=$PWD # a page may continue another
         export MINI_REDIS_PORT=6379 # the shell replaces the default port only where it is named
         redis-cli() { command redis-cli -p 6379 --no-raw "$@"; } # replies as on a terminal
         """);
@@ -77,8 +76,7 @@ final class Tutorial {
   }
 
   private void switchTo(String next) {
-    shell.run(terminal + "=$PWD; cd \"$" + next + "\"");
-    terminal = next;
+    shell.run("eval \"$terminal=\\$PWD\"; terminal=" + next + "; cd \"$" + next + "\"");
   }
 
   private void run(String commands, boolean fails) {
