@@ -97,7 +97,8 @@ class Lease:
         self._leases = leases
         self._renewed = self.link.loop.time()
         self._timer: asyncio.TimerHandle | None = None
-        self._fatal: DoNotRetry | None = None
+        #: Why the job is dead, however its handler ends.
+        self.fatal: DoNotRetry | None = None
         self._no_time = self.link.loop.create_future()  # with the reason not to repeat a store
         self._unwanted = self.link.loop.create_future()  # the outcome no longer waits for work
         self._sent: asyncio.Future[None] | None = None  # what later commands of the queue wait for
@@ -128,7 +129,7 @@ class Lease:
     def condemn(self, reason: str) -> DoNotRetry:
         """Makes the job dead when its handler ends, even if that catches the returned exception."""
         error = DoNotRetry(reason)
-        self._fatal = self._fatal or error
+        self.fatal = self.fatal or error
         return error
 
     async def call(self, subject: str, command: Command) -> Any:
@@ -192,12 +193,12 @@ class Lease:
         while self._stores:
             await asyncio.wait(self._stores)
         try:
-            if not self._fatal:
+            if not self.fatal:
                 with contextlib.suppress(DoNotRetry):
                     await self._report(command)
-            if self._fatal:
-                await self._report(self.command("Q.FAIL", *fail_words(self._fatal)))
-                LOG.warning("%s is dead: %s", self, self._fatal)
+            if self.fatal:
+                await self._report(self.command("Q.FAIL", *fail_words(self.fatal)))
+                LOG.warning("%s is dead: %s", self, self.fatal)
         except NotLeased as error:
             if command[0] == "Q.DONE":  # the others also get this reply when repeated
                 LOG.warning("%s was not acknowledged and may run again: %s", self, error)

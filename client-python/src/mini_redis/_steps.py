@@ -220,6 +220,8 @@ class Steps:
 
     def _require_running(self) -> None:
         """No work starts whose value could not be stored, nor in `finally` after a suspension."""
+        if self._lease.fatal:
+            raise self._lease.fatal
         if self._suspended:
             raise Suspension
         if not self._lease.millis:
