@@ -170,8 +170,21 @@ final class FlowWorkload {
       countWait("Q.JOB " + orders + " " + flow.name, "flows: gather");
       if (hasLittleMemory(simulation)) {
         countWait("Q.INFO " + anyOf(orders, pages, charts), "flows: delivery");
+        if (simulation.oneIn(15)) {
+          takeMemory();
+        }
       }
     }
+  }
+
+  /** Another client leaves little of the memory for a while, or none. */
+  private void takeMemory() {
+    String hog = key.beside("hog");
+    int bytes = 200_000 + simulation.random.nextInt(500_000);
+    data.transact(
+        key,
+        List.of("SETRANGE " + hog + " " + bytes + " x", "PEXPIRE " + hog + " 3000"),
+        reply -> {});
   }
 
   private void countWait(String command, String subject) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many more arbitrary writes to queues than a seed has, with a consistency check after each. For a
+ * Many more arbitrary writes to queues than a seed has, with a consistency check beside each. For a
  * longer run, set {@code -Dqueues=200}.
  */
 class QueueAgreementTest {
@@ -23,9 +23,11 @@ class QueueAgreementTest {
             ScratchQueues queues = new ScratchQueues(simulation, "");
             simulation.leader().call("FLUSHALL");
             for (int round = 0; round < 60; round++) {
+              List<String> check = simulation.leader().connect().begin("CLUSTER VERIFY");
               write(simulation, queues);
+              simulation.runUntil("the check has ended", () -> !check.isEmpty());
+              assertThat(check).containsExactly("+OK");
               disturb(simulation);
-              assertThat(simulation.leader().call("CLUSTER VERIFY")).isEqualTo("+OK");
             }
           }
         });

@@ -49,6 +49,7 @@ final class QueueWorkload {
     long putAt = NEVER;
     long firstDeliveredAt = NEVER;
     long stepStoredAt = NEVER;
+    long gatheredAt = NEVER; // a child that a late worker completes afterwards may stay dead
     long endedAt = NEVER;
     long resultSeenAt = NEVER;
     boolean isRefused;
@@ -150,6 +151,9 @@ final class QueueWorkload {
     } else if (choice < 34) {
       data.abandon(key, "Q.GET " + work + " TIMEOUT 1000");
       put();
+    } else if (choice < 36) { // only the digests check how this delivery is undone
+      data.abandon(key, "Q.GET " + key.beside("unleased") + " LEASE 0 TIMEOUT 1000");
+      send("Q.PUT " + key.beside("unleased") + " x GROUP g HEADER h v TTL 500", reply -> {});
     } else {
       take(choice < 78 ? work : parts, simulation.anyOf(List.of("NOWAIT", "TIMEOUT 1000")));
     }
@@ -509,25 +513,28 @@ final class QueueWorkload {
         "+suspended",
         state -> {
           if (state.endsWith("leased")) {
+            long sentAt = ++moment;
             send(
                 delivery.command("Q.STEPS", " all 0 " + CHILDREN),
-                children -> gathered(delivery, children));
+                children -> gathered(delivery, children, sentAt));
           }
         });
   }
 
-  private void gathered(Delivery delivery, String reply) {
+  private void gathered(Delivery delivery, String reply, long sentAt) {
     if (!reply.startsWith("[")) {
       return;
     }
     simulation.count("queue: gathered");
+    delivery.job.gatheredAt = Math.min(delivery.job.gatheredAt, sentAt);
     String[] outcomes = reply.substring(2, reply.length() - 2).split("] \\[", -1);
     List<String> children = childrenOf(delivery.job);
     for (int i = 0; i < CHILDREN; i++) {
       Job child = job(children.get(i));
       require(
           outcomes[i].endsWith("done " + child.name + " '" + parts + "'")
-              || (outcomes[i].contains("dead") && !child.isDone),
+              || (outcomes[i].contains("dead")
+                  && (!child.isDone || child.endedAt > delivery.job.gatheredAt)),
           child,
           "has the outcome " + outcomes[i] + " when its parent continues");
     }
@@ -573,7 +580,9 @@ final class QueueWorkload {
     hasBallast = false;
     verifySchedule();
     simulation.awaitNo(this::backlog);
-    boolean mayLackHistory = simulation.counts.containsKey("fault: full disks");
+    boolean mayLackHistory =
+        simulation.counts.containsKey("fault: full disks")
+            || FlowWorkload.hasLittleMemory(simulation);
     Map<String, Integer> letters = new HashMap<>();
     for (String word : call("Q.PEEK " + dead + " 0 1000").split("payload ", -1)) {
       letters.merge(word.split(" ", -1)[0], 1, Integer::sum);

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
  * ReplayWorkload}. In half of the seeds, no timer ends during the run.
  */
 final class ScratchQueues implements ReplayWorkload.Subject {
+  private static final int MANY = 2500;
   private static final long LONG = 10_000_000;
   private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
   private static final Pattern OF_LEADER =
@@ -22,6 +23,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private final String main;
   private final String other;
   private final boolean hasTimers;
+  private final boolean favorsFlows; // few jobs, which get through many steps, deaths and retries
   private final List<String> creations;
   private final List<String> description = new ArrayList<>();
   private final List<MatchResult> deliveries = new ArrayList<>();
@@ -33,11 +35,14 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     main = tag + "main";
     other = tag + "other";
     hasTimers = simulation.oneIn(2);
+    favorsFlows = hasTimers && simulation.oneIn(2);
     String options =
         hasTimers
             ? " LEASE 900 BACKOFF 200"
             : " LEASE " + LONG + " TIMELIMIT 0 BACKOFF " + LONG + " MAX " + LONG + " JITTER 0";
     options += " MAXDELIVERIES 2 ORDER " + anyOf("FIFO", "LIFO", "PRIORITY", "PRIORITY");
+    options += maybe("GROUPLEASED 1 GROUPDEAD HOLD") + rarely("DEDUP " + LONG);
+    options += hasTimers ? rarely("RATE 9 GROUPRATE 3") + rarely("IDLE 500") : "";
     String link = simulation.oneIn(3) ? "" : " DEADLETTER " + other;
     creations =
         List.of("Q.CREATE " + other + options + " NX", "Q.CREATE " + main + options + link + " NX");
@@ -87,17 +92,39 @@ final class ScratchQueues implements ReplayWorkload.Subject {
       writes.add("DEL " + anyOf(main, other));
     }
     writes.addAll(creations);
+    if (favorsFlows && simulation.oneIn(8)) {
+      writes.add(failedGather());
+    }
     for (int i = simulation.random.nextInt(8); i >= 0; i--) {
       String queue = simulation.oneIn(4) ? other : main;
       writes.add(
           switch (simulation.random.nextInt(10)) {
-            case 0, 1, 2 -> produce(queue);
+            case 0 -> produce(queue);
+            case 1 -> favorsFlows ? "Q.GET " + other + " COUNT 3" : produce(queue);
+            case 2 -> favorsFlows ? retry() : produce(queue);
             case 3, 4 -> "Q.GET " + queue + maybe("COUNT 3") + maybe("LEASE " + lease());
             case 5, 6, 7 -> deliveries.isEmpty() ? "Q.GET " + queue : work();
             default -> administer(queue);
           });
     }
     return writes;
+  }
+
+  /** A parent goes on without a child that has died, and dies too. Chance hardly gets that far. */
+  private String failedGather() {
+    String gather =
+        "j=get(m);q('Q.GATHER',m,j[2],'all','DELIVERY',j[5],'INTO',o,'VALUES',2,'x','y');";
+    String finishChild = "q('Q.DONE',o,get(o)[2],'RESULT','r');";
+    String script =
+        "(function(q,m,o,get,j)get=function(k)return(q('Q.GET',k)[1])end;"
+            + "q('Q.PURGE',m);q('Q.PURGE',o);q('Q.PUT',m,'p','ID','a');"
+            + (gather + finishChild + "q('Q.FAIL',o,get(o)[2],'DEAD');")
+            + "j=get(m);q('Q.STEP',m,j[2],'two','v','DELIVERY',j[5]);"
+            + anyOf("", "q('Q.RETRY',o,'ALL');" + finishChild)
+            + "q('Q.FAIL',m,j[2],'DEAD','STEP','all');"
+            + anyOf("", "q('Q.RETRY',m,'a','FROM','all');q('Q.RETRY',o,'a','FROM','all');" + gather)
+            + "end)(redis.call,KEYS[1],KEYS[2])";
+    return String.join(" ", "EVAL", script, "2", main, other);
   }
 
   private String lease() {
@@ -174,6 +201,9 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     String usual =
         " INTO " + other + rarely("GROUP h") + rarely("HEADER trace child") + " VALUES 2 x y";
     String own = " INTO " + main + rarely("PRIORITY 1") + " VALUES " + anyOf("0", "1 z", "1 z");
+    if (simulation.oneIn(40)) { // more than a command cancels at once, or a snapshot saves
+      return " INTO " + other + " VALUES " + MANY + " x".repeat(MANY);
+    }
     return anyOf(usual, usual, usual, own, usual + own);
   }
 
@@ -181,15 +211,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     String schedule = hasTimers ? anyOf("EVERY 700", "EVERY 3000") : "EVERY " + LONG;
     return switch (simulation.random.nextInt(13)) {
       case 0 -> "Q.CANCEL " + queue + " " + id() + " " + id();
-      case 1, 2 ->
-          "Q.RETRY "
-              + anyOf(main, other)
-              + " "
-              + anyOf(
-                  "ALL",
-                  anyId()
-                      + maybe("FROM " + anyOf("one", "all", "nap", "answer"))
-                      + maybe("PAYLOAD again"));
+      case 1, 2 -> retry();
       case 3 ->
           ("Q.UPDATE " + queue + " " + id() + " ")
               + anyOf("PAYLOAD " + payload(), "PRIORITY 3", "DELAY 0", "DELAY " + time(), "RESET");
@@ -206,6 +228,12 @@ final class ScratchQueues implements ReplayWorkload.Subject {
       case 10 -> "Q.SEND " + queue + " " + anyId() + " answer " + payload();
       default -> "Q.ALTER " + queue + " " + option();
     };
+  }
+
+  private String retry() {
+    String options =
+        maybe("FROM " + anyOf("one", "all", "all", "nap", "answer")) + maybe("PAYLOAD again");
+    return "Q.RETRY " + anyOf(main, other) + " " + anyOf("ALL", anyId() + options);
   }
 
   private String option() {

@@ -3,10 +3,13 @@ package io.miniredis.server.cluster.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,9 +37,46 @@ class SimulationTest {
         .containsKeys("scripts", "queue: delivered again", "queue: dead letters")
         .containsKeys("queue: canceled", "queue: flows done", "queue: scheduled")
         .containsKeys("replay: compared with the leader", "replay: compared with a follower")
+        .containsKeys("flows: done", "flows: approved", "flows: retried from a step")
         .containsKeys("deleted users", "files: rollouts")
         .containsKeys("operator: FAILOVER", "operator: MEET", "operator: FORGET")
         .containsKeys("operator: VERIFY", "operator: MIGRATION");
+  }
+
+  /**
+   * Otherwise the check of progress would prove little. For a longer run, set {@code -Dflows=500}.
+   */
+  @Test
+  @Tag("slow")
+  void flowsAreHeldBackInEveryWayAndStillEnd() {
+    Set<String> missing =
+        new HashSet<>(
+            Set.of(
+                "flows: delivery waits-for memory",
+                "flows: gather waits-for memory",
+                "flows: gather waits-for maxsize",
+                "flows: stores refused"));
+    Shape shape = Shape.group(3, FlowWorkload.LITTLE_MEMORY);
+    int least = Integer.getInteger("flows", 1);
+    for (int seed = 1; seed <= least || (seed <= MAX_SEEDS && !missing.isEmpty()); seed++) {
+      try (Simulation simulation = new Simulation(seed, shape, null)) {
+        simulation.awaitReady();
+        FlowWorkload flows = new FlowWorkload(simulation, new DataWorkload(simulation));
+        flows.begin(10_000);
+        while (simulation.now() < 10_000) {
+          flows.step();
+          simulation.runFor(100);
+        }
+        flows.verify();
+        flows.verify();
+        simulation.throwFailure();
+        missing.removeAll(simulation.counts.keySet());
+      } catch (AssertionError e) {
+        throw new AssertionError("With the seed " + seed + ": " + e.getMessage(), e);
+      }
+    }
+
+    assertThat(missing).isEmpty();
   }
 
   @Test
