@@ -55,6 +55,9 @@ final class DataWorkload {
   /** Whether a connection that ends without a reply means that its write was not applied. */
   boolean losesNoReply;
 
+  /** Whether clients try no other node than the leader, as healthy workers do. */
+  boolean knowsLeaders;
+
   DataWorkload(Simulation simulation) {
     this.simulation = simulation;
     for (String name :
@@ -319,7 +322,7 @@ final class DataWorkload {
    */
   private SimulatedNode target(Key key) {
     List<SimulatedNode> claimants = claimants(key);
-    if (claimants.isEmpty() || simulation.oneIn(followsElections ? 20 : 5)) {
+    if (claimants.isEmpty() || (!knowsLeaders && simulation.oneIn(followsElections ? 20 : 5))) {
       return simulation.anyOf(simulation.nodes);
     }
     SimulatedNode claimant = simulation.anyOf(claimants);

@@ -444,6 +444,7 @@ final class FlowWorkload {
       return;
     }
     isDraining = true;
+    data.knowsLeaders = true;
     List<SimulatedClient> workers = new ArrayList<>(List.of(worker(orders), worker(pages)));
     if (!hasLittleMemory(simulation) && withholds && simulation.oneIn(6)) {
       Pattern reason = Pattern.compile(" no-worker | blocked-by |state ready .* waits-for ");
@@ -456,6 +457,7 @@ final class FlowWorkload {
       simulation.require(reply.equals("+OK"), () -> queue + " has jobs after all flows have ended");
     }
     workers.forEach(SimulatedClient::disconnect);
+    data.knowsLeaders = false;
     withholds = false;
   }
 

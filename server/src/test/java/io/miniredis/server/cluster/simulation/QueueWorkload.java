@@ -578,8 +578,10 @@ final class QueueWorkload {
         purged.equals(":" + BALLAST) || (purged.equals(":0") && !hasBallast),
         () -> "of the delayed jobs, Q.PURGE has found " + purged);
     hasBallast = false;
+    data.knowsLeaders = true;
     verifySchedule();
     simulation.awaitNo(this::backlog);
+    data.knowsLeaders = false;
     boolean mayLackHistory =
         simulation.counts.containsKey("fault: full disks")
             || FlowWorkload.hasLittleMemory(simulation);
