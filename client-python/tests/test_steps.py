@@ -289,3 +289,16 @@ async def test_a_backlog_that_is_larger_than_the_memory_drains(server):
         await queue.join()
     assert (await queue.info())["total-done"] == 60
     assert sorted(calls) == sorted(ids + 600 * ["page"])
+
+
+async def test_a_value_that_cannot_be_decoded_names_its_step_and_the_way_out(server):
+    queue = server.queue(max_deliveries=1)
+
+    async def handle(job):
+        await job.steps.await_("approval")
+
+    job = await queue.put(1)
+    await queue.send(job, "approval", "no JSON", codec=TEXT)
+    async with Worker(queue, handle):
+        with pytest.raises(QueueError, match="^JOBDEAD.*step approval.*from that step"):
+            await queue.result(job)

@@ -120,7 +120,13 @@ class Steps:
             await self._suspend((*self._lease.command("Q.AWAIT", name), *_timeout_words(timeout)))
         if step["value"] is None:
             raise StepTimeout(f"no value was sent for step {name} in time", name)
-        return None if codec is JSON and step["value"] in _NO_VALUE else codec.decode(step["value"])
+        if codec is JSON and step["value"] in _NO_VALUE:
+            return None
+        try:
+            return codec.decode(step["value"])
+        except Exception as error:
+            advice = "to send another one, retry the dead job from that step"
+            raise ValueError(f"cannot decode the value of step {name}: {advice}") from error
 
     async def gather(
         self,
