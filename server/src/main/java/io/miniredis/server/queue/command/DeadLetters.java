@@ -101,16 +101,10 @@ final class DeadLetters {
     }
   }
 
-  /** The dead letter of the job that had an id in a queue; null if there is none with that id. */
+  /** The dead letter of the job that had an id in a queue; null if there is none. */
   static @Nullable QueueJob find(Call call, QueueValue queue, Slice id) {
     QueueValue letters = existingTarget(call, queue);
-    QueueJob letter = letters == null ? null : letters.find(id);
-    JobOrigin origin = letter == null ? null : letter.origin();
-    return origin != null
-            && origin.id().isEmpty()
-            && call.arg(1).contentEquals(Slice.of(origin.key()))
-        ? letter
-        : null;
+    return letters == null ? null : letters.letter(call.arg(1), id);
   }
 
   /** Whether the heap has room for a payload in another job, and in the log. */

@@ -16,8 +16,8 @@ import io.miniredis.server.value.bytes.Slice;
  * others, {@code delayed} for DELAY milliseconds or by the queue's BACKOFF and JITTER, {@code dead}
  * after MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once,
  * or if a put with REPLACE RESET takes its place. ERROR stores the reason for Q.JOB: a line, and
- * perhaps a stack trace, of at most 8 KiB together. STEP names the gather whose failure this is, so
- * that Q.RETRY can tell whether it would recur.
+ * perhaps a stack trace, of at most 8 KiB together. STEP names the gather or await whose failure
+ * this is, so that Q.RETRY can tell whether it would recur.
  *
  * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, or with DELAY waits
  * that long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered

@@ -366,6 +366,10 @@ final class QGather implements Command {
                 other, 1, target, child, JobAttribute.HEADERS, Slice.of(headers));
           }
         } else if (child.state() == JobState.DEAD) {
+          JobStep from = former == null ? null : stepToRepeat(former, child);
+          if (from != null) {
+            QueueOperations.REWIND.apply(other, target, child, from);
+          }
           CommandOperations.retry(other, target, child, null);
         }
         adopted[i - section.first()] = ids[i];
@@ -395,6 +399,12 @@ final class QGather implements Command {
     }
   }
 
+  /** A retry from a gather also retries each dead child from the step that it has died of. */
+  private static @Nullable JobStep stepToRepeat(JobChildren children, QueueJob child) {
+    JobStep failed = children.isReplaceable() ? child.flow().failed() : null;
+    return failed == null || failed.outcome() == JobStep.Outcome.DONE ? null : failed;
+  }
+
   private static boolean hasPriorities(@Nullable QueueValue queue) {
     return queue != null && queue.options().order() == QueueOrder.PRIORITY;
   }
@@ -416,7 +426,8 @@ final class QGather implements Command {
           && QRetry.isIdle(letter)
           && call.arg(1).contentEquals(origin.key())
           && queue.find(origin.idOf(letter)) == null
-          && DeadLetters.sendBack(other, letters, letter, origin, null, null)) {
+          && DeadLetters.sendBack(
+              other, letters, letter, origin, null, stepToRepeat(children, letter))) {
         other.changed(1, QueueEvents.RETRY);
       }
     }

@@ -6,9 +6,11 @@ import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.ChildOutcome;
 import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobOrigin;
+import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
@@ -30,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * job that is not retried keeps its own.
  *
  * <p>With FROM, a dead job runs that step and the later ones again. Without it, a job that has died
- * of a gather whose outcomes are final stays dead, since it would die the same way: if no other job
- * is retried, the reply is an error that says so.
+ * of a step whose outcome is final, or of such a child, stays dead, since it would die the same
+ * way: if no other job is retried, the reply is an error that says so.
  *
  * <p>Checked in this order: the options, for PAYLOAD the right to put jobs (NOPERM), that the queue
  * exists (NOQUEUE) and is one, that it was not shut down with IMMEDIATE (QUEUESHUTDOWN), since no
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * (NOPERM), that there is room for the payload (OOM).
  */
 final class QRetry implements Command {
+  private static final int MAX_DEPTH = 32; // of the descendants that are looked at
+
   static final CommandSpec Q_RETRY =
       CommandSpec.queue("Q.RETRY", -3, "key <id [FROM step] [PAYLOAD payload] | ALL>")
           .updates(1)
@@ -120,19 +124,29 @@ final class QRetry implements Command {
     if (job.state() != JobState.DEAD && job.origin() == null) {
       throw CommandError.of("ERR FROM needs a dead job, and this one is " + job.state().label());
     }
-    return QueueArguments.step(job, name);
+    JobStep from = QueueArguments.step(job, name);
+    JobStep cursor = job.flow().cursorPast(from);
+    if (cursor != null) {
+      throw CommandError.of(
+          "ERR the cursor "
+              + Slice.of(cursor.name())
+              + " was saved after the step "
+              + name
+              + ", so the job might not reach that step again: retry it FROM the cursor");
+    }
+    return from;
   }
 
   /** Removes the jobs that would die the same way; throws if those are all. */
   private static void leaveOutFutile(Call call, List<QueueJob> jobs) {
     QueueJob first = jobs.isEmpty() ? null : jobs.get(0);
-    jobs.removeIf(QRetry::isFutile);
+    jobs.removeIf(job -> isFutile(call, job, MAX_DEPTH));
     if (first != null && jobs.isEmpty()) {
       Slice step = Slice.of(Objects.requireNonNull(first.flow().failed()).name());
       throw CommandError.of(
-          "ERR the job would fail the same way, since later steps rely on the failed children of "
+          "ERR the job would fail the same way, since a plain retry keeps the outcome of its step "
               + step
-              + ". To repeat those children and the later steps, send Q.RETRY "
+              + ". To repeat that step and the later ones, send Q.RETRY "
               + call.arg(1)
               + " "
               + first.id(new Slice())
@@ -141,10 +155,40 @@ final class QRetry implements Command {
     }
   }
 
-  private static boolean isFutile(QueueJob job) {
+  private static boolean isFutile(Call call, QueueJob job, int depth) {
     JobStep failed = job.flow().failed();
-    JobChildren children = failed == null ? null : failed.children();
-    return children != null && children.failed() > 0 && children != job.flow().open();
+    JobChildren open = job.flow().open();
+    if (failed == null || failed.outcome() == JobStep.Outcome.DONE) {
+      return false;
+    }
+    if (open == null || open != failed.children()) {
+      return true;
+    }
+    for (int i = 0; i < open.count() && depth > 0; i++) {
+      QueueJob child = open.outcome(i) == ChildOutcome.DEAD ? deadChild(call, open, i) : null;
+      if (child != null && isFutile(call, child, depth - 1)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A child in its queue or its dead-letter queue; null if it is gone. */
+  private static @Nullable QueueJob deadChild(Call call, JobChildren children, int index) {
+    Call other = call.linked(children.queue(index));
+    QueueValue queue = Flows.queueOrNull(other);
+    if (queue == null) {
+      return null;
+    }
+    Slice id = new Slice().number(children.id(index));
+    QueueJob child = queue.find(id) == null ? DeadLetters.find(other, queue, id) : queue.find(id);
+    JobParent parent = child == null ? null : child.flow().parent();
+    return child != null
+            && parent != null
+            && parent.token() == children.token()
+            && child.flow().index() == index
+        ? child
+        : null;
   }
 
   private static void checkOrigins(Call call, List<QueueJob> jobs) {

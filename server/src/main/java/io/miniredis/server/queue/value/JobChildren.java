@@ -243,6 +243,10 @@ public final class JobChildren {
         + valuesBytes;
   }
 
+  long valuesSize() {
+    return valuesSize;
+  }
+
   /** The heap that the unfinished children take in their queues, about. */
   long unfinishedBytes() {
     return (long) unfinished * childBytes;

@@ -104,6 +104,19 @@ public final class JobFlow {
     return steps == null ? null : steps.get(name.toString());
   }
 
+  /** An earlier value that was overwritten after a step had ended; null if there is none. */
+  public @Nullable JobStep cursorPast(JobStep step) {
+    return steps().stream()
+        .takeWhile(earlier -> earlier != step)
+        .filter(
+            earlier ->
+                earlier.type() == JobStep.Type.VALUE
+                    && earlier.started <= step.started
+                    && earlier.ended > step.ended)
+        .findFirst()
+        .orElse(null);
+  }
+
   /** The newest step, in which a suspended job waits. */
   public @Nullable JobStep last() {
     return last;
@@ -122,6 +135,22 @@ public final class JobFlow {
   public boolean awaitsChildren() {
     JobChildren open = open();
     return open != null && open.unfinished() > 0;
+  }
+
+  /**
+   * Estimates the bytes of the results that are still to come, from the average so far.
+   *
+   * @param next the length of one that is about to be stored, and is not included; or 0
+   * @param guess the average to assume if none is known
+   */
+  public long expectedResults(long next, long guess) {
+    JobChildren open = open();
+    if (open == null) {
+      return 0;
+    }
+    int missing = Math.max(0, open.unfinished() - (next > 0 ? 1 : 0));
+    int known = open.count() - missing;
+    return Math.min(MAX_SIZE, missing * (known == 0 ? guess : (open.valuesSize() + next) / known));
   }
 
   /** See {@link #MAX_SIZE}. */

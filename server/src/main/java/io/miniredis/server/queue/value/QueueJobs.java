@@ -238,7 +238,7 @@ final class QueueJobs {
     JobOrigin origin = job.origin();
     if (origin != null) {
       LetterCounts counted = letters == null ? new LetterCounts() : letters;
-      counted.count(origin, change);
+      counted.count(job, origin, change);
       letters = counted.total() == 0 ? null : counted;
     }
   }

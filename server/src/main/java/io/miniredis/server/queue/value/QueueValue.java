@@ -246,6 +246,18 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return job.state == JobState.LEASED || !(isFull() || (group != null && group.isFull(options)));
   }
 
+  /**
+   * Whether MAXLEASED or GROUPLEASED keeps ready jobs waiting until a lease like this job's ends.
+   */
+  public boolean hasLastLease(QueueJob job) {
+    JobGroup group = job.group();
+    return (isFull() && count(JobState.READY) > 0)
+        || (group != null
+            && group.isFull(options)
+            && group.count(JobState.READY) > 0
+            && (!options.ordersGroups() || job.flow().parent != null));
+  }
+
   /** Whether RATE allows no delivery, as of the last {@link #slideRate}. */
   public boolean isThrottled() {
     return rates != null && rates.isFull(options);
@@ -517,6 +529,17 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public int letters() {
     LetterCounts letters = jobs.letters();
     return letters == null ? 0 : letters.total();
+  }
+
+  /** The dead letter of the job that had an id in the queue of a key, or null. */
+  public @Nullable QueueJob letter(Slice origin, Slice id) {
+    LetterCounts letters = jobs.letters();
+    QueueJob same = find(id);
+    JobOrigin its = same == null ? null : same.origin();
+    if (its != null && its.id().isEmpty() && origin.contentEquals(its.key())) {
+      return same;
+    }
+    return letters == null ? null : letters.renamed(origin.toString(), id.toString());
   }
 
   /** The number of the {@link #letters} that come from a key. */

@@ -31,6 +31,7 @@ class QAwaitTest extends FlowTestBase {
           Q.GATHER q p s # INTO c VALUES 1 x      | Q.PURGE c; Q.GET q; Q.AWAIT q p answer #
           Q.FAIL q p DEAD                         | Q.RETRY q p; Q.GET q; Q.AWAIT q p answer #
           Q.ALTER q DEADLETTER d; Q.FAIL q p DEAD | Q.RETRY d p; Q.GET q; Q.AWAIT q p answer #
+          Q.PUT d taken ID p; Q.ALTER q DEADLETTER d; Q.FAIL q p DEAD | Q.RETRY d 1; Q.GET q; Q.AWAIT q p answer #
           """)
   void theFirstValueCountsWheneverItArrives(String before, String after) {
     run(before);
@@ -57,7 +58,9 @@ class QAwaitTest extends FlowTestBase {
 
     assertThat(send("Q.STEPS q p")).contains("outcome timeout", "value nil");
     assertThat(send("Q.SEND q p answer late")).startsWith("-TIMEDOUT");
-    run("Q.FAIL q p DEAD; Q.RETRY q p FROM answer; Q.GET q");
+    run("Q.FAIL q p DEAD STEP answer");
+    assertThat(send("Q.RETRY q p")).endsWith("Q.RETRY q p FROM answer");
+    run("Q.RETRY q p FROM answer; Q.GET q");
     assertThat(send(AWAIT)).isEqualTo("+suspended");
   }
 

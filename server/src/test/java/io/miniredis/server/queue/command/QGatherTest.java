@@ -7,6 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of started work, and gathers that wait, time out, span queues and are repaired. */
 class QGatherTest extends FlowTestBase {
@@ -227,6 +228,38 @@ class QGatherTest extends FlowTestBase {
     assertThat(drain("c")).isEqualTo(repeated);
     assertThat(send("Q.STEPS q p s 0 9")).isEqualTo(outcomes);
     assertThat(send("Q.STEPS q p")).contains("value paid").doesNotContain("alert");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "Q.CREATE c DEADLETTER d; Q.PUT d other"})
+  void aNestedFlowIsRepairedFromItsRoot(String before) {
+    String inner = "Q.GET c; Q.GATHER c 1 t # INTO g VALUES 1 leaf";
+    run(
+        before
+            + "; "
+            + PARENT
+            + "; "
+            + GATHER
+            + "c VALUES 1 x; "
+            + inner
+            + "; Q.GET g; Q.FAIL g 1 DEAD");
+    run(
+        "Q.GET c; Q.STEP c 1 alert sent #; Q.FAIL c 1 DEAD STEP t; Q.GET q; Q.FAIL q p DEAD STEP s");
+    assertThat(send("Q.RETRY q p")).endsWith("Q.RETRY q p FROM s");
+
+    run("Q.RETRY q p FROM s; Q.GET q; " + GATHER + "c VALUES 1 x; " + inner);
+
+    assertThat(drain("g")).isEqualTo("leaf");
+  }
+
+  @Test
+  void aRetryFromAStepThatACursorHasPassedIsRefused() {
+    run(
+        PARENT
+            + "; Q.STEP q p row 0 #; Q.STEP q p s0 v #; pass 1; Q.STEP q p row 1 #; Q.STEP q p s1 v #; Q.FAIL q p DEAD");
+
+    assertThat(send("Q.RETRY q p FROM s0")).startsWith("-ERR the cursor row was saved after");
+    assertThat(send("Q.RETRY q p FROM s1")).isEqualTo(":1");
   }
 
   @Test
