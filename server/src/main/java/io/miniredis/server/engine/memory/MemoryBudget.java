@@ -290,6 +290,10 @@ public final class MemoryBudget {
    * neither empties a cache nor fills an empty server. Subscriptions count in full.
    */
   public long excess() {
+    return excess(maxmemory / 4);
+  }
+
+  private long excess(long maxBuffers) {
     long stored = stored();
     long beyondHeap = stored - limits.data();
     long max = maxmemory;
@@ -297,7 +301,7 @@ public final class MemoryBudget {
       return beyondHeap;
     }
     long lasting = pubsub == null ? 0 : pubsub.subscriptionBytes();
-    long buffers = Math.min(Math.max(0, buffered() - lasting), max / 4);
+    long buffers = Math.min(Math.max(0, buffered() - lasting), maxBuffers);
     return Math.max(beyondHeap, stored + lasting + buffers - max);
   }
 
@@ -315,10 +319,11 @@ public final class MemoryBudget {
 
   /**
    * The bytes left for data that may use the reserve, including those that a cache would evict for
-   * it; negative beyond the reserve.
+   * it; negative beyond the reserve. Buffers of clients take no more than the reserve, or those
+   * that send a refused value again would keep each other out.
    */
   public long available() {
-    long bytes = reserve() - excess();
+    long bytes = reserve() - excess(reserve());
     for (int i = 0; i < shards.length && isCache(); i++) {
       bytes += shards[i].evictableBytes(policy.isVolatile());
     }

@@ -14,8 +14,8 @@ import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * from a flow's end. The oldest flow is exempt from all of them, so it ends, frees its memory, and
  * makes the next one the oldest. {@link FlowIndex#takeTurn} covers the case that it is stuck.
  *
+ * <p>Each queue has an oldest flow, and together they might still use up the memory. So once a flow
+ * shows how large its values are, it goes on only if the rest of them fits too, as in Dijkstra's
+ * banker's algorithm: the last flow that has grown can then always end.
+ *
  * <p>Flows that sleep, await a value or are dead count as other data, so they hold up nobody. But
  * they too will need memory to end, so younger flows leave them the last of it.
  *
@@ -40,23 +44,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlowAdmission {
   /** What a flow is about to do, with the eighths of the threshold that must be free for it. */
-  private enum Stage {
+  enum Stage {
     /** The delivery of a job that may begin a flow, or has slept. */
     BEGIN(8),
     GATHER(7),
     /** The delivery of a child, which will have a result. */
-    CHILD(5),
+    CHILD(6),
     /** The delivery of a parent that has woken, and will probably end. */
-    RESUME(4),
-    /**
-     * A step or a result whose work is done. Only work that was delivered earlier gets this far.
-     */
-    STORE(2);
+    RESUME(5),
+    /** A step whose work is done. Only work that was delivered earlier gets this far. */
+    STEP(4),
+    /** The same for the result of a child. */
+    RESULT(4);
 
     private final int eighths;
 
     Stage(int eighths) {
       this.eighths = eighths;
+    }
+
+    boolean stores() {
+      return this == STEP || this == RESULT;
+    }
+
+    /** The quarters of {@link #keptFree} that must be left. */
+    int kept() {
+      return stores() ? 3 : 4;
+    }
+
+    /** The same for a flow that has woken, for which that memory was kept. */
+    int keptOnReturn() {
+      return stores() ? 0 : 2;
     }
   }
 
@@ -64,6 +82,11 @@ final class FlowAdmission {
   static final int FREE_LENGTH = 128;
 
   private static final long MIN_PLENTY = 4L * JobFlow.MAX_SIZE;
+
+  /** How long the oldest flow waits for others to free memory, if it would fit barely, or not. */
+  private static final long TIGHT_MILLIS = 5000;
+
+  private static final long UNSAFE_MILLIS = 30_000;
   private static final int MAX_PASSED_OVER = 64; // jobs of one line, in the search for a delivery
   private static final int MAX_WOKEN = 100; // of one line, in one check
 
@@ -89,7 +112,7 @@ final class FlowAdmission {
       return false;
     }
     QueueValue top = free >= plenty(call) ? null : queueOfRoot(call, queue, job);
-    FlowIndex flows = top == null ? null : top.flowIndex();
+    FlowIndex flows = top == null ? null : top.flows().index();
     JobParent parent = job.flow().parent();
     QueueJob root = flows == null || parent == null ? job : flows.root(job.flow().number());
     if (flows == null || root == null) {
@@ -102,20 +125,60 @@ final class FlowAdmission {
             Math.max(keptFree(call, above, job), keptFree(call, queue, job)));
     boolean returns =
         stage == Stage.RESUME || FlowIndex.wasDormant(job) || FlowIndex.wasDormant(root);
-    if (stage != Stage.STORE && kept > 0 && free < (returns ? kept / 2 : kept)) {
+    int quarters = returns ? stage.keptOnReturn() : stage.kept();
+    if (quarters * kept > 0 && free < quarters * kept / 4) {
       return false;
     }
-    long held = bytes + flows.heldBytes() + heldBeside(flows, queue);
-    held += above == queue ? 0 : heldBeside(flows, above);
-    long eighth = Math.min(plenty(call), 2 * held) / 8;
+    long held =
+        flows.heldBytes()
+            + heldBeside(flows, queue)
+            + (above == queue ? 0 : heldBeside(flows, above));
     boolean admits =
-        free >= stage.eighths * eighth
-            || flows.takeTurn(
-                root, call.monotonicMillis().now(), free >= Stage.RESUME.eighths * eighth);
-    if (admits && stage == Stage.STORE) {
-      flows.progressed(root);
+        new Request(call, job, stage, bytes).isGranted(flows, root, held)
+            || (stage.stores() && queue.hasLastLease(job)); // which the oldest flow may need
+    if (stage.stores()) {
+      flows.noteStore(root, stage == Stage.RESULT ? bytes : 0, admits);
     }
     return admits;
+  }
+
+  /** The wish of a job to go on to a stage, while memory is not plenty. */
+  private record Request(Call call, QueueJob job, Stage stage, long bytes) {
+    /**
+     * Whether it is below the threshold, or its flow has the turn. A child also answers for the
+     * results of its siblings.
+     *
+     * @param held the bytes of the running flows that it competes with
+     */
+    boolean isGranted(FlowIndex flows, QueueJob root, long held) {
+      boolean isResult = stage == Stage.RESULT;
+      QueueJob collector = stage == Stage.CHILD || isResult ? Flows.parentOf(call, job) : null;
+      long known =
+          collector == null ? 0 : collector.flow().expectedResults(isResult ? bytes : 0, 0);
+      long guessed =
+          collector == null || isResult
+              ? known
+              : collector.flow().expectedResults(0, flows.lastResult());
+      long free = call.memory().available() - bytes;
+      long level = Math.min(plenty(call), 2 * (held + bytes + guessed)) / 8 * stage.eighths;
+      return free - guessed >= level
+          || (flows.takeTurn(root, call.monotonicMillis().now(), free >= level / 2)
+              && canEnd(call, flows, collector == null ? job : collector, bytes + known));
+    }
+  }
+
+  /**
+   * Whether a job has room for the bytes that it is expected to need, and a margin for its next
+   * step. That is a guess, so it holds a flow back only while other flows are freeing memory.
+   */
+  private static boolean canEnd(Call call, FlowIndex flows, QueueJob job, long needed) {
+    long free = call.memory().available();
+    long margin = Math.min(call.memory().limit() / 8, job.flow().size() + needed);
+    long patience = free >= needed ? TIGHT_MILLIS : UNSAFE_MILLIS;
+    return needed == 0
+        || free >= needed + margin
+        || neverFits(call, job, needed) != null
+        || flows.hasWaitedInVain(patience, free, needed, call.monotonicMillis().now());
   }
 
   private static @Nullable QueueValue queueOfRoot(Call call, QueueValue queue, QueueJob job) {
@@ -133,7 +196,16 @@ final class FlowAdmission {
       return 0;
     }
     long dormant = flows.dormantBytes(job.flow().number());
-    return Math.min(dormant, call.memory().limit() / (2 * dormant > queue.bytes() ? 5 : 128));
+    long limit = call.memory().limit();
+    if (2 * flows.restingBytes() <= queue.bytes()) {
+      return Math.min(dormant, limit / 128);
+    }
+    long kept =
+        Math.max(
+            Math.min(flows.restingBytes(), limit / 10),
+            Math.min(flows.restingSize(), JobFlow.MAX_SIZE));
+    return Math.min(
+        kept, 8 * dormant); // those that have woken need not wait for a few that have not
   }
 
   private static long heldBeside(FlowIndex counted, @Nullable QueueValue queue) {
@@ -160,8 +232,8 @@ final class FlowAdmission {
   }
 
   /** Throws OOM if the flow of a job cannot grow by a step or a result for now. */
-  static void admitStore(Call call, QueueValue queue, QueueJob job, long bytes) {
-    if (bytes > FREE_LENGTH && !admits(call, queue, job, Stage.STORE, bytes)) {
+  static void admitStore(Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
+    if (bytes > FREE_LENGTH && !admits(call, queue, job, stage, bytes)) {
       throw NO_MEMORY;
     }
   }
@@ -206,10 +278,11 @@ final class FlowAdmission {
 
   private static @Nullable QueueJob outOfOrder(Call call, QueueValue queue, FlowIndex flows) {
     for (FlowIndex.Line line : flows.readyLines()) {
-      QueueJob job = firstAdmitted(call, queue, line.from(0));
-      job = job != null ? job : firstAdmitted(call, queue, fromTurn(call, queue, line));
-      if (job != null) {
-        return job;
+      for (long flow : candidates(call, queue, line, 0)) {
+        QueueJob job = firstAdmitted(call, queue, line.from(flow));
+        if (job != null) {
+          return job;
+        }
       }
     }
     QueueJob plain = queue.firstOutsideFlows();
@@ -229,12 +302,14 @@ final class FlowAdmission {
     return null;
   }
 
-  /** The jobs of a line from the flow on that has the turn. */
-  private static Collection<QueueJob> fromTurn(Call call, QueueValue queue, FlowIndex.Line line) {
+  /** The flows from which on to look into a line: those that have a turn, and then another one. */
+  private static long[] candidates(Call call, QueueValue queue, FlowIndex.Line line, long other) {
     QueueJob any = line.first();
     QueueValue top = any == null ? null : queueOfRoot(call, queue, any);
     FlowIndex flows = top == null ? null : top.flowIndex();
-    return flows == null || flows.turn() == 0 ? List.of() : line.from(flows.turn());
+    return LongStream.concat(
+            flows == null ? LongStream.empty() : flows.turns(), LongStream.of(other))
+        .toArray();
   }
 
   // ---- gathers
@@ -342,7 +417,8 @@ final class FlowAdmission {
    */
   private static void wakeInTurn(Call call, QueueValue queue, FlowIndex.Line line, long now) {
     long first = Objects.requireNonNull(line.first()).flow().number();
-    for (Collection<QueueJob> jobs : List.of(fromTurn(call, queue, line), line.from(first + 1))) {
+    for (long flow : candidates(call, queue, line, first + 1)) {
+      Collection<QueueJob> jobs = line.from(flow);
       QueueJob job = jobs.isEmpty() ? null : jobs.iterator().next();
       DeferredGather gather = job == null ? null : job.flow().deferred();
       if (job != null

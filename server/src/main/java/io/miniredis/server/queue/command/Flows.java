@@ -151,7 +151,7 @@ final class Flows {
   /**
    * The job whose open gather has put a child, be it a dead letter by now; null if there is none.
    */
-  private static @Nullable QueueJob parentOf(Call call, QueueJob child) {
+  static @Nullable QueueJob parentOf(Call call, QueueJob child) {
     JobParent link = child.origin() == null ? child.flow().parent() : null;
     QueueValue queue = link == null ? null : linked(call, link.queue());
     if (link == null || queue == null) {
@@ -174,7 +174,7 @@ final class Flows {
       if (parent != null && refusal(call, parent, length) == null) {
         call.memory().reserveWorking(length);
         bytes += length - child.payload(call.scratch()).length();
-        FlowAdmission.admitStore(call, queue, child, bytes);
+        FlowAdmission.admitStore(call, queue, child, FlowAdmission.Stage.RESULT, bytes);
       }
     }
   }

@@ -44,7 +44,7 @@ final class QStep implements Command {
     JobStep old = job.flow().step(call.arg(3));
     long growth = call.length(VALUE) - (old == null ? 0 : old.value().length);
     FlowAdmission.checkFits(call, job, growth);
-    FlowAdmission.admitStore(call, queue, job, growth);
+    FlowAdmission.admitStore(call, queue, job, FlowAdmission.Stage.STEP, growth);
     long now = call.monotonicMillis().now();
     QueueOperations.STEP.apply(call, queue, job, call.arg(3), call.arg(VALUE), now);
     call.reply().simple("OK");

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,10 @@ public final class FlowIndex {
   /** The time in which a job that was woken or refused is expected to ask again. */
   private static final long RETURN_MILLIS = 1000;
 
+  /** Bounds a wait that begins anew whenever memory is freed, since any data may come and go. */
+  private static final int MAX_WAITS = 6;
+
+  private static final long FORGET_MILLIS = 60_000;
   private static final long MAX_CHECK_MILLIS = 256;
 
   private static final Comparator<Ticket> ORDER =
@@ -97,8 +103,17 @@ public final class FlowIndex {
   private int waitingChildren;
   private int deferredGathers;
   private int withoutWorker;
+  private long restingBytes;
+  private long restingSize;
+  private long lastResult;
+  private @Nullable QueueJob eldest;
   private @Nullable QueueJob turn;
   private long startedRefusedAt;
+  private long waitsSince; // for others to free memory
+  private long leastFree; // since then
+  private long firstWait; // since the last store
+  private long lastWait;
+  private long waitedInVain; // milliseconds
   private boolean holdsDeliveries;
   private long nextCheck;
   private long checkMillis = 1;
@@ -161,6 +176,7 @@ public final class FlowIndex {
     noWorker(job, null);
     progressed(job);
     turn = job == turn && job.ended ? null : turn;
+    eldest = job == eldest && job.ended ? null : eldest;
     nextCheck = 0; // the change may have made room
     checkMillis = 1;
   }
@@ -170,10 +186,14 @@ public final class FlowIndex {
     JobChildren open = flow.open();
     if (isActive(job) && (job.state == JobState.LEASED || open != null || flow.deferred != null)) {
       heldBytes += sign * (flow.bytes() + (open == null ? 0 : open.unfinishedBytes()));
+    } else if (flow.hasBegun()) {
+      restingBytes += sign * flow.bytes();
+      restingSize += sign * flow.size();
     }
     if (flow.hasBegun() && !isActive(job)) {
       flow.wasDormant = true;
       dormantBytes += sign * flow.bytes();
+
       dormant.merge(flow.number(), sign, Integer::sum);
       dormant.remove(flow.number(), 0);
     }
@@ -206,6 +226,21 @@ public final class FlowIndex {
    */
   public long dormantBytes(long flow) {
     return flow != 0 && dormant.lowerKey(flow) == null ? 0 : dormantBytes;
+  }
+
+  /** The heap of the steps of dormant jobs, and of those that have woken and wait for a worker. */
+  public long restingBytes() {
+    return restingBytes;
+  }
+
+  /** The bytes of the values and results in these steps. */
+  public long restingSize() {
+    return restingSize;
+  }
+
+  /** The length of the last result that a child of these flows had while memory was short. */
+  public long lastResult() {
+    return lastResult;
   }
 
   /** Whether a job has slept, awaited a value or been dead, as far as this server knows. */
@@ -249,21 +284,55 @@ public final class FlowIndex {
     return roots.get(flow);
   }
 
-  /** Notes that the flow of a root has got on. */
-  public void progressed(QueueJob root) {
+  /**
+   * Notes that a job of a flow has a value to store.
+   *
+   * @param result its length if it is a result, else 0
+   */
+  public void noteStore(QueueJob root, long result, boolean isAdmitted) {
+    lastResult = result == 0 ? lastResult : result;
+    if (isAdmitted) {
+      firstWait = 0;
+      progressed(root);
+    }
+  }
+
+  /**
+   * Whether a flow has waited so long for memory, and nobody has freed a good part of what it
+   * needs. The next flows of a backlog then do not wait that long again.
+   */
+  public boolean hasWaitedInVain(long millis, long free, long needed, long now) {
+    waitedInVain = now - lastWait > FORGET_MILLIS ? 0 : waitedInVain;
+    if (now - lastWait > PATIENCE_MILLIS || free > leastFree + needed / 4) {
+      waitsSince = now;
+      leastFree = free;
+    }
+    firstWait = now - lastWait > PATIENCE_MILLIS || firstWait == 0 ? now : firstWait;
+    lastWait = now;
+    leastFree = Math.min(leastFree, free);
+    boolean isOver = now - waitsSince >= millis || now - firstWait >= MAX_WAITS * millis;
+    waitedInVain = isOver ? Math.max(waitedInVain, millis) : waitedInVain;
+    return waitedInVain >= millis;
+  }
+
+  private static void progressed(QueueJob root) {
     if (root.hasFlow()) {
       root.flow().quietSince = 0;
     }
   }
 
   /**
-   * Whether the flow of a root may grow although memory is short. The oldest one may. While that
-   * makes no progress, others take turns: each until it ends, and those that have begun first.
+   * Whether the flow of a root may grow although memory is short. The oldest one may, and keeps
+   * that right if a still older one wakes. While that makes no progress, others take turns: each
+   * until it ends, and those that have begun first.
    *
    * @param mayDisplace whether there is memory to spare for the case that such a flow is stuck too
    */
   public boolean takeTurn(QueueJob root, long now, boolean mayDisplace) {
-    QueueJob oldest = roots.isEmpty() ? root : roots.firstEntry().getValue();
+    if (eldest == null || !isActive(eldest)) {
+      eldest = roots.isEmpty() ? null : roots.firstEntry().getValue();
+    }
+    QueueJob oldest = eldest == null ? root : eldest;
     if (root == oldest || root == turn) {
       return true;
     }
@@ -291,9 +360,9 @@ public final class FlowIndex {
     return now - flow.quietSince >= PATIENCE_MILLIS;
   }
 
-  /** The number of the flow that had the last turn; 0 if there is none. */
-  public long turn() {
-    return turn == null ? 0 : turn.flow().number();
+  /** The numbers of the flows that {@link #takeTurn} has last let grow. */
+  public LongStream turns() {
+    return Stream.of(eldest, turn).filter(Objects::nonNull).mapToLong(job -> job.flow().number());
   }
 
   // ---- what waits

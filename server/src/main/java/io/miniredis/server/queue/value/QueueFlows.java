@@ -114,7 +114,7 @@ public final class QueueFlows {
         + orphansBytes;
   }
 
-  FlowIndex index() {
+  public FlowIndex index() {
     return index;
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +50,10 @@ class FlowAdmissionTest {
           Map.entry("rests", "c 10 page, sleep, 5000, 1"),
           Map.entry("naps", "sleep, 100000, sleep, c 2 page, 1"),
           Map.entry("patient", "g 2 rests, 1"),
+          Map.entry("book", "150000"),
+          Map.entry("half", "c 10 book, 1"),
+          Map.entry("swells", "70000, sleep, 600000, 1"),
+          Map.entry("wakes", "sleep, 100000, c 500 tiny, 1"),
           Map.entry("stuck", "typo 3 page, 1"));
 
   private final LocalEngine local = new LocalEngine();
@@ -114,6 +119,10 @@ class FlowAdmissionTest {
           rests   | SETRANGE ballast 1500000 x
           naps    | PING
           patient | PING
+          half    | PING
+          half    | Q.CREATE c GROUPLEASED 0 MAXLEASED 2
+          swells  | PING
+          wakes   | Q.CREATE q MAXLEASED 4
           report  | Q.PUT q report GROUP paused; Q.CREATE c GROUPLEASED 0; Q.PAUSE c GROUP paused
           report  | SETRANGE ballast 2000000 x
           report  | CONFIG SET maxmemory-policy allkeys-lru; SETRANGE cached 2600000 x
@@ -124,11 +133,39 @@ class FlowAdmissionTest {
   }
 
   @Test
+  void theOldestFlowsOfManyQueuesDoNotFillTheServerTogether() {
+    List<String> queues = IntStream.range(0, 8).mapToObj(i -> "q" + i).toList();
+    run("Q.CREATE c GROUPLEASED 0");
+    queues.forEach(queue -> run("Q.PUT " + queue + " large GROUP " + queue));
+
+    for (int round = 0; finished < queues.size(); round++) {
+      assertThat(round).as(() -> client.send("INFO queues")).isLessThan(1000);
+      queues.forEach(queue -> take(queue, 1).forEach(this::handle));
+      work(round);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 10000", "300000, 45000"})
+  void flowsThatBarelyFitWaitForMoreMemoryOnlyOnce(int comesAndGoes, int maxMillis) {
+    run("Q.MPUT q VALUES 5" + " large".repeat(5) + "; SETRANGE ballast 1700000 x");
+
+    for (int round = 0; finished < 5; round++) {
+      assertThat(round * ROUND_MILLIS).isLessThan(maxMillis);
+      client.send(round / 50 % 2 == 0 ? "DEL other" : "SETRANGE other " + comesAndGoes + " x");
+      List<MatchResult> jobs = List.copyOf(storing);
+      storing.clear();
+      Stream.of(jobs, take("q", 1), take("c", 30)).flatMap(List::stream).forEach(this::handle);
+      local.advance(Duration.ofMillis(ROUND_MILLIS));
+    }
+  }
+
+  @Test
   void jobsThatSleepOrAwaitHoldUpNoNewJob() {
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 2000; i++) {
       run("Q.PUT q trial");
       MatchResult job = take("q", 1).getFirst();
-      assertThat(send("Q.STEP", job, "signup " + "x".repeat(10_000), "")).isEqualTo("+OK");
+      assertThat(send("Q.STEP", job, "signup " + "x".repeat(100), "")).isEqualTo("+OK");
       send(i % 2 == 0 ? "Q.SLEEP" : "Q.AWAIT", job, i % 2 == 0 ? "month 2592000000" : "paid", "");
     }
     run("Q.MPUT q VALUES 3 report report report");
@@ -211,7 +248,9 @@ class FlowAdmissionTest {
       String[] words = steps[i].split(" ", -1);
       String reply;
       if (words[0].equals("sleep")) {
-        reply = send("Q.SLEEP", job, "s" + i + " 8000", "");
+        int millis =
+            Math.max(1000, 9000 - 130 * Integer.parseInt(job.group(2))); // the oldest wakes last
+        reply = send("Q.SLEEP", job, "s" + i + " " + millis, "");
       } else if (words.length > 1) {
         String payloads = (" " + words[2]).repeat(Integer.parseInt(words[1]));
         reply =
@@ -232,7 +271,7 @@ class FlowAdmissionTest {
       }
       assertThat(reply).isIn("+OK", "+leased", ":1");
     }
-    finished += job.group(1).equals("q") && steps.length > 1 ? 1 : 0;
+    finished += job.group(1).startsWith("q") && steps.length > 1 ? 1 : 0;
   }
 
   private List<MatchResult> take(String queue, int count) {
