@@ -209,14 +209,18 @@ public final class ConfigCommands implements ReplicatedConfig {
             before ->
                 loop.compute(contents)
                     .thenCompose(
-                        next ->
-                            write(commit, next, write)
-                                .thenCompose(written -> versions())
-                                .thenCompose(
-                                    after ->
-                                        after.equals(before)
-                                            ? CompletableFuture.completedFuture(setFiles(next))
-                                            : save(commit, contents, write))));
+                        next -> write(commit, next, () -> writeIfCurrent(before, next, write)))
+                    .thenCompose(written -> versions())
+                    .thenCompose(
+                        after -> after.equals(before) ? nothing() : save(commit, contents, write)));
+  }
+
+  /** The file would get newer lines than the log knows of, and the next attempt may never end. */
+  private void writeIfCurrent(List<ConfigVersion> versions, Contents next, Runnable write) {
+    if (enforcedVersions().equals(versions)) {
+      write.run();
+      files.set(next);
+    }
   }
 
   private CompletableFuture<Void> write(Commit commit, Contents next, Runnable write) {
@@ -244,8 +248,11 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   /** Takes the locks, so that no change is half applied. */
   private CompletableFuture<List<ConfigVersion>> versions() {
-    return loop.computeExclusively(
-        () -> List.of(enforced.users().version(), enforced.settings().version()));
+    return loop.computeExclusively(this::enforcedVersions);
+  }
+
+  private List<ConfigVersion> enforcedVersions() {
+    return List.of(enforced.users().version(), enforced.settings().version());
   }
 
   /** Commits that this member has saved the lines with these keys. */
@@ -253,7 +260,11 @@ public final class ConfigCommands implements ReplicatedConfig {
       Set<String> keys, Map<String, String> lines, Commit commit) {
     List<String> words =
         new ArrayList<>(List.of(view.self().toString(), Long.toString(files.id().reading())));
-    keys.forEach(key -> words.addAll(List.of(key, ConfigLines.get(lines, key))));
+    Map<String, String> present = syntax.resultOf(files.lines());
+    for (String key : keys) {
+      words.addAll(List.of(key, ConfigLines.get(lines, key)));
+      words.addAll(List.of(FilesRule.FORMER + key, ConfigLines.get(present, key)));
+    }
     return keys.isEmpty() ? nothing() : commit.apply(new ConfigChange(Kind.SAVE_FILES, words));
   }
 

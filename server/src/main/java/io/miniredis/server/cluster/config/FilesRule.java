@@ -45,6 +45,9 @@ final class FilesRule {
     }
   }
 
+  /** Precedes the key of a saved line that stays in its file if the next save does not finish. */
+  static final String FORMER = "former ";
+
   private final ConfigLines syntax;
   private final Map<NodeAddress, Files> running;
   private final int members;
@@ -142,7 +145,20 @@ final class FilesRule {
     return votes(state, key).entrySet().stream()
         .filter(vote -> vote.getValue().equals(line))
         .map(vote -> known.get(vote.getKey()))
-        .allMatch(had -> had != null && line.equals(had.lines().get(key)));
+        .allMatch(had -> had != null && has(had.lines(), key, line));
+  }
+
+  private static boolean has(Map<String, String> recorded, String key, String line) {
+    return line.equals(recorded.get(key)) || line.equals(recorded.get(FORMER + key));
+  }
+
+  private static boolean says(Map<String, String> files, Map.Entry<String, String> recorded) {
+    String key = recorded.getKey();
+    return ConfigLines.has(
+        files,
+        key.startsWith(FORMER)
+            ? Map.entry(key.substring(FORMER.length()), recorded.getValue())
+            : recorded);
   }
 
   /** Forgets the lines that the files last said, or that a member has not read again. */
@@ -152,10 +168,10 @@ final class FilesRule {
     known.forEach(
         (member, saved) -> {
           Map<String, String> lines = new HashMap<>(saved.lines());
-          lines.entrySet().removeIf(line -> ConfigLines.has(state.files, line));
+          lines.entrySet().removeIf(line -> says(state.files, line));
           Files files = running.get(member);
           if (files != null && files.reading != saved.reading()) {
-            lines.entrySet().removeIf(line -> !ConfigLines.has(files.result, line));
+            lines.entrySet().removeIf(line -> !says(files.result, line));
           }
           if (!lines.isEmpty()) {
             all.put(member, new MemberLines(saved.reading(), lines));
@@ -165,13 +181,20 @@ final class FilesRule {
   }
 
   /**
-   * Records lines that a member is about to write.
+   * Records lines that a member is about to write. Of the {@link #FORMER} ones that they replace,
+   * it keeps those that the member has saved too.
    *
    * @param reading that of its files until then
    */
   void save(GroupState state, NodeAddress member, long reading, Map<String, String> lines) {
     Map<String, String> all = new HashMap<>(state.savedLines(member));
-    all.putAll(lines);
+    lines.forEach(
+        (key, line) -> {
+          if (!key.startsWith(FORMER)
+              || has(state.savedLines(member), key.substring(FORMER.length()), line)) {
+            all.put(key, line);
+          }
+        });
     state.savedFiles.put(member, new MemberLines(reading, all));
     state.savedFiles = stillTrue(state, state.savedFiles);
   }

@@ -290,6 +290,61 @@ class UsersOfFilesTest {
   }
 
   @Test
+  void aSaveThatIsCutShortDoesNotTurnAnEarlierOneIntoAChange() {
+    start(Deployment.of("x").with("app", "on >a"), null);
+    SimulatedNode leader = group().leader();
+    SimulatedNode saver = group().follower();
+    leader.call(SIGN_IN, "ACL SETUSER app resetpass >leaked");
+    assertThat(saver.call(SIGN_IN, "ACL SAVE")).isEqualTo(OK);
+    leader.call(SIGN_IN, "ACL SETUSER app resetpass >b");
+    settle();
+    saver.connect().begin(SIGN_IN, "ACL SAVE");
+    awaitCommit();
+    saver.crash();
+    leader.call(SIGN_IN, "ACL SETUSER app resetpass >leaked", "ACL SAVE");
+    leader.call(SIGN_IN, "ACL SETUSER app resetpass >c");
+
+    restartAndSettle(saver);
+
+    assertThat(signIn("app c")).containsOnly(OK);
+  }
+
+  @Test
+  void aSaveWritesNoLineThatTheLogDoesNotKnowOf() {
+    start(Deployment.of("x").with("app", "on >a"), null);
+    SimulatedNode leader = group().leader();
+    SimulatedNode saver = group().follower();
+    leader.call(SIGN_IN, "ACL SETUSER app resetpass >b");
+    SimulatedNode slow = group().followers(leader.group).getLast();
+    slow.pause(); // the leader waits for its files
+    saver.connect().begin(SIGN_IN, "ACL SAVE");
+    group().runFor(100);
+    leader.connect().begin(SIGN_IN, "ACL SETUSER app >leaked");
+    group().runFor(100);
+    slow.resume();
+    awaitCommit();
+    slow.pause(); // and again at the second attempt
+    group().runFor(100);
+    saver.crash();
+    leader.crash();
+    leader.start();
+    slow.resume();
+    group().runFor(5000);
+    assertThat(leader.call(SIGN_IN, "ACL SAVE")).isEqualTo(OK);
+    assertThat(leader.call(SIGN_IN, "ACL SETUSER app <leaked")).isEqualTo(OK);
+
+    restartAndSettle(saver);
+
+    assertThat(signIn("app leaked")).doesNotContain(OK);
+  }
+
+  private void awaitCommit() {
+    SimulatedGroup log = group().groups.getFirst();
+    int before = log.commitIndex();
+    group().runUntil("the next entry is committed", () -> log.commitIndex() > before);
+  }
+
+  @Test
   void linesThatTwoMembersHaveSavedAtDifferentTimesUndoNoCommand() {
     start(Deployment.of("x").with("app", "on >a"), null);
     SimulatedNode leader = group().leader();
