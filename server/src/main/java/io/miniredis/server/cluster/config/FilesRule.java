@@ -45,7 +45,7 @@ final class FilesRule {
     }
   }
 
-  /** Precedes the key of a saved line that stays in its file if the next save does not finish. */
+  /** Precedes the key of an earlier line, which a member keeps until its next save has finished. */
   static final String FORMER = "former ";
 
   private final ConfigLines syntax;
@@ -124,7 +124,9 @@ final class FilesRule {
         .forEach(
             (key, line) -> {
               if (scope.test(key)) {
-                if (!allVotersHad(state, state.savedFiles, key, line)) {
+                if (allVotersHad(state, state.savedFiles, key, line)) {
+                  rememberLeftBehind(state, key);
+                } else {
                   propose(key, line, inForce);
                 }
                 ConfigLines.put(state.files, key, line);
@@ -134,6 +136,25 @@ final class FilesRule {
     state.linesBeforeLoad = stillTrue(state, state.linesBeforeLoad);
     state.changedSinceLoad =
         state.changedSinceLoad.stream().filter(key -> predatesLoad(state, key)).toList();
+  }
+
+  /**
+   * A member that has not saved with the majority keeps what the files last said. That is no change
+   * either, if a later save of another member gives it the majority again.
+   */
+  private void rememberLeftBehind(GroupState state, String key) {
+    String said = ConfigLines.get(state.files, key);
+    for (NodeAddress member : state.group.members()) {
+      Files files = running.get(member);
+      MemberLines saved = state.savedFiles.getOrDefault(member, new MemberLines(0, Map.of()));
+      Map<String, String> lines = new HashMap<>(saved.lines());
+      if (files == null
+          ? !lines.containsKey(FORMER + key)
+          : said.equals(ConfigLines.get(files.result, key))) {
+        lines.put(FORMER + key, said);
+        state.savedFiles.put(member, new MemberLines(saved.reading(), lines));
+      }
+    }
   }
 
   private void propose(String key, String line, Map<String, String> inForce) {

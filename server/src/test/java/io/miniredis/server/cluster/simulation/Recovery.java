@@ -98,6 +98,7 @@ final class Recovery {
         simulation.require(
             difference != null && difference.contains(UNDECIDED),
             () -> "a member of " + simulation.members(group) + " is not repaired: " + difference);
+        simulation.awaitNo(() -> difference(group)); // the next periodic check may be far off
       }
     }
   }

@@ -338,6 +338,22 @@ class UsersOfFilesTest {
     assertThat(signIn("app leaked")).doesNotContain(OK);
   }
 
+  @Test
+  void aSaveThatAgreesWithAMemberThatNeverSavedUndoesNoCommand() {
+    start(Deployment.of("x").with("app", "on >a"), null);
+    SimulatedNode leader = group().leader();
+    SimulatedNode idle = group().followers(leader.group).getLast();
+    leader.call(SIGN_IN, "ACL SETUSER app >b", "ACL SAVE");
+    group().follower().call(SIGN_IN, "ACL SAVE");
+    settle();
+    idle.crash();
+    leader.call(SIGN_IN, "ACL SETUSER app <b", "ACL SAVE", "ACL SETUSER app resetpass >c");
+
+    restartAndSettle(idle);
+
+    assertThat(signIn("app c")).containsOnly(OK);
+  }
+
   private void awaitCommit() {
     SimulatedGroup log = group().groups.getFirst();
     int before = log.commitIndex();
