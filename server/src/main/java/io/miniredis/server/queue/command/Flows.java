@@ -111,7 +111,7 @@ final class Flows {
       Call call, QueueValue queue, QueueJob parent, byte[] from, QueueFlows.Report report) {
     QueueJob child = report.child();
     int index = child.flow().index();
-    ChildOutcome known = outcomeIn(parent, from, child);
+    ChildOutcome known = outcomeIn(call, parent, from, child);
     ChildOutcome outcome = report.outcome();
     if (!mayChange(known)
         || known == outcome
@@ -119,7 +119,7 @@ final class Flows {
       return;
     }
     if (outcome == ChildOutcome.DONE) {
-      storeResult(call, queue, parent, index, report.result());
+      queue.mark(child, storeResult(call, queue, parent, index, report.result()));
     } else {
       store(
           call,
@@ -133,13 +133,13 @@ final class Flows {
 
   /** What a parent knows of a job of the queue {@code from}; null if that is not its child. */
   private static @Nullable ChildOutcome outcomeIn(
-      @Nullable QueueJob parent, byte[] from, QueueJob child) {
-    JobChildren children = parent == null ? null : parent.flow().open();
+      Call call, QueueJob parent, byte[] from, QueueJob child) {
+    JobChildren children = parent.flow().open();
     int index = child.flow().index();
     return children != null
             && index < children.count()
             && Arrays.equals(children.queue(index), from)
-            && children.id(index) == child.id(new Slice()).asLong()
+            && children.id(index) == child.id(call.scratch()).asLong()
         ? children.outcome(index)
         : null;
   }
@@ -180,9 +180,8 @@ final class Flows {
   }
 
   /** Whether the parent of a job that is done has its result, so that the history needs no copy. */
-  static boolean hasPassedOn(Call call, QueueJob job) {
-    QueueJob parent = parentOf(call, job);
-    return parent != null && outcomeIn(parent, call.arg(1).toBytes(), job) == ChildOutcome.DONE;
+  static boolean hasPassedOn(QueueValue queue, QueueJob job) {
+    return queue.mark(job, false); // which the report has set
   }
 
   /** Why a parent will never have room for a result; null if it may. */
@@ -195,8 +194,10 @@ final class Flows {
         : null;
   }
 
-  /** Stores that a child is done, or dead if its result is too large. */
-  static void storeResult(
+  /**
+   * Stores that a child is done, or dead if its result is too large. Returns whether it is done.
+   */
+  static boolean storeResult(
       Call call, QueueValue queue, QueueJob parent, int index, byte @Nullable [] result) {
     String refusal = result == null ? null : refusal(call, parent, result.length);
     if (refusal == null) {
@@ -204,6 +205,7 @@ final class Flows {
     } else {
       store(call, queue, parent, index, ChildOutcome.DEAD, Slice.of(refusal).toBytes());
     }
+    return refusal == null;
   }
 
   /** The start of the first line of a job's error. */
@@ -243,9 +245,12 @@ final class Flows {
         orphans = flows.nextOrphans()) {
       byte[] from = call.arg(key).toBytes();
       JobChildren children = orphans.children();
-      for (int next; left > 0 && (next = orphans.next()) >= 0; left--) {
-        int index = next;
-        call.onLinked(children.queue(index), other -> cancel(other, from, children, index));
+      while (left > 0 && orphans.peek() >= 0) {
+        QueueFlows.Orphans some = orphans;
+        int[] budget = {left};
+        call.onLinked(
+            children.queue(some.peek()), other -> budget[0] = cancel(other, from, some, budget[0]));
+        left = budget[0];
       }
       if (left > 0) {
         left--;
@@ -256,14 +261,30 @@ final class Flows {
     return max - left;
   }
 
-  /** Cancels an orphan in the queue at argument 1, whose timer then cancels its children. */
-  private static void cancel(Call call, byte[] from, JobChildren children, int index) {
+  /**
+   * Cancels up to {@code max} of the next orphans, as far as they are in the queue at argument 1,
+   * whose timer then cancels theirs. Returns what is left of that number.
+   */
+  private static int cancel(Call call, byte[] from, QueueFlows.Orphans orphans, int max) {
     QueueValue queue = queueOrNull(call);
-    QueueJob child = queue == null ? null : child(queue, from, children, index);
-    if (queue != null && child != null && child.state() != JobState.DEAD) {
-      QCancel.cancel(call, queue, child);
+    JobChildren children = orphans.children();
+    byte[] key = children.queue(orphans.peek());
+    boolean changed = false;
+    int left = max;
+    for (;
+        left > 0 && orphans.peek() >= 0 && Arrays.equals(children.queue(orphans.peek()), key);
+        left--) {
+      int index = orphans.next();
+      QueueJob child = queue == null ? null : child(queue, from, children, index);
+      if (queue != null && child != null && child.state() != JobState.DEAD) {
+        QCancel.cancel(call, queue, child);
+        changed = true;
+      }
+    }
+    if (changed) {
       call.changed(1, QueueEvents.CANCEL);
     }
+    return left;
   }
 
   /** Ends the wait of a suspended job of the queue at argument 1. */

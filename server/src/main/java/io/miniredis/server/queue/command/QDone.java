@@ -117,7 +117,7 @@ final class QDone implements Command {
     Flows.settle(call, 1, queue);
     if (endsFlows) {
       History.yieldToFlows(call, queue, jobs.size());
-      jobs.removeIf(job -> result > 0 && Flows.hasPassedOn(call, job));
+      jobs.removeIf(job -> Flows.hasPassedOn(queue, job));
     }
     if (result > 0 && !jobs.isEmpty()) {
       QueueOperations.RESULT.apply(call, queue, call.arg(result), resultUntil(call, queue), jobs);

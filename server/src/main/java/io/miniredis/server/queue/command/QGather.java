@@ -166,7 +166,9 @@ final class QGather implements Command {
       started = deferred == null ? now - job.putAt() : deferred.started();
       deadline = deferred == null ? end : deferred.deadline();
       ids = new long[wanted.count];
-      Arrays.setAll(ids, i -> former == null ? 0 : former.id(i));
+      if (former != null) {
+        Arrays.setAll(ids, former::id);
+      }
     }
 
     void run(long digest) {
@@ -208,8 +210,11 @@ final class QGather implements Command {
       return former != null && former.outcome(index) == ChildOutcome.DONE;
     }
 
-    private IntStream missing(Section section) {
-      return IntStream.range(section.first(), section.end()).filter(i -> !isDone(i));
+    /** The number of a section's children that are not done. */
+    private int missing(Section section) {
+      return former == null
+          ? section.count()
+          : (int) IntStream.range(section.first(), section.end()).filter(i -> !isDone(i)).count();
     }
 
     private void check(Section section) {
@@ -240,12 +245,15 @@ final class QGather implements Command {
               + call.length(2)
               + 3L * call.length(section.key())
               + group(section).length();
-      return missing(section).count()
-          * (CHILD_OVERHEAD + texts + (headers == null ? 0 : headers.length));
+      return missing(section) * (CHILD_OVERHEAD + texts + (headers == null ? 0 : headers.length));
     }
 
     private long payloadBytes(Section section) {
-      return missing(section).mapToLong(i -> section.payload(call, i).length()).sum();
+      long bytes = 0;
+      for (int i = section.first(); i < section.end(); i++) {
+        bytes += isDone(i) ? 0 : section.payloadLength(call, i);
+      }
+      return bytes;
     }
 
     /** What the gather must wait for; null if there is room. */
@@ -257,7 +265,7 @@ final class QGather implements Command {
       }
       int[] counts = new int[wanted.queues.size()];
       wanted.sections.forEach(
-          section -> missing(section).forEach(i -> counts[wanted.queueIndexes[i]]++));
+          section -> counts[wanted.queueIndexes[section.first()]] += missing(section));
       FlowIndex flows = queue.flowIndex();
       for (int i = 0; i < counts.length; i++) {
         Slice key = Slice.of(wanted.queues.get(i));
@@ -327,7 +335,7 @@ final class QGather implements Command {
                 group(section),
                 priority(section),
                 isShared);
-        if (missing(section).findAny().isPresent()) {
+        if (missing(section) > 0) {
           call.onLinked(key, other -> putSection(other, section, parent));
         }
       }
@@ -340,9 +348,9 @@ final class QGather implements Command {
       boolean joinsGroup =
           section.group() > 0 || (parent.group().length > 0 && !target.options().ordersGroups());
       long[] adopted = new long[section.count()];
-      for (int i : missing(section).toArray()) {
+      for (int i = section.first(); i < section.end(); i++) {
         QueueJob child = former == null ? null : Flows.child(target, parent.queue(), former, i);
-        if (child == null && wasDoneMeanwhile(target, i)) {
+        if (isDone(i) || (child == null && wasDoneMeanwhile(target, i))) {
           continue;
         }
         if (child == null) {

@@ -52,6 +52,10 @@ final class QGatherOptions {
       return call.arg(payloads + position - first);
     }
 
+    int payloadLength(Call call, int position) {
+      return call.length(payloads + position - first);
+    }
+
     int end() {
       return first + count;
     }

@@ -120,7 +120,7 @@ final class QSteps implements Command {
     call.reply().array((int) Math.max(0, end - start));
     for (int i = (int) start; i < end; i++) {
       call.reply().array(4);
-      call.reply().bulk(Long.toString(children.id(i)));
+      call.reply(call.scratch().number(children.id(i)));
       call.reply().bulk(children.outcome(i).label());
       byte[] value = children.value(i);
       call.reply(value == null ? null : Slice.of(value));

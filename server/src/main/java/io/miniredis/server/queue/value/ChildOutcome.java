@@ -15,9 +15,11 @@ public enum ChildOutcome {
   /** The gather has timed out before the child ended, which cancels it. */
   TIMEOUT;
 
+  private final String label = name().toLowerCase(Locale.ROOT);
+
   /** The name in replies. */
   public String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return label;
   }
 
   boolean isFailure() {

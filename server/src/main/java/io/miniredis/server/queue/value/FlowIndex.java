@@ -92,6 +92,7 @@ public final class FlowIndex {
     }
   }
 
+  private final QueueJobs jobs;
   private final TreeMap<Long, QueueJob> roots = new TreeMap<>(); // of the active flows, by number
   private final Map<Long, Line> ready = new LinkedHashMap<>();
   private final Map<Long, Line> forMemory = new LinkedHashMap<>();
@@ -100,6 +101,8 @@ public final class FlowIndex {
   private long serial;
   private long dormantBytes;
   private long heldBytes;
+  private boolean linesUpReady; // since memory was first short
+  private int readyJobs;
   private int waitingChildren;
   private int deferredGathers;
   private int withoutWorker;
@@ -118,7 +121,9 @@ public final class FlowIndex {
   private long nextCheck;
   private long checkMillis = 1;
 
-  FlowIndex() {}
+  FlowIndex(QueueJobs jobs) {
+    this.jobs = jobs;
+  }
 
   // ---- following the jobs
 
@@ -133,6 +138,11 @@ public final class FlowIndex {
     if (flow.parent == null && isActive(job)) {
       roots.putIfAbsent(flow.number, job);
     }
+    lineUp(job);
+  }
+
+  private void lineUp(QueueJob job) {
+    JobFlow flow = job.flow();
     long root = flow.parent == null ? 0 : flow.parent.rootHash;
     DeferredGather deferred = job.state == JobState.SUSPENDED ? flow.deferred : null;
     Slice fullQueue = deferred == null ? null : deferred.fullQueue();
@@ -141,7 +151,7 @@ public final class FlowIndex {
       JobGroup group = job.group();
       long ahead = group == null ? line.jobs.size() : group.count(JobState.SUSPENDED);
       enter(line, job, job.priority(), line.round + ahead);
-    } else if (deferred != null || job.state == JobState.READY) {
+    } else if (deferred != null || (linesUpReady && job.state == JobState.READY)) {
       enter(line(deferred == null ? ready : forMemory, root), job, 0, 0);
     }
   }
@@ -164,7 +174,9 @@ public final class FlowIndex {
       return;
     }
     tally(job, -1);
-    roots.remove(flow.number, job);
+    if (flow.parent == null) {
+      roots.remove(flow.number, job);
+    }
     Ticket ticket = flow.ticket;
     if (ticket != null) {
       flow.ticket = null;
@@ -173,10 +185,22 @@ public final class FlowIndex {
         ticket.line.owner.remove(ticket.line.key);
       }
     }
-    noWorker(job, null);
-    progressed(job);
     turn = job == turn && job.ended ? null : turn;
     eldest = job == eldest && job.ended ? null : eldest;
+    changed(job);
+  }
+
+  /** Makes a change of a job that moves it in no line, such as a new outcome of a child. */
+  void recount(QueueJob job, Runnable change) {
+    tally(job, -1);
+    change.run();
+    tally(job, 1);
+    changed(job);
+  }
+
+  private void changed(QueueJob job) {
+    noWorker(job, null);
+    progressed(job);
     nextCheck = 0; // the change may have made room
     checkMillis = 1;
   }
@@ -197,6 +221,7 @@ public final class FlowIndex {
       dormant.merge(flow.number(), sign, Integer::sum);
       dormant.remove(flow.number(), 0);
     }
+    readyJobs += job.state == JobState.READY ? sign : 0;
     waitingChildren += flow.parent != null && !flow.hasBegun() && job.isWaiting() ? sign : 0;
     deferredGathers += flow.deferred != null && job.state == JobState.SUSPENDED ? sign : 0;
   }
@@ -274,7 +299,7 @@ public final class FlowIndex {
 
   /** Whether no flow has begun, and no job of one is ready. */
   public boolean isIdle() {
-    return roots.isEmpty() && dormant.isEmpty() && ready.isEmpty() && !holdsDeliveries;
+    return roots.isEmpty() && dormant.isEmpty() && readyJobs == 0 && !holdsDeliveries;
   }
 
   // ---- the flows that may grow while memory is short
@@ -369,6 +394,18 @@ public final class FlowIndex {
 
   /** The ready jobs of flows. Must not be changed. */
   public Collection<Line> readyLines() {
+    if (!linesUpReady) {
+      linesUpReady = true;
+      jobs.forEach(
+          JobState.READY,
+          0,
+          Integer.MAX_VALUE,
+          job -> {
+            if (job.flow().number() != 0) {
+              lineUp(job);
+            }
+          });
+    }
     return ready.values();
   }
 

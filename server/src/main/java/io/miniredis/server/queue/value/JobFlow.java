@@ -6,7 +6,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of a job, and its parent. Only {@link QueueFlows} changes them. */
@@ -257,11 +259,11 @@ public final class JobFlow {
     failed = null;
   }
 
-  /** Counts the newest step out before it changes (-1), and in again afterwards (1). */
-  void tallyLast(int sign) {
-    if (last != null) {
-      tally(last, sign);
-    }
+  void changeLast(Consumer<JobStep> change) {
+    JobStep step = Objects.requireNonNull(last);
+    tally(step, -1);
+    change.accept(step);
+    tally(step, 1);
   }
 
   private void tally(JobStep step, int sign) {

@@ -23,6 +23,7 @@ public final class JobParent {
   final long flow;
   final long queueHash;
   final long rootHash;
+  private final int bytes;
 
   /**
    * Whether the child is in the queue of its parent or its root, among flows that have not begun.
@@ -55,6 +56,7 @@ public final class JobParent {
     this.sharesQueue = sharesQueue;
     queueHash = Hashing.hash(queue);
     rootHash = Hashing.hash(root);
+    bytes = (int) countBytes();
   }
 
   /** The key of the queue of the job that has begun the flow. Must not be changed. */
@@ -88,6 +90,10 @@ public final class JobParent {
   }
 
   long bytes() {
+    return bytes;
+  }
+
+  private long countBytes() {
     return OBJECT_BYTES
         + HeapSize.ofBytes(queue.length)
         + HeapSize.ofBytes(id.length)

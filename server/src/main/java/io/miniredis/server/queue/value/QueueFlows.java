@@ -85,16 +85,21 @@ public final class QueueFlows {
       return children;
     }
 
-    /** Returns the index of the next child to cancel; -1 at the end. Cancelling twice is safe. */
+    /** The index of the next child to cancel; -1 at the end. */
+    public int peek() {
+      return children.nextUnfinished(next);
+    }
+
+    /** Returns that index, and moves on. Cancelling twice is safe. */
     public int next() {
-      int index = children.nextUnfinished(next);
+      int index = peek();
       next = index < 0 ? next : index + 1;
       return index;
     }
   }
 
   private final QueueJobs jobs;
-  private final FlowIndex index = new FlowIndex();
+  private final FlowIndex index;
   private final Map<Long, QueueJob> parents = new HashMap<>(); // by the token of the open gather
   private final Map<Long, Orphans> orphans = new LinkedHashMap<>();
   private ArrayDeque<Report> reports = new ArrayDeque<>();
@@ -105,6 +110,7 @@ public final class QueueFlows {
 
   QueueFlows(QueueJobs jobs) {
     this.jobs = jobs;
+    this.index = new FlowIndex(jobs);
   }
 
   /** 0 while it is empty, so that a look into it does not change the size of the queue. */
@@ -259,12 +265,13 @@ public final class QueueFlows {
   boolean settle(
       QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value, long at) {
     boolean waited = parent.flow().awaitsChildren();
-    changeLast(
-        parent,
+    Consumer<JobStep> change =
         step -> {
           Objects.requireNonNull(step.children()).set(index, outcome, value);
           step.ended = at - parent.putAt();
-        });
+        };
+    this.index.recount(
+        parent, () -> jobs.details(parent, details -> details.flow.changeLast(change)));
     boolean wakes = waited && !parent.flow().awaitsChildren();
     if (wakes) {
       ready(parent, at);
@@ -320,13 +327,7 @@ public final class QueueFlows {
   }
 
   private void changeLast(QueueJob job, Consumer<JobStep> change) {
-    change(
-        job,
-        flow -> {
-          flow.tallyLast(-1);
-          change.accept(Objects.requireNonNull(flow.last()));
-          flow.tallyLast(1);
-        });
+    change(job, flow -> flow.changeLast(change));
   }
 
   private void change(QueueJob job, Consumer<JobFlow> change) {
@@ -364,9 +365,10 @@ public final class QueueFlows {
 
   /** Makes a job the child of another. */
   void adopt(QueueJob child, JobParent parent, int index) {
-    change(
+    jobs.changeFlow(
         child,
-        flow -> {
+        details -> {
+          JobFlow flow = flowOf(details);
           flow.parent = parent;
           flow.index = index;
         });

@@ -854,7 +854,7 @@ final class QueueJobs {
     }
   }
 
-  private void details(QueueJob job, Consumer<JobDetails> change) {
+  void details(QueueJob job, Consumer<JobDetails> change) {
     beforeChange(job);
     bytes -= job.bytes();
     JobDetails details = job.details;
