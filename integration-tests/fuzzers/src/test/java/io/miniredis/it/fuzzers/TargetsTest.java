@@ -64,7 +64,7 @@ class TargetsTest {
       for (String seed : target.seeds().subList(0, 2)) {
         assertThat(target.load(seed)).isTrue();
         assertThat(target.require("Q.DONE a:c 2\nQ.STEPS a:p 1 s 0 2\nQ.LEN a:p"))
-            .containsSequence("[[1 done pdf] [2 done nil]]", ":1");
+            .containsSequence("[[1 done pdf a:c] [2 done nil a:c]]", ":1");
       }
     }
   }
