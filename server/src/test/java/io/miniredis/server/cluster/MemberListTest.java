@@ -37,8 +37,9 @@ class MemberListTest {
     cluster.execute("SET", "b", "x".repeat(1000));
 
     assertThat(members()).hasSize(6).filteredOn(it -> it.contains("role=leader")).hasSize(2);
+    // It may also have missed the last entries of the start.
     assertThat(line(silent))
-        .containsPattern("role=- state=down lag=1\\d{3} version=\\w\\S+ last-contact=\\d+ ");
+        .containsPattern("role=- state=down lag=[1-9]\\d{3} version=\\w\\S+ last-contact=\\d+ ");
     assertThat(line(unfit)).contains("role=follower state=clock-skew,disk-stalled lag=0 ");
     assertThat(TestLogs.takeErrors()).hasSize(2);
   }
