@@ -261,6 +261,10 @@ public final class ClockSkew {
     if (right.isPresent()) {
       yieldTo(right.get(), "the majority's");
       decide();
+    } else if (!decided
+        && others.stream().anyMatch(other -> other.confirmed && other.isWithin(near))) {
+      clock.correct(0, jumps); // it may have been set right since the start
+      decide();
     } else if (isUnconfirmed
         && answering >= majority
         && answering + members.stream().filter(silent::contains).count() == members.size()) {

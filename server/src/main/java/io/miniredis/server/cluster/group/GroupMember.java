@@ -804,6 +804,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (transfer != null) {
       transfer.maintain();
     }
+    Leadership own = serving();
+    if (own != null && awaitsReload()) {
+      own.fail(); // the first entry of its next leadership brings the reload
+      return Futures.done();
+    }
     return serving() == null
         ? Futures.done()
         : listener

@@ -15,6 +15,8 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
   private static final Pattern OF_LEADER =
       Pattern.compile(" (waits-for (isolation|memory)|no-worker [^ \\]]+)");
+  private static final Pattern LEASE =
+      Pattern.compile("\\[id \\S+ state leased (?:[^\\[\\]]++|\\[[^\\[\\]]*+])*+]");
   private static final Pattern DELIVERY = Pattern.compile("\\['(\\S+)' (\\S+) \\S+ :\\d+ :(\\d+)]");
   private static final List<String> STATES =
       List.of("READY", "DELAYED", "LEASED", "SUSPENDED", "DEAD");
@@ -51,9 +53,10 @@ final class ScratchQueues implements ReplayWorkload.Subject {
       description.add("Q.PEEK " + queue + " STATE READY 0 6");
     }
     // each node has its own order of the parents that wait for children
-    for (String state : List.of("DELAYED", "LEASED", "DEAD", "FINISHED")) {
+    for (String state : List.of("DELAYED", "DEAD", "FINISHED")) {
       description.add("Q.PEEK " + main + " STATE " + state + " 0 4");
     }
+    description.add("Q.PEEK " + main + " STATE LEASED 0 " + MANY);
     description.addAll(List.of("Q.JOB " + main + " a", "Q.STEPS " + main + " a"));
     description.addAll(List.of("Q.INFO " + main + " GROUP g", "Q.REPEATS " + main));
   }
@@ -63,12 +66,15 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     return description;
   }
 
-  /** Durations are rounded to what a run does not last. */
+  /** Durations are rounded to what a run does not last, and so leases lose their order. */
   @Override
   public String normalize(String replies) {
-    return DURATION
-        .matcher(OF_LEADER.matcher(replies).replaceAll(""))
-        .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
+    String rounded =
+        DURATION
+            .matcher(OF_LEADER.matcher(replies).replaceAll(""))
+            .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
+    return LEASE.matcher(rounded).replaceAll("")
+        + LEASE.matcher(rounded).results().map(MatchResult::group).sorted().toList();
   }
 
   @Override

@@ -126,4 +126,44 @@ class WrongClockTest {
           assertThat(simulation.leader().call("GET lease")).isEqualTo("nil");
         });
   }
+
+  @Test
+  void aClockThatIsSetRightAfterTheStartCountsWhileMembersAreDown() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode wrong = followers.getFirst();
+          simulation.network.partition(
+              List.of(wrong.address), followers.stream().skip(1).map(it -> it.address).toList());
+          wrong.crash();
+          wrong.skewClock(TWO_HOURS);
+          wrong.start();
+          wrong.skewClock(0);
+          simulation.runFor(Faults.LONGEST_MILLIS);
+
+          assertThat(wrong.call("GET lease")).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void aLeaderThatLearnsLateOfItsWrongClockReloadsItsData() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode leader = simulation.leader();
+          simulation.members().forEach(SimulatedNode::crash);
+          leader.skewClock(-5000); // in a tie the earlier clock leads, and nothing is decided
+          leader.start();
+          followers.getFirst().start();
+          simulation.runUntil("it leads", leader::leads);
+
+          leader.skewClock(0);
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+          followers.getLast().start();
+          simulation.awaitReady();
+
+          assertThat(leader.call("CLUSTER VERIFY")).isEqualTo("+OK");
+        });
+  }
 }
