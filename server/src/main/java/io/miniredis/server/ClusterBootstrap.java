@@ -1,6 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.local.LocalNetwork;
@@ -79,7 +80,7 @@ final class ClusterBootstrap {
     if (builder.freePort || builder.freeTlsPort) {
       network.listen(builder.freePort, builder.freeTlsPort);
       if (cluster == null) { // an embedded cluster first collects all ports
-        join(server, network.port(), network.tlsPort(), builder.keepsData());
+        join(server, network, network.port(), network.tlsPort(), builder.keepsData());
       }
     } else if (cluster != null) {
       cluster.join(server, config.integer(Settings.PORT));
@@ -87,6 +88,7 @@ final class ClusterBootstrap {
     } else {
       join(
           server,
+          network,
           config.integer(Settings.PORT),
           config.integer(Settings.TLS_PORT),
           builder.keepsData());
@@ -135,7 +137,8 @@ final class ClusterBootstrap {
    *
    * @param port the plain port, or 0; likewise {@code tlsPort}
    */
-  private static void join(ServerParts server, int port, int tlsPort, boolean keepsData)
+  private static void join(
+      ServerParts server, NetworkServer network, int port, int tlsPort, boolean keepsData)
       throws IOException {
     Config config = server.engine().config();
     List<Integer> ports = Stream.of(port, tlsPort).filter(p -> p != 0).toList();
@@ -152,14 +155,16 @@ final class ClusterBootstrap {
       throw new IOException(GroupBootstrap.withoutSlots(file));
     }
     ClusterProvider provider = provider(layout, keepsData);
-    MemberMode.join(
-        server,
-        layout,
-        (settings, self, members) -> {
-          ClusterProvider.Services services = provider.open(settings, self, members);
-          services.bus().share(server.engine().preAuthBudget());
-          return services;
-        });
+    ClusterNode node =
+        MemberMode.join(
+            server,
+            layout,
+            (settings, self, members) -> {
+              ClusterProvider.Services services = provider.open(settings, self, members);
+              services.bus().share(server.engine().preAuthBudget());
+              return services;
+            });
+    node.watch(server.engine(), network.eventLoops());
   }
 
   private static ClusterProvider provider(ClusterLayout layout, boolean keepsData) {

@@ -263,6 +263,10 @@ final class EmbeddedServer implements MiniRedis {
     if (alarm != null) {
       return alarm;
     }
+    String stall = ready && node != null ? node.health().unreadiness() : null;
+    if (stall != null) {
+      return stall;
+    }
     if (ready && node != null && !node.hasLeader()) {
       return "no master";
     }

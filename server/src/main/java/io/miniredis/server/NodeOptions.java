@@ -161,6 +161,7 @@ final class NodeOptions {
           "cluster-secret",
           "cluster-previous-secret",
           "cluster-election-timeout",
+          "cluster-progress-timeout",
           "cluster-lease-reads",
           "cluster-force-recovery" ->
           NO_BUS;

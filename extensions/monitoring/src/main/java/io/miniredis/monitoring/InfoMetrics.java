@@ -97,6 +97,10 @@ final class InfoMetrics {
       gauge cluster_snapshot_threshold_bytes cluster_snapshot_threshold_bytes Changes after which a snapshot compacts the Raft log.
       gauge cluster_disk_free_bytes cluster_raft_disk_free_bytes Usable space on the disk of the Raft log.
       gauge cluster_config_drift cluster_config_drift Users and shared settings in which the files of this member differ from what is in force.
+      gauge cluster_stalled_seconds cluster_stalled_ms Time for which a commit, a script or an event loop of this member has made no progress.
+      counter cluster_resignations_total cluster_resignations Times that this member has given up the leadership for lack of progress.
+      counter cluster_failed_relays_total cluster_failed_relays Clients of leader-port that this member could not connect to its leader.
+      gauge cluster_leader_unreachable_seconds cluster_leader_unreachable_ms Time for which this member's probes of its leader's port for clients have failed.
       counter cluster_disk_stalls_total cluster_disk_stalls Times that the disk has exceeded cluster-disk-timeout.
       histogram cluster_fsync_duration_seconds cluster_fsync_duration Time of an fsync of the Raft log.
       histogram cluster_commit_duration_seconds cluster_commit_duration Time from the proposal of a batch of writes to its commit, on the leader.

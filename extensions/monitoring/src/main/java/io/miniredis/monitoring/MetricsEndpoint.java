@@ -1,5 +1,6 @@
 package io.miniredis.monitoring;
 
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -91,8 +92,14 @@ public final class MetricsEndpoint implements AutoCloseable {
             .description("Time that a task submitted to the event loop waited before it ran.")
             .tag("loop", Integer.toString(index))
             .register(registry);
-    return new EventLoopLag(
-        loop, System::nanoTime, nanos -> lag.record(nanos, TimeUnit.NANOSECONDS));
+    EventLoopLag probe =
+        new EventLoopLag(loop, System::nanoTime, nanos -> lag.record(nanos, TimeUnit.NANOSECONDS));
+    TimeGauge.builder(
+            "miniredis.event.loop.blocked", probe, TimeUnit.NANOSECONDS, EventLoopLag::waiting)
+        .description("Time for which the event loop has been keeping a task waiting.")
+        .tag("loop", Integer.toString(index))
+        .register(registry);
+    return probe;
   }
 
   private Reply scrape(MonitoredServer server) {

@@ -43,6 +43,8 @@ import io.miniredis.server.cluster.health.AlarmHandover;
 import io.miniredis.server.cluster.health.DiskLimits;
 import io.miniredis.server.cluster.health.Eligibility;
 import io.miniredis.server.cluster.health.GroupHealth;
+import io.miniredis.server.cluster.health.ProgressWatchdog;
+import io.miniredis.server.cluster.health.Reachability;
 import io.miniredis.server.cluster.health.StartupCheck;
 import io.miniredis.server.cluster.membership.ClusterMembership;
 import io.miniredis.server.cluster.membership.Exclusion;
@@ -73,6 +75,7 @@ import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.EventLoopState;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
@@ -85,12 +88,14 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.pubsub.MessageGate;
+import io.miniredis.server.replication.LinkUptime;
 import io.miniredis.server.scripting.LazyScripting;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -130,6 +135,8 @@ public final class ClusterNode {
   private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
   private final Eligibility eligibility;
+  private final ProgressWatchdog progress;
+  private final Reachability reachability;
   private final GroupHealth health;
   private final FeatureNegotiation features;
   private final ClientEndpoints endpoints;
@@ -225,7 +232,7 @@ public final class ClusterNode {
             memory,
             new GroupEvents(engine.serverControl()),
             layout.members());
-    failover = new Failover(self, member, rpc, engine.busy());
+
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc, loop);
     readIndex = new ReadIndex(self, member, rpc, loop, this::readIndexPassed);
@@ -254,7 +261,38 @@ public final class ClusterNode {
         new DiskLimits(
             self, member, services.log(), heartbeats, memory, writeRefusal, pausedCommands, loop);
     alarmHandover = new AlarmHandover(self, member, heartbeats, diskLimits, engine.busy(), loop);
-    health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config, loop);
+    failover =
+        new Failover(
+            self,
+            member,
+            services.log(),
+            rpc,
+            loop,
+            engine.busy(),
+            () -> heartbeats.memberReports().size());
+    progress =
+        new ProgressWatchdog(
+            member,
+            services.log(),
+            heartbeats,
+            readIndex,
+            engine.busy(),
+            engine.changeLog(),
+            config,
+            loop);
+    reachability =
+        new Reachability(self, member, heartbeats, progress, services.bus(), loop, config);
+    health =
+        new GroupHealth(
+            self,
+            member,
+            readIndex,
+            heartbeats,
+            services.log(),
+            progress,
+            reachability,
+            config,
+            loop);
     features =
         new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
@@ -285,7 +323,15 @@ public final class ClusterNode {
     startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc);
     eligibility =
         new Eligibility(
-            view, member, heartbeats, startupCheck, alarmHandover, failover, bootstrap, features);
+            view,
+            member,
+            heartbeats,
+            startupCheck,
+            alarmHandover,
+            progress,
+            failover,
+            bootstrap,
+            features);
     exclusion = new Exclusion(view, status, member);
     memberList =
         new MemberList(
@@ -297,6 +343,7 @@ public final class ClusterNode {
             loop,
             services.bus(),
             this::isCaughtUp,
+            progress,
             clock);
     MemberChanges changes =
         new MemberChanges(view, member, memberList, heartbeats, memoryLimits, rpc, loop);
@@ -412,7 +459,7 @@ public final class ClusterNode {
             loop,
             services.log(),
             router::requireCurrent);
-    role = new MemberRole(view, member, readIndex, heartbeats);
+    role = new MemberRole(view, member, readIndex, heartbeats, new LinkUptime(loop));
     trimmer = new SlotTrimmer(member, editor, migrations, keys, keyspace, loop);
     importer =
         new SlotImporter(
@@ -451,11 +498,12 @@ public final class ClusterNode {
     leaderWatch =
         new LeaderWatch(
             self,
-            member::leader,
-            router::lacksMajority,
+            () -> progress.isFrozen() ? null : member.leader(),
+            () -> router.lacksMajority() || progress.isFrozen(),
             router::unknownLeader,
             services.bus()::locate);
-    sentinel = new Sentinel(leaderWatch, member, heartbeats, rpc, engine.users(), config);
+    sentinel =
+        new Sentinel(leaderWatch, member, heartbeats, failover, rpc, loop, engine.users(), config);
 
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));
     saveMetadata = loop.coalescing(metadataFile::save);
@@ -500,6 +548,18 @@ public final class ClusterNode {
     services.log().start(node.member);
     node.loop.every(TICK_MILLIS, node::tick);
     return node;
+  }
+
+  /** Puts the event loops of the engine's dispatchers under the rule of progress. */
+  public void watch(Engine engine, List<Executor> eventLoops) {
+    for (int i = 0; i < eventLoops.size(); i++) {
+      EventLoopState state = engine.dispatchers().get(i).state();
+      progress.watch(eventLoops.get(i), () -> state.stats().totalCalls());
+    }
+  }
+
+  public Reachability reachability() {
+    return reachability;
   }
 
   public ConfigCommands configCommands() {
@@ -700,6 +760,11 @@ public final class ClusterNode {
     return failover.takeOver();
   }
 
+  /** Makes this replica the master, also if the present one does not cooperate. */
+  public CompletableFuture<Void> forceFailover() {
+    return failover.force(/* asksFirst= */ true);
+  }
+
   /** Removes a member for a client, which gets its reply even if this node must hand over. */
   public CompletableFuture<Void> forget(String name, Session client) {
     return formerLeader.spareDuring(client, () -> membership.forget(name));
@@ -878,6 +943,7 @@ public final class ClusterNode {
     if (isCaughtUp()) {
       checkBus.run();
     }
+    role.tick();
     writeRefusal.goodMembers(role.goodReplicas());
     reportLeader();
     keys.tick();

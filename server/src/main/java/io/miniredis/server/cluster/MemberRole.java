@@ -9,11 +9,18 @@ import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
+import io.miniredis.server.replication.LinkUptime;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a group as Redis's clients and tools see it: a master, or a replica. Thread-safe. */
-record MemberRole(ClusterView view, GroupMember member, ReadIndex readIndex, Heartbeats heartbeats)
+record MemberRole(
+    ClusterView view,
+    GroupMember member,
+    ReadIndex readIndex,
+    Heartbeats heartbeats,
+    LinkUptime uptime)
     implements ReplicationRole {
 
   /** See {@link ClusterNode#isCaughtUp}. */
@@ -41,6 +48,22 @@ record MemberRole(ClusterView view, GroupMember member, ReadIndex readIndex, Hea
     }
     Announcement address = announced(leader);
     return new Master(address.host(), address.port(), isCaughtUp());
+  }
+
+  void tick() {
+    if (member.serving() != null) {
+      uptime.promoted();
+    } else if (isCaughtUp()) {
+      uptime.up();
+    } else {
+      uptime.down();
+    }
+  }
+
+  @Override
+  public Link linkStatus() {
+    long silent = TimeUnit.MILLISECONDS.toSeconds(readIndex.lagMillis());
+    return uptime.describe(silent, member.isRestoring(), 1, Math.max(1, uptime.connections()));
   }
 
   @Override

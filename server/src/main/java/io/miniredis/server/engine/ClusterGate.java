@@ -62,7 +62,7 @@ public final class ClusterGate {
   private boolean reachesOthers; // uses channels, or changes the cluster
   private @Nullable CommandSpec changesConfig;
   private boolean queues; // does not run before EXEC
-  private boolean fetches; // may block on keys
+  private boolean fetches; // may block on keys, to take something from them
   private boolean asking;
   private @Nullable CommandSpec unavailable; // needs a later feature version
   private boolean waits;
@@ -137,7 +137,7 @@ public final class ClusterGate {
     checked = false;
     asking |= served;
     barrier = null;
-    String refusal = served ? route() : admit(session);
+    String refusal = served ? routeServed() : admit(session);
     while (ClusterRouting.WAIT.equals(refusal) && !served) {
       waits = true;
       if (holds(session)) {
@@ -154,6 +154,12 @@ public final class ClusterGate {
     }
     scriptSlot = slot;
     return refuse(session, refusal);
+  }
+
+  /** A replica wakes its readers only with committed writes, so an election does not matter. */
+  private @Nullable String routeServed() {
+    String refusal = route();
+    return access == Access.STALE_READ && ClusterRouting.WAIT.equals(refusal) ? null : refusal;
   }
 
   /** Whether blocked clients must stay blocked, although their keys have changed. */
@@ -187,11 +193,16 @@ public final class ClusterGate {
    * barrier, which closes the connection.
    */
   void ended(Session session, @Nullable CommitBarrier barrier) {
+    served(session, barrier);
+    endAsking(session);
+  }
+
+  /** The same for a blocked command, which may have begun while this node was a replica. */
+  void served(Session session, @Nullable CommitBarrier barrier) {
     CommitBarrier earlier = session.cluster().barrier();
     if (barrier != null && (earlier == null || earlier.isSealed())) {
       session.cluster().barrier(barrier);
     }
-    endAsking(session);
   }
 
   private static void endAsking(Session session) {
@@ -246,7 +257,8 @@ public final class ClusterGate {
   }
 
   /**
-   * Redirects the blocked clients whose slots this node no longer serves. All shards are locked.
+   * Redirects the blocked clients whose slots this node no longer serves, and fails the readers on
+   * a replica that serves no reads any more. All shards are locked.
    *
    * @param waiting gives the error for a slot whose next node is unknown, or null to wait on
    */
@@ -255,10 +267,13 @@ public final class ClusterGate {
       if (session.waiter() instanceof BlockedClient blocked) {
         CommandSpec spec = blocked.command.spec();
         blocked.command.show(queued);
-        examine(session, spec, queued, true);
+        examine(session, spec, queued, spec.is(CommandFlag.WRITE));
         asking = true;
-        String refusal = slot < 0 ? null : route();
-        refusal = ClusterRouting.WAIT.equals(refusal) ? waiting.apply(slot) : refusal;
+        boolean mayStay = access == Access.STALE_READ && session.cluster().barrier() == null;
+        String refusal = slot >= 0 || mayStay ? route() : null;
+        if (ClusterRouting.WAIT.equals(refusal)) {
+          refusal = mayStay ? null : waiting.apply(slot);
+        }
         if (refusal != null) {
           blockedClients.fail(blocked, refusal);
         }
@@ -348,15 +363,13 @@ public final class ClusterGate {
     } else {
       addKeys(spec, args);
     }
-    fetches = usesData && mayBlock(spec, args);
+    fetches = writes && mayBlock(spec, args);
     if (onlyChannels) {
       access = Access.CHANNEL;
     } else if (writes) {
       access = Access.WRITE;
     } else {
-      // replicas serve no blocked clients
-      access =
-          (!hasSlots || session.cluster().readOnly()) && !fetches ? Access.STALE_READ : Access.READ;
+      access = !hasSlots || session.cluster().readOnly() ? Access.STALE_READ : Access.READ;
     }
   }
 

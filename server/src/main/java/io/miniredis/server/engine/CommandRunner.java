@@ -156,7 +156,9 @@ public final class CommandRunner {
       refuse(row, reply, refusal);
       gate.refused(call.session(), row.spec());
     }
-    if (!call.block().isServed() && outcome != Outcome.HELD) {
+    if (call.block().isServed()) {
+      gate.served(call.session(), barrier);
+    } else if (outcome != Outcome.HELD) {
       gate.ended(call.session(), barrier);
     }
     return outcome;

@@ -1,6 +1,7 @@
 package io.miniredis.server.replication;
 
 import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.server.engine.keyspace.ReplicationRole;
 import java.util.concurrent.TimeUnit;
 
 /** How long a replica has been with and without a master, across changes of it. Thread-safe. */
@@ -9,14 +10,19 @@ public final class LinkUptime {
   private boolean isUp;
   private boolean wasLost; // and has not been up since
   private boolean wasPromoted; // since it was last up
+  private long connections;
   private long changedNanos;
   private long earlierDownNanos;
 
-  LinkUptime(Ticker ticker) {
+  public LinkUptime(Ticker ticker) {
     this.ticker = ticker;
   }
 
-  synchronized void up() {
+  public synchronized void up() {
+    if (isUp) {
+      return;
+    }
+    connections++;
     earlierDownNanos = totalDownNanos();
     changedNanos = ticker.nanos();
     isUp = true;
@@ -24,7 +30,7 @@ public final class LinkUptime {
     wasPromoted = false;
   }
 
-  synchronized void down() {
+  public synchronized void down() {
     if (isUp) {
       changedNanos = ticker.nanos();
       isUp = false;
@@ -32,8 +38,26 @@ public final class LinkUptime {
     }
   }
 
-  synchronized void promoted() {
+  public synchronized void promoted() {
     wasPromoted = true;
+  }
+
+  /** How often the link has come up. */
+  public synchronized long connections() {
+    return connections;
+  }
+
+  /** The link with these times. */
+  public ReplicationRole.Link describe(
+      long silentSeconds, boolean isSynchronizing, long currentAttempts, long totalAttempts) {
+    return new ReplicationRole.Link(
+        silentSeconds,
+        isSynchronizing,
+        currentAttempts,
+        totalAttempts,
+        upSeconds(),
+        downSeconds(),
+        totalDownSeconds());
   }
 
   /** The seconds since the link came up; 0 if it is down. */

@@ -203,6 +203,19 @@ public final class Replication implements ReplicationRole {
   }
 
   @Override
+  public @Nullable Link linkStatus() {
+    MasterLink own = link();
+    return own == null
+        ? null
+        : own.uptime()
+            .describe(
+                own.silentSeconds(),
+                own.isSynchronizing(),
+                own.currentAttempts(),
+                own.totalAttempts());
+  }
+
+  @Override
   public List<Replica> replicas() {
     return feeds.describe();
   }

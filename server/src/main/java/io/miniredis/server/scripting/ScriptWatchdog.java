@@ -1,5 +1,7 @@
 package io.miniredis.server.scripting;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.lua.LuaState;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -81,6 +83,12 @@ final class ScriptWatchdog implements LuaState.Watch {
     }
     if (busy.isKillRequested()) {
       throw killed();
+    }
+    if (busy.mustAbort()) {
+      LOG.warn(
+          "Aborted the script {}. None of its writes takes effect", requireNonNull(program).name);
+      throw new LuaState.Stopped(
+          "ERR Script aborted, since it has exceeded cluster-progress-timeout.");
     }
     return STEPS;
   }

@@ -304,6 +304,16 @@ public final class TcpBus implements ClusterBus {
     return response.handle((status, error) -> error == null);
   }
 
+  @Override
+  public CompletableFuture<Boolean> probeClientPort(NodeAddress member) {
+    return locate(member)
+        .thenCompose(
+            address ->
+                ClientPortProbe.run(
+                    loop, new InetSocketAddress(address, member.port()), config.sourceAddress()))
+        .exceptionally(failure -> false);
+  }
+
   /** Sends a request at most once. The bus thread completes the response, unless it has ended. */
   public void send(
       NodeAddress node,

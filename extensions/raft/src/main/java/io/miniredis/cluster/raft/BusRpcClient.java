@@ -46,6 +46,10 @@ final class BusRpcClient implements RpcClient {
     if (request instanceof ReadIndexRequest) {
       throw new RemotingException("this node is not the leader");
     }
+    if ((request instanceof AppendEntriesRequest || request instanceof InstallSnapshotRequest)
+        && member.hasResigned()) {
+      throw new RemotingException("this node has resigned");
+    }
     if (request instanceof RequestVoteRequest vote && !member.maySupport(vote)) {
       throw new RemotingException("this node has not caught up");
     }

@@ -5,7 +5,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -17,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member that may not lead ({@code cluster-replica-no-failover}) out of office.
+ * Keeps a member that may not lead out of office: one with {@code cluster-replica-no-failover},
+ * with an alarm, or whose engine does not respond.
  *
  * <p>It asks for no votes, and refuses a handover. That alone could block the group: the member
  * must not vote for a candidate that lacks its entries, and only a leader can send them. So after
@@ -53,6 +57,24 @@ final class Candidacy {
     LaggingCandidate last = lagging;
     long patience = MILLISECONDS.toNanos(2L * node.getOptions().getElectionTimeoutMs());
     return mayLead() || (last != null && System.nanoTime() - last.seenNanos < patience);
+  }
+
+  /** Asks for votes at once, if the term is still this one. It waits for the disk. */
+  void campaign(long term) {
+    if (mayLead()) {
+      String self = node.getServerId().toString();
+      node.handleTimeoutNowRequest(
+          TimeoutNowRequest.newBuilder()
+              .setGroupId(node.getGroupId())
+              .setServerId(self)
+              .setPeerId(self)
+              .setTerm(term)
+              .build(),
+          new RpcRequestClosure(null) {
+            @Override
+            public void sendResponse(Message toItself) {}
+          });
+    }
   }
 
   /** Notes a request for this member's vote. */

@@ -3,37 +3,60 @@ package io.miniredis.cluster.raft;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.miniredis.cluster.bus.BusService;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Starts an election before the timeout when the leader's process has ended: its connection closes,
- * and a new one fails. Followers take turns, so that they do not split the vote. A false alarm
- * costs an election and no data.
+ * and a new one fails.
+ *
+ * <p>That is only a suspicion, since the fault may be this follower's. So it asks for pre-votes,
+ * which a member grants only if it has lost the leader too. SOFAJRaft's own pre-vote waits for the
+ * election timeout on both sides. Followers take turns, so that they do not split the vote.
  */
 final class FastFailover {
   private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
   private static final int TURN_MILLIS = 150;
   private static final int PROBE_MILLIS = 300;
+  private static final int RETRY_MILLIS = 20;
+
+  /** The last messages of a leader may arrive after the news of its end. */
+  private static final int LATE_MILLIS = 100;
+
+  private record Suspicion(PeerId leader, long term, long sinceNanos) {}
 
   private final NodeImpl node;
   private final MemberOptions options;
-  private final RaftRequestHandler requests;
+  private final Candidacy candidacy;
+  private final Supplier<LogId> lastStored;
   private final Executor workers;
-  private final AtomicLong suspectedTerm = new AtomicLong();
+  private final AtomicReference<@Nullable Suspicion> suspicion = new AtomicReference<>();
+  private volatile long grantedNanos = System.nanoTime() - MILLISECONDS.toNanos(TURN_MILLIS);
 
   FastFailover(
-      NodeImpl node, MemberOptions options, RaftRequestHandler requests, Executor workers) {
+      NodeImpl node,
+      MemberOptions options,
+      Candidacy candidacy,
+      Supplier<LogId> lastStored,
+      Executor workers) {
     this.node = node;
     this.options = options;
-    this.requests = requests;
+    this.candidacy = candidacy;
+    this.lastStored = lastStored;
     this.workers = workers;
   }
 
@@ -46,38 +69,119 @@ final class FastFailover {
           .orTimeout(PROBE_MILLIS, MILLISECONDS)
           .whenCompleteAsync(
               (status, error) -> {
-                if (error != null && suspectedTerm.getAndSet(term) != term) {
-                  LOG.info("Lost the connection to the leader {}", other.endpoint());
-                  awaitTurn(leader, term);
+                if (error != null) {
+                  suspect(new Suspicion(leader, term, System.nanoTime()));
                 }
               },
               workers);
     }
   }
 
-  private void awaitTurn(PeerId leader, long term) {
-    List<PeerId> followers = node.getCurrentConf().listPeers();
-    followers.remove(leader);
-    long turn = followers.indexOf(node.getServerId());
-    if (turn >= 0) {
-      CompletableFuture.delayedExecutor(turn * TURN_MILLIS, MILLISECONDS, workers)
-          .execute(() -> campaign(term));
+  private void suspect(Suspicion next) {
+    Suspicion last = suspicion.get();
+    if ((last == null || last.term < next.term) && suspicion.compareAndSet(last, next)) {
+      LOG.info(
+          "Lost the connection to the leader {}",
+          Peers.address(next.leader.getEndpoint()).endpoint());
+      long turn = followers(next).indexOf(node.getServerId());
+      if (turn >= 0) {
+        askLater(next, turn * TURN_MILLIS);
+      }
     }
   }
 
-  private void campaign(long termOfLeader) {
-    long term = options.file.getTerm();
-    boolean refusedAllCandidates =
-        node.getLeaderId() == null && options.file.getVotedFor().isEmpty();
-    if (term == termOfLeader || refusedAllCandidates) {
-      String self = node.getServerId().toString();
-      requests.handle(
-          TimeoutNowRequest.newBuilder()
-              .setGroupId(node.getGroupId())
-              .setServerId(self)
-              .setPeerId(self)
-              .setTerm(term)
-              .build());
+  private List<PeerId> followers(Suspicion of) {
+    List<PeerId> followers = node.getCurrentConf().listPeers();
+    followers.remove(of.leader);
+    return followers;
+  }
+
+  /** Ends a suspicion. */
+  void heardLeader() {
+    Suspicion current = suspicion.get();
+    if (current != null && millisSince(current.sinceNanos) > LATE_MILLIS) {
+      suspicion.compareAndSet(current, null);
     }
+  }
+
+  /** Whether this member shares the suspicion of a candidate that has all its entries. */
+  boolean grants(RequestVoteRequest preVote) {
+    Suspicion current = suspicion.get();
+    LogId theirs = new LogId(preVote.getLastLogIndex(), preVote.getLastLogTerm());
+    boolean grants =
+        current != null
+            && holds(current)
+            && preVote.getTerm() == current.term + 1
+            && followers(current).contains(PeerId.parsePeer(preVote.getServerId()))
+            && theirs.compareTo(lastStored.get()) >= 0;
+    if (grants) {
+      grantedNanos = System.nanoTime();
+    }
+    return grants;
+  }
+
+  /** After the election timeout, SOFAJRaft takes over. */
+  private boolean holds(Suspicion one) {
+    return one.equals(suspicion.get())
+        && one.term == options.file.getTerm()
+        && millisSince(one.sinceNanos) < options.getElectionTimeoutMs();
+  }
+
+  private void askLater(Suspicion current, long millis) {
+    CompletableFuture.delayedExecutor(millis, MILLISECONDS, workers).execute(() -> ask(current));
+  }
+
+  /** The others may notice a little later, so a refused pre-vote is repeated. */
+  private void ask(Suspicion current) {
+    if (!holds(current) || !candidacy.mayLead()) {
+      return;
+    }
+    askLater(current, RETRY_MILLIS + millisSince(current.sinceNanos) / 4);
+    if (millisSince(grantedNanos) < TURN_MILLIS) {
+      return;
+    }
+    List<PeerId> voters = followers(current);
+    AtomicInteger missing = new AtomicInteger((voters.size() + 1) / 2);
+    voters.remove(node.getServerId());
+    for (PeerId voter : voters) {
+      preVote(voter, current.term + 1)
+          .thenAcceptAsync(
+              isGranted -> {
+                if (isGranted && missing.decrementAndGet() == 0 && holds(current)) {
+                  candidacy.campaign(current.term);
+                }
+              },
+              workers);
+    }
+  }
+
+  private CompletableFuture<Boolean> preVote(PeerId voter, long term) {
+    LogId last = lastStored.get();
+    RequestVoteRequest request =
+        RequestVoteRequest.newBuilder()
+            .setPreVote(true)
+            .setGroupId(node.getGroupId())
+            .setServerId(node.getServerId().toString())
+            .setPeerId(voter.toString())
+            .setTerm(term)
+            .setLastLogIndex(last.getIndex())
+            .setLastLogTerm(last.getTerm())
+            .build();
+    if (!options.maySupport(request)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    options.bus.send(
+        Peers.address(voter.getEndpoint()),
+        BusService.RAFT,
+        RaftCodec.encode(request),
+        options.getElectionTimeoutMs(),
+        response);
+    return response.thenApply(
+        bytes -> RaftCodec.decode(bytes) instanceof RequestVoteResponse vote && vote.getGranted());
+  }
+
+  private static long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 }

@@ -19,6 +19,7 @@ import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.spi.GroupLog;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /** SOFAJRaft's options for one member, with the storage and transport that replace its own. */
@@ -33,7 +34,11 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final PendingEntries unapplied = new PendingEntries();
   final PendingEntries unstored = new PendingEntries();
   final SnapshotReceivers receivers = new SnapshotReceivers(System::nanoTime);
+  final AtomicInteger installs = new AtomicInteger(); // of snapshots, under way
   volatile BooleanSupplier mayCampaign = () -> true;
+
+  /** The last term in which this member has resigned. See {@link RaftMember#resign}. */
+  volatile long resignedTerm = -1;
 
   MemberOptions(
       TcpBus bus,
@@ -82,6 +87,10 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
    */
   boolean mayWaitForDisk(long term) {
     return term > file.getTerm() || file.isSavingTerm();
+  }
+
+  boolean hasResigned() {
+    return resignedTerm == file.getTerm();
   }
 
   /** Whether a candidate has every entry that this node may have lost with its disk. */

@@ -325,6 +325,34 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   @Override
+  public boolean isLeader() {
+    RaftMember running = member;
+    return running != null && running.isLeader();
+  }
+
+  @Override
+  public boolean isInstallingSnapshot() {
+    RaftMember running = member;
+    return running != null && running.isInstallingSnapshot();
+  }
+
+  @Override
+  public void resign() {
+    RaftMember running = member;
+    if (running != null) {
+      running.resign();
+    }
+  }
+
+  @Override
+  public void campaign() {
+    RaftMember running = member;
+    if (running != null) {
+      running.campaign();
+    }
+  }
+
+  @Override
   public CompletableFuture<Void> changeMembers(List<NodeAddress> members) {
     return onWorker((running, done) -> running.changeMembers(members, done));
   }

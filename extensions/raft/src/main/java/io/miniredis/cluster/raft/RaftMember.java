@@ -48,6 +48,7 @@ final class RaftMember {
   private final NodeImpl node;
   private final Candidacy candidacy;
   private final RaftStateMachine machine;
+  private final FastFailover fastFailover;
   private final ReadIndexRequest readIndex;
   private final AtomicBoolean announcing = new AtomicBoolean();
   private volatile boolean started;
@@ -59,6 +60,7 @@ final class RaftMember {
     this.workers = workers;
     this.node = new NodeImpl(identity.groupId(), Peers.peer(identity.address()));
     this.candidacy = new Candidacy(node, server::mayLead, this::lastStored, workers);
+    this.fastFailover = new FastFailover(node, options, candidacy, this::lastStored, workers);
     options.mayCampaign = candidacy::mayCampaign;
     this.machine =
         new RaftStateMachine(
@@ -82,9 +84,10 @@ final class RaftMember {
     if (lastStored().getIndex() == 0) {
       options.bus.endQuarantine();
     }
-    RaftRequestHandler requests = new RaftRequestHandler(node, options, candidacy, workers);
+    RaftRequestHandler requests =
+        new RaftRequestHandler(node, options, candidacy, fastFailover, workers);
 
-    options.bus.onDisconnect(new FastFailover(node, options, requests, workers)::disconnected);
+    options.bus.onDisconnect(fastFailover::disconnected);
     for (BusService service : List.of(BusService.RAFT, BusService.HEARTBEAT)) {
       options.bus.serve(service, request -> requests.handle(RaftCodec.decode(request)));
     }
@@ -134,7 +137,29 @@ final class RaftMember {
   }
 
   private boolean leads(long term) {
-    return node.isLeader(false) && options.file.getTerm() == term;
+    return node.isLeader(false) && options.file.getTerm() == term && !options.hasResigned();
+  }
+
+  boolean isLeader() {
+    State state = node.getNodeState();
+    return (state == State.STATE_LEADER || state == State.STATE_TRANSFERRING)
+        && !options.hasResigned();
+  }
+
+  /**
+   * Falls silent for the rest of the term. The followers then elect a successor, and SOFAJRaft
+   * steps down for lack of a quorum. Its own transfer would wait for the successor to catch up.
+   */
+  void resign() {
+    options.resignedTerm = options.file.getTerm();
+  }
+
+  void campaign() {
+    workers.execute(() -> candidacy.campaign(options.file.getTerm()));
+  }
+
+  boolean isInstallingSnapshot() {
+    return options.installs.get() > 0;
   }
 
   void propose(long term, byte[] entry, Runnable failed) {

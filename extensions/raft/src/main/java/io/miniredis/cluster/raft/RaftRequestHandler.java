@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.Message;
 import io.miniredis.cluster.bus.ThrottledLog;
@@ -14,14 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes requests to the member: entries at once and in order, all that may wait on a worker. */
 final class RaftRequestHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftRequestHandler.class);
   private static final int MAX_DEFERRED = 16;
 
   private final NodeImpl node;
   private final MemberOptions options;
   private final Candidacy candidacy;
+  private final FastFailover fastFailover;
   private final Executor workers;
   private final ThrottledLog warnings = new ThrottledLog();
   private final AtomicInteger deferred = new AtomicInteger();
@@ -40,10 +45,16 @@ final class RaftRequestHandler {
     }
   }
 
-  RaftRequestHandler(NodeImpl node, MemberOptions options, Candidacy candidacy, Executor workers) {
+  RaftRequestHandler(
+      NodeImpl node,
+      MemberOptions options,
+      Candidacy candidacy,
+      FastFailover fastFailover,
+      Executor workers) {
     this.node = node;
     this.options = options;
     this.candidacy = candidacy;
+    this.fastFailover = fastFailover;
     this.workers = workers;
   }
 
@@ -91,6 +102,7 @@ final class RaftRequestHandler {
   private @Nullable Message dispatch(Message message, Response response) throws IOException {
     if (message instanceof AppendEntriesRequest request) {
       checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
+      fastFailover.heardLeader();
       checkRoom(request);
       return node.handleAppendEntriesRequest(request, response);
     } else if (message instanceof TimeoutNowRequest request) {
@@ -98,9 +110,7 @@ final class RaftRequestHandler {
       if (!candidacy.mayLead()) {
         throw new IOException("this node may not be promoted");
       }
-      if (!request.getServerId().equals(request.getPeerId())) { // not from FastFailover
-        options.lease.inherit(request.getTerm());
-      }
+      options.lease.inherit(request.getTerm());
       return node.handleTimeoutNowRequest(request, response);
     } else if (message instanceof RequestVoteRequest request) {
       return vote(request);
@@ -131,9 +141,24 @@ final class RaftRequestHandler {
       throw new IOException("the candidate lacks entries that this node may have acknowledged");
     }
     candidacy.heard(request);
-    return request.getPreVote()
-        ? node.handlePreVoteRequest(request)
-        : node.handleRequestVoteRequest(request);
+    boolean leads = node.isLeader(false) && !options.hasResigned();
+    if (!request.getPreVote()) {
+      if (leads && request.getTerm() > options.file.getTerm()) {
+        LOG.warn(
+            "Stepping down, since {} has begun an election",
+            Peers.address(request.getServerId()).endpoint());
+      }
+      return node.handleRequestVoteRequest(request);
+    }
+    // A leader never agrees. SOFAJRaft's would, if its slowest follower had been silent for a
+    // while.
+    if (leads || fastFailover.grants(request)) {
+      return RequestVoteResponse.newBuilder()
+          .setTerm(options.file.getTerm())
+          .setGranted(!leads)
+          .build();
+    }
+    return node.handlePreVoteRequest(request);
   }
 
   private @Nullable Message install(InstallSnapshotRequest request, Response response)
@@ -142,6 +167,8 @@ final class RaftRequestHandler {
     if (node.getLastAppliedLogIndex() < node.getLastCommittedIndex()) {
       throw new IOException("the state machine may still need its old snapshot");
     }
+    options.installs.incrementAndGet();
+    response.bytes.whenComplete((bytes, error) -> options.installs.decrementAndGet());
     return node.handleInstallSnapshot(request, response);
   }
 

@@ -245,7 +245,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 
   @Override
   public void onLeaderStop(Status status) {
-    if (status.getRaftError() == RaftError.ERAFTTIMEDOUT) {
+    if (status.getRaftError() == RaftError.ERAFTTIMEDOUT && !options.hasResigned()) {
       LOG.warn(
           "Lost quorum: a majority of the members is unreachable, stepping down as the leader");
     }

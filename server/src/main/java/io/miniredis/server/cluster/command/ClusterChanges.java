@@ -169,7 +169,7 @@ final class ClusterChanges {
       ClusterCommands.change("CLUSTER FAILOVER", -2, "[FORCE | TAKEOVER]")
           .docs("3.0.0", "O(1)", "Makes a replica the master.");
 
-  /** FORCE and TAKEOVER also need the master: without one, only a majority can elect the next. */
+  /** FORCE does without the master. So does TAKEOVER, which needs a majority just the same. */
   static void failover(Call call, ClusterNode node) {
     if (call.argc() > 3) {
       throw ContainerErrors.arguments(call);
@@ -177,7 +177,7 @@ final class ClusterChanges {
     if (call.argc() == 3 && !call.argIs(2, "FORCE") && !call.argIs(2, "TAKEOVER")) {
       throw CommandError.SYNTAX;
     }
-    change(call, node, node::failover);
+    change(call, node, call.argc() == 3 ? node::forceFailover : node::failover);
   }
 
   static final CommandSpec CLUSTER_VERIFY =

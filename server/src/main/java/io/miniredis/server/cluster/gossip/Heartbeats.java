@@ -20,6 +20,7 @@ import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,6 +98,7 @@ public final class Heartbeats {
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
   private long removedCaughtUpUntilNanos;
+  private volatile List<NodeAddress> unreachable = List.of();
 
   public Heartbeats(
       ClusterView view,
@@ -195,7 +197,7 @@ public final class Heartbeats {
   /** Whether the last report of a node names this alarm. */
   public boolean hasAlarm(NodeAddress node, Alarm alarm) {
     MemberReport report = report(node);
-    return report != null && report.alarms().contains(alarm.toString());
+    return report != null && report.has(alarm);
   }
 
   /** Whether a node may become the master automatically, which is assumed until it has answered. */
@@ -233,7 +235,27 @@ public final class Heartbeats {
         clocks.isConfirmed(),
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
-        filesId.get());
+        filesId.get(),
+        member.isRestoring(),
+        unreachable);
+  }
+
+  /** Sets {@link MemberReport#unreachable} of this node. */
+  public void reportUnreachable(List<NodeAddress> members) {
+    unreachable = members;
+  }
+
+  /** The reports of the other members of this group that have answered their last heartbeat. */
+  public Map<NodeAddress, MemberReport> memberReports() {
+    Map<NodeAddress, MemberReport> reports = new LinkedHashMap<>();
+    for (NodeAddress each : member.members()) {
+      Peer peer = peers.get(each);
+      Contact contact = peer == null ? null : peer.contact;
+      if (contact != null && contact.link.connected && contact.report != null) {
+        reports.put(each, contact.report);
+      }
+    }
+    return reports;
   }
 
   /** Merges metadata that came with another response. */

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.DiskSpace;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.List;
  * @param caughtUpMillis how much longer it counts as caught up with its group; 0 if it does not
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  * @param filesId changes with the users and settings in its files
+ * @param isRestoring whether it receives or loads a snapshot
+ * @param unreachable the members whose port for clients has failed its last probe
  */
 public record MemberReport(
     String release,
@@ -32,10 +35,16 @@ public record MemberReport(
     boolean clockConfirmed,
     long caughtUpMillis,
     List<String> alarms,
-    FilesId filesId) {
+    FilesId filesId,
+    boolean isRestoring,
+    List<NodeAddress> unreachable) {
   /** Whether it has no alarm that makes it unfit to serve. */
   public boolean isFit() {
     return alarms.stream().allMatch(Alarm::allowsServingByName);
+  }
+
+  public boolean has(Alarm alarm) {
+    return alarms.contains(alarm.toString());
   }
 
   void write(WireWriter out) {
@@ -47,7 +56,9 @@ public record MemberReport(
         .flag(clockConfirmed)
         .number(caughtUpMillis)
         .list(alarms, out::text)
-        .value(filesId::write);
+        .value(filesId::write)
+        .flag(isRestoring)
+        .list(unreachable, out::text);
   }
 
   static MemberReport read(WireReader in) {
@@ -61,6 +72,8 @@ public record MemberReport(
         in.flag(),
         in.number(),
         in.list(in::text),
-        FilesId.read(in));
+        FilesId.read(in),
+        in.flag(),
+        in.list(in::address));
   }
 }

@@ -17,6 +17,10 @@ public enum Alarm {
   DISK_STALLED,
   /** The member's disk has no room for more data. */
   DISK_FULL,
+  /** The member has had work, and has made no progress for {@code cluster-progress-timeout}. */
+  STALLED,
+  /** A majority cannot connect to the member's port for clients. */
+  UNREACHABLE,
   /** CLUSTER FORGET has removed the node, or its shard. */
   REMOVED;
 
@@ -33,7 +37,10 @@ public enum Alarm {
 
   /** Whether the member's data is still right, so that it may lead if no other member can. */
   public boolean keepsDataIntact() {
-    return this == CLOCK_SKEW || this == DISK_STALLED || this == DISK_FULL || this == REMOVED;
+    return switch (this) {
+      case CLOCK_SKEW, DISK_STALLED, DISK_FULL, STALLED, UNREACHABLE, REMOVED -> true;
+      case INCOMPATIBLE_VERSION, INSUFFICIENT_MEMORY, DIVERGED -> false;
+    };
   }
 
   /** The name in replies, logs and metrics, such as {@code clock-skew}. */

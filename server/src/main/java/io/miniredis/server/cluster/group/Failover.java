@@ -1,33 +1,61 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the leadership of a group to another member, without an error for clients. For the control
- * loop.
+ * Passes the leadership of a group to another member: by a handover, without an error for clients,
+ * or by an election if the leader does not cooperate. For the control loop.
  */
 public final class Failover {
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
+  /** How long a forced failover waits for a handover, and for each election. */
+  public static final long PATIENCE_MILLIS = 2500;
+
+  private static final int ELECTIONS = 3;
+  private static final CommandError NO_MAJORITY =
+      CommandError.of(
+          "CLUSTERDOWN There is no master; electing one needs a majority of the members");
+
   private final NodeAddress self;
   private final GroupMember member;
+  private final GroupLog log;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
+  private final IntSupplier connectedMembers;
   private final BusyScript busy;
   private final AtomicInteger takeovers = new AtomicInteger();
 
-  public Failover(NodeAddress self, GroupMember member, ClusterRpc rpc, BusyScript busy) {
+  /**
+   * @param connectedMembers the number of other members that answer
+   */
+  public Failover(
+      NodeAddress self,
+      GroupMember member,
+      GroupLog log,
+      ClusterRpc rpc,
+      ControlLoop loop,
+      BusyScript busy,
+      IntSupplier connectedMembers) {
     this.self = self;
     this.member = member;
+    this.log = log;
     this.rpc = rpc;
+    this.loop = loop;
+    this.connectedMembers = connectedMembers;
     this.busy = busy;
     rpc.handleAsync(ClusterRpc.Request.FAILOVER, (in, out) -> member.handOver(in.address()));
   }
@@ -35,20 +63,68 @@ public final class Failover {
   /** Makes this replica the master. */
   public CompletableFuture<Void> takeOver() {
     NodeAddress leader = member.leader();
-    if (self.equals(leader)) {
-      throw CommandError.of("ERR You should send CLUSTER FAILOVER to a replica");
-    }
     if (leader == null) {
-      throw CommandError.of(
-          "CLUSTERDOWN There is no master; electing one needs a majority of the members");
+      throw NO_MAJORITY;
+    }
+    return promote(() -> ask(leader));
+  }
+
+  /** Whether the log has elections, which {@link #force} needs. An embedded group has none. */
+  public boolean canForce() {
+    return log.isOnDisk();
+  }
+
+  /**
+   * Makes this replica the master, by an election if necessary.
+   *
+   * @param asksFirst whether the leader gets the chance to hand over
+   */
+  public CompletableFuture<Void> force(boolean asksFirst) {
+    if (!canForce()) {
+      return takeOver();
+    }
+    if (member.leader() == null
+        && 2 * (connectedMembers.getAsInt() + 1) <= member.members().size()) {
+      throw NO_MAJORITY;
+    }
+    return promote(() -> campaign(asksFirst, ELECTIONS));
+  }
+
+  /** A candidate that lacks entries loses, but deposes the leader. The next one then hands over. */
+  private CompletableFuture<Void> campaign(boolean asksFirst, int attempts) {
+    if (attempts == 0 || log.isLeader()) {
+      return Futures.done();
+    }
+    NodeAddress leader = member.status().otherLeader();
+    CompletableFuture<?> handover = asksFirst && leader != null ? ask(leader) : Futures.done();
+    return loop.when(handover::isDone, PATIENCE_MILLIS)
+        .thenCompose(
+            isDone -> {
+              if (!log.isLeader()) {
+                LOG.info("Forcing an election, as the operator has asked");
+                log.campaign();
+              }
+              return loop.when(log::isLeader, PATIENCE_MILLIS);
+            })
+        .thenCompose(isElected -> campaign(/* asksFirst= */ true, attempts - 1));
+  }
+
+  private CompletableFuture<?> ask(NodeAddress leader) {
+    return rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self));
+  }
+
+  private CompletableFuture<Void> promote(Supplier<CompletableFuture<?>> election) {
+    if (self.equals(member.leader())) {
+      throw CommandError.of("ERR You should send CLUSTER FAILOVER to a replica");
     }
     String alarm = member.alarms().describe();
     if (alarm != null) {
       throw CommandError.of("ERR This member cannot become the master because of the " + alarm);
     }
     takeovers.incrementAndGet();
-    return rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self))
-        .thenCompose(handedOver -> member.whenServing())
+    return election
+        .get()
+        .thenCompose(held -> member.whenServing())
         .thenAccept(
             serves -> {
               if (!serves) {
@@ -58,7 +134,7 @@ public final class Failover {
         .whenComplete((done, failure) -> takeovers.decrementAndGet());
   }
 
-  /** Whether {@link #takeOver} is running. For any thread. */
+  /** Whether {@link #takeOver} or {@link #force} is running. For any thread. */
   public boolean isTakingOver() {
     return takeovers.get() > 0;
   }

@@ -265,6 +265,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return data.isLoading();
   }
 
+  /** As {@link #isLoading}, or it receives a snapshot. It may store no entries meanwhile. */
+  public boolean isRestoring() {
+    return isLoading() || log.isInstallingSnapshot();
+  }
+
   /**
    * Makes this member run a task and rebuild its memory, before it replays the next entry. It does
    * not block.
@@ -539,7 +544,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (entry.kind() == Kind.DATASET && log.isOnDisk()) {
       data.apply(entry); // the import of a new group, before which no member serves reads
     } else { // nobody may see a part of an entry that does not fit
-      shards.exclusively(() -> withinHeap(() -> applyLocked(entry, committed)));
+      data.changeAndServe(() -> withinHeap(() -> applyLocked(entry, committed)));
     }
   }
 
@@ -592,6 +597,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
           shards.exclusively(this::stepDown);
           load(() -> data.snapshot(snapshot));
           clear(Alarm.INSUFFICIENT_MEMORY);
+          data.changeAndServe(() -> {});
         });
     applied();
   }
@@ -667,7 +673,31 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return current instanceof Leading && !(current instanceof Starting);
   }
 
+  /** Fails the waiting replies without a lock. That also aborts a script, which holds them all. */
+  private void endLeadership() {
+    Leadership own = leadership();
+    if (own != null) {
+      own.end();
+    }
+  }
+
+  /** Gives up the leadership at once, whatever the engine does. Uncommitted changes are lost. */
+  public void resign() {
+    log.resign();
+    Leadership own = leadership();
+    if (own != null) {
+      own.fail();
+    }
+  }
+
+  /** Whether its leadership has ended, and a command keeps the role from changing. */
+  public boolean isDeposed() {
+    Leadership own = serving();
+    return own != null && own.hasEnded();
+  }
+
   private void changeRole(GroupRole next) {
+    endLeadership();
     shards.exclusively(
         () -> {
           stepDown();
@@ -838,10 +868,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Fails the waiting replies. It takes no lock, since a command may be stuck. */
   public void close() {
-    Leadership own = leadership();
-    if (own != null) {
-      own.end();
-    }
+    endLeadership();
     discardSnapshot();
     if (transfer != null) {
       transfer.close();

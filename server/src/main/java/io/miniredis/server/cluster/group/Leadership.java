@@ -68,6 +68,7 @@ public final class Leadership implements CommitBarrier {
   private int length;
   private boolean flushScheduled;
   private int readsInFlight;
+  private long completedRounds;
 
   // sequence numbers
   private long created = -1;
@@ -332,6 +333,7 @@ public final class Leadership implements CommitBarrier {
         && !rounds.element().unconfirmed
         && rounds.element().sequence <= committed) {
       Round round = rounds.remove();
+      completedRounds++;
       if (round.proposedNanos != 0) {
         commitTimes.record(ticker.nanos() - round.proposedNanos);
       }
@@ -341,6 +343,15 @@ public final class Leadership implements CommitBarrier {
     if (!flushScheduled && !open.waiters.isEmpty()) {
       flush();
     }
+  }
+
+  /** Whether a round waits for its commit or its confirmation. */
+  public synchronized boolean hasWork() {
+    return !rounds.isEmpty();
+  }
+
+  public synchronized long completedRounds() {
+    return completedRounds;
   }
 
   /** The bytes of changes that are in the leader's memory, and not committed yet. */

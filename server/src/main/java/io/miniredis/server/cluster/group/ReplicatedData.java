@@ -89,6 +89,11 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.load(rdb);
   }
 
+  /** See {@link ReplicatedKeyspace#changeAndServe}. */
+  void changeAndServe(Shards.Work<IOException> change) throws IOException {
+    keyspace.changeAndServe(change);
+  }
+
   /** Applies an entry; false if it does not count. The end of a dataset is a load. */
   boolean apply(ReplicationEntry entry) throws IOException {
     if (!advance(entry)) {

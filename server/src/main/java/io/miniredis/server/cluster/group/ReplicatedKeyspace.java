@@ -77,6 +77,11 @@ public final class ReplicatedKeyspace {
     engine.shards().exclusively(step);
   }
 
+  /** Runs a change with all shards locked, and then serves the readers that are blocked on it. */
+  void changeAndServe(Shards.Work<IOException> change) throws IOException {
+    replay.runAndServe(change);
+  }
+
   /** Checks all keys of a cluster's node by {@link SlotLinks}. */
   public void requireLinksWithinSlots() {
     KeyReader reader = engine.newKeyReader();

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.health;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -66,8 +67,12 @@ public final class AlarmHandover {
     }
   }
 
+  /** A handover needs the engine and a commit. Without them, the {@link ProgressWatchdog} acts. */
   private boolean isDue() {
-    return member.serving() != null && !isWelcome() && !busy.isRunning();
+    return member.serving() != null
+        && !isWelcome()
+        && !busy.isRunning()
+        && !member.alarms().isActive(Alarm.STALLED);
   }
 
   private boolean isWelcome() {

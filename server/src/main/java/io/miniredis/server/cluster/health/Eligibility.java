@@ -17,6 +17,7 @@ public final class Eligibility {
   private final Heartbeats heartbeats;
   private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
+  private final ProgressWatchdog progress;
   private final Failover failover;
   private final GroupBootstrap bootstrap;
   private final FeatureNegotiation features;
@@ -27,6 +28,7 @@ public final class Eligibility {
       Heartbeats heartbeats,
       StartupCheck startupCheck,
       AlarmHandover alarmHandover,
+      ProgressWatchdog progress,
       Failover failover,
       GroupBootstrap bootstrap,
       FeatureNegotiation features) {
@@ -35,6 +37,7 @@ public final class Eligibility {
     this.heartbeats = heartbeats;
     this.startupCheck = startupCheck;
     this.alarmHandover = alarmHandover;
+    this.progress = progress;
     this.failover = failover;
     this.bootstrap = bootstrap;
     this.features = features;
@@ -46,7 +49,7 @@ public final class Eligibility {
    * the group. So does one that has the data to import.
    */
   public boolean mayLead() {
-    if (!alarmsAllowLeading()) {
+    if (!alarmsAllowLeading() || !progress.mayLead()) {
       return false;
     }
     if (heartbeats.isPromotable(view.self()) || failover.isTakingOver() || hasDataToImport()) {

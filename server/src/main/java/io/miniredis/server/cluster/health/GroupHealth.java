@@ -30,6 +30,8 @@ public final class GroupHealth {
   private final Heartbeats heartbeats;
   private final GroupLog log;
   private final DiskAlarm diskAlarm;
+  private final ProgressWatchdog progress;
+  private final Reachability reachability;
   private @Nullable String threadName; // the control loop's own, while it has another
 
   public GroupHealth(
@@ -38,6 +40,8 @@ public final class GroupHealth {
       ReadIndex readIndex,
       Heartbeats heartbeats,
       GroupLog log,
+      ProgressWatchdog progress,
+      Reachability reachability,
       Config config,
       Ticker ticker) {
     this.self = self;
@@ -45,12 +49,16 @@ public final class GroupHealth {
     this.readIndex = readIndex;
     this.heartbeats = heartbeats;
     this.log = log;
+    this.progress = progress;
+    this.reachability = reachability;
     diskAlarm = new DiskAlarm(log, member, config, ticker);
   }
 
   /** For the control loop. */
   public void tick() {
     diskAlarm.tick();
+    progress.tick();
+    reachability.tick();
     Thread thread = Thread.currentThread();
     if (threadName == null && !member.alarms().allowServing()) {
       threadName = thread.getName();
@@ -67,6 +75,12 @@ public final class GroupHealth {
     member.alarms().active().forEach((alarm, reason) -> alarms.put(alarm.toString(), reason));
     alarms.keySet().removeIf(Alarm::allowsServingByName);
     return alarms;
+  }
+
+  /** Why clients get nothing done here, although no alarm may say so yet; or null. */
+  public @Nullable String unreadiness() {
+    String stall = progress.unreadiness();
+    return stall != null ? stall : reachability.unreadiness();
   }
 
   /** The followers that have answered their last heartbeat. There are none without a leader. */
@@ -87,6 +101,9 @@ public final class GroupHealth {
     fields.put("cluster_members_healthy", healthy);
     fields.put("cluster_failure_tolerance", Math.max(0, healthy - (members.size() / 2 + 1)));
     fields.put("cluster_lag_ms", readIndex.lagMillis());
+    fields.put("cluster_stalled_ms", progress.stalledMillis());
+    fields.put("cluster_resignations", progress.resignations());
+    reachability.addStatistics(fields);
     fields.put("cluster_disk_stalls", diskAlarm.stalls());
     fields.put("cluster_snapshot_threshold_bytes", member.snapshotThreshold());
   }
@@ -120,6 +137,13 @@ public final class GroupHealth {
    */
   private boolean isHealthy(NodeAddress node) {
     MemberReport report = heartbeats.report(node);
+    if (member.serving() != null && progress.unreadiness() != null) {
+      // nobody keeps up with a leader that has stalled
+      return !node.equals(self)
+          && heartbeats.link(node).connected()
+          && report != null
+          && report.isFit();
+    }
     return member.leader() != null
         && heartbeats.link(node).connected()
         && report != null

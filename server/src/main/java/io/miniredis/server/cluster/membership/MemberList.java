@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.health.ProgressWatchdog;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -37,6 +38,7 @@ public final class MemberList {
   private static final String DISPUTED = "disputed";
   private static final String CATCHING_UP = "catching-up";
   private static final String NO_LEADER = "no-leader";
+  private static final String NO_PROGRESS = "no-progress";
   private static final String DOWN = "down";
   private static final String UNKNOWN = "unknown";
   private static final String NOT_ADDED = "not-added";
@@ -110,6 +112,7 @@ public final class MemberList {
   private final ControlLoop loop;
   private final ClusterBus bus;
   private final BooleanSupplier isCaughtUp;
+  private final ProgressWatchdog progress;
   private final Clock clock;
 
   public MemberList(
@@ -121,6 +124,7 @@ public final class MemberList {
       ControlLoop loop,
       ClusterBus bus,
       BooleanSupplier isCaughtUp,
+      ProgressWatchdog progress,
       Clock clock) {
     this.view = view;
     this.exclusion = exclusion;
@@ -130,6 +134,7 @@ public final class MemberList {
     this.loop = loop;
     this.bus = bus;
     this.isCaughtUp = isCaughtUp;
+    this.progress = progress;
     this.clock = clock;
     rpc.handle(ClusterRpc.Request.MEMBER_STATUS, (in, out) -> writeOwnStatus(out));
   }
@@ -242,12 +247,15 @@ public final class MemberList {
 
   private void writeOwnStatus(WireWriter out) {
     MemberReport own = heartbeats.ownReport();
-    boolean hasLeader = member.leader() != null && exclusion.reason() == null;
+    boolean hasLeader =
+        member.leader() != null && exclusion.reason() == null && !progress.isFrozen();
     String state;
     if (!own.alarms().isEmpty()) {
       state = String.join(",", own.alarms());
     } else if (exclusion.reason() != null) {
       state = NOT_ADDED;
+    } else if (progress.unreadiness() != null) {
+      state = NO_PROGRESS;
     } else if (!hasLeader) {
       state = NO_LEADER;
     } else if (!isCaughtUp.getAsBoolean()) {

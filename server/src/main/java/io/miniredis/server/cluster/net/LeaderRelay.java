@@ -69,6 +69,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private final RelayBuffers buffers;
   private final Queue<Object> early = new ArrayDeque<>(); // epoll reads all when the peer closes
   private Runnable onEnd = () -> {};
+  private Consumer<NodeAddress> onFailure = leader -> {};
   private @Nullable Supplier<Runnable> admission; // until the client has authenticated
   private @Nullable LoginDetector login; // null with TLS
   private Runnable stopListening = () -> {};
@@ -104,6 +105,11 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   /** Sets the action that frees the client's slot, when it is closed or served here. */
   void onEnd(Runnable action) {
     onEnd = action;
+  }
+
+  /** Sets the listener for a leader that could not be reached. */
+  void onFailure(Consumer<NodeAddress> listener) {
+    onFailure = listener;
   }
 
   /** Sets the admission of a client with a guard, which returns the action for {@link #onEnd}. */
@@ -186,6 +192,9 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
     if (state == State.WAITING || state == State.CONNECTING) {
       state = State.ENDED;
       NodeAddress leader = watch.leader();
+      if (leader != null) {
+        onFailure.accept(leader);
+      }
       refuse.accept(
           leader == null
               ? "-" + watch.refusal()

@@ -143,6 +143,7 @@ public final class ReplicationGroupPorts {
               config.sourceAddress(),
               serveHere,
               line -> refuse(channel, joined, line));
+      relay.onFailure(joined.reachability()::relayFailed);
       if (usesTls || engine.users().needPassword()) {
         PreAuthGuard.install(channel, engine.preAuthBudget()).ticket().add(RELAY_BYTES / 2);
         relay.admitLater(usesTls, () -> admitRelayed(channel, usesTls));

@@ -45,6 +45,7 @@ public final class ClusterRpc {
     REFUSE_BOOTSTRAP,
     FAILOVER,
     RESIGN,
+    TAKE_OVER,
     MEMBER_STATUS,
     CHANGE_MEMBER,
     EXPORT_BEGIN,

@@ -2,11 +2,16 @@ package io.miniredis.server.cluster.sentinel;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -20,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +50,9 @@ public final class Sentinel {
   private final LeaderWatch watch;
   private final GroupMember member;
   private final Heartbeats heartbeats;
+  private final Failover failover;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final Config config;
   private final Set<SentinelSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong lastClientId = new AtomicLong();
@@ -59,23 +67,45 @@ public final class Sentinel {
       LeaderWatch watch,
       GroupMember member,
       Heartbeats heartbeats,
+      Failover failover,
       ClusterRpc rpc,
+      ControlLoop loop,
       Users users,
       Config config) {
     this.watch = watch;
     this.member = member;
     this.heartbeats = heartbeats;
+    this.failover = failover;
     this.rpc = rpc;
+    this.loop = loop;
     this.config = config;
     rpc.handleAsync(
         ClusterRpc.Request.RESIGN,
         (in, out) -> {
-          User anonymous = users.defaultUser(); // the leader decides, since its users are current
-          if (!in.flag() && !(anonymous.needsNoPassword() && anonymous.isUnlimited())) {
-            throw NOT_PERMITTED;
-          }
-          return member.handOver(heartbeats.mostCurrentReplica().orElseThrow(() -> NO_SUCCESSOR));
+          requirePermission(in.flag(), users);
+          return member.handOver(successor());
         });
+    rpc.handleAsync(
+        ClusterRpc.Request.TAKE_OVER,
+        (in, out) -> {
+          requirePermission(in.flag(), users);
+          return failover.force(/* asksFirst= */ false);
+        });
+  }
+
+  /** The leader decides, since its users are current; or else its most current replica. */
+  private void requirePermission(boolean authenticated, Users users) {
+    User anonymous = users.defaultUser();
+    if (!authenticated && !(anonymous.needsNoPassword() && anonymous.isUnlimited())) {
+      throw NOT_PERMITTED;
+    }
+    if (!authenticated && member.status().isStarting()) {
+      throw NO_SUCCESSOR; // it may know only the users of its own files
+    }
+  }
+
+  private NodeAddress successor() {
+    return heartbeats.mostCurrentReplica().orElseThrow(() -> NO_SUCCESSOR);
   }
 
   /** Begins the session of a client. The connection's thread uses it, and ends it. */
@@ -164,12 +194,37 @@ public final class Sentinel {
   }
 
   /**
-   * Makes the leader hand over to its most current replica.
+   * Makes the leader hand over to its most current replica. If the leader does not answer in time,
+   * that replica forces an election.
    *
    * @param authenticated whether the client has proved {@code sentinel-password}
    */
   CompletableFuture<?> failover(Node leader, boolean authenticated) {
-    return rpc.send(leader.address, ClusterRpc.Request.RESIGN, out -> out.flag(authenticated));
+    Consumer<WireWriter> proof = out -> out.flag(authenticated);
+    CompletableFuture<WireReader> handover =
+        rpc.send(leader.address, ClusterRpc.Request.RESIGN, proof);
+    if (!failover.canForce()) {
+      return handover;
+    }
+    CompletableFuture<Boolean> answered =
+        handover.handle(
+            (in, failure) -> failure == null || Futures.causeOf(failure) instanceof CommandError);
+    Futures.afterEnd(answered, loop::wake);
+    return loop.submit(
+        () ->
+            loop.when(answered::isDone, Failover.PATIENCE_MILLIS)
+                .thenCompose(
+                    isDone ->
+                        answered.getNow(false)
+                            ? Futures.withoutResult(handover)
+                            : replace(leader.address, proof)));
+  }
+
+  private CompletableFuture<Void> replace(NodeAddress leader, Consumer<WireWriter> proof) {
+    NodeAddress current = member.leader();
+    return current != null && !current.equals(leader)
+        ? Futures.done()
+        : Futures.withoutResult(rpc.call(successor(), ClusterRpc.Request.TAKE_OVER, proof));
   }
 
   /**

@@ -57,6 +57,11 @@ public interface ClusterBus extends AutoCloseable {
     return CompletableFuture.completedFuture(false);
   }
 
+  /** Finds out whether a member accepts new connections on its port for clients. It never fails. */
+  default CompletableFuture<Boolean> probeClientPort(NodeAddress member) {
+    return CompletableFuture.completedFuture(true);
+  }
+
   @Override
   void close();
 }

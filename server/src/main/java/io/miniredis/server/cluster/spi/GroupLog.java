@@ -42,6 +42,27 @@ public interface GroupLog extends AutoCloseable {
   CompletableFuture<Void> transferLeadership(NodeAddress member);
 
   /**
+   * Whether this member leads and has not {@link #resign}ed. Its state machine may not know yet.
+   */
+  default boolean isLeader() {
+    return false;
+  }
+
+  /**
+   * Gives up the leadership, so that the others elect a successor. It needs neither the state
+   * machine, nor the disk, nor another member. For a log that {@link #isOnDisk}.
+   */
+  default void resign() {}
+
+  /** Begins an election although there may be a leader. For a log that {@link #isOnDisk}. */
+  default void campaign() {}
+
+  /** Whether this member is receiving or loading its leader's snapshot. */
+  default boolean isInstallingSnapshot() {
+    return false;
+  }
+
+  /**
    * Notes that {@link StateMachine#mayLead} may have changed, for a log without an election timer.
    */
   default void candidacyChanged() {}

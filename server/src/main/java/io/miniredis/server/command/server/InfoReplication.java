@@ -4,12 +4,12 @@ import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
-import io.miniredis.server.replication.LinkUptime;
 import io.miniredis.server.replication.MasterLink;
 import io.miniredis.server.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** INFO replication and INFO cluster: the role of the server. */
 final class InfoReplication {
@@ -26,11 +26,9 @@ final class InfoReplication {
       text.put("master_host", master.host())
           .put("master_port", master.port())
           .put("master_link_status", master.connected() ? "up" : "down");
-      MasterLink link = replication.link();
-      if (link == null) {
-        text.put("slave_repl_offset", offset).put("slave_read_only", 1);
-      } else {
-        writeLink(text, config, link, offset);
+      ReplicationRole.Link status = role.linkStatus();
+      if (status != null) {
+        writeLink(text, config, master.connected(), status, replication.link(), offset);
       }
     }
     int good = cluster.hasLog() ? role.replicas().size() : replication.feeds().goodReplicas();
@@ -103,13 +101,23 @@ final class InfoReplication {
         .put("master_sync_in_progress", link.isSynchronizing() ? 1 : 0);
   }
 
-  private static void writeLink(InfoText text, Config config, MasterLink link, long offset) {
-    writeLinkActivity(text, link)
-        .put("slave_read_repl_offset", offset + link.unappliedBytes())
+  /**
+   * @param link null on a member of a group
+   */
+  private static void writeLink(
+      InfoText text,
+      Config config,
+      boolean isUp,
+      ReplicationRole.Link status,
+      @Nullable MasterLink link,
+      long offset) {
+    text.put("master_last_io_seconds_ago", isUp ? status.silent() : -1)
+        .put("master_sync_in_progress", status.isSynchronizing() ? 1 : 0)
+        .put("slave_read_repl_offset", offset + (link == null ? 0 : link.unappliedBytes()))
         .put("slave_repl_offset", offset)
-        .put("master_current_sync_attempts", link.currentAttempts())
-        .put("master_total_sync_attempts", link.totalAttempts());
-    if (link.isSynchronizing()) {
+        .put("master_current_sync_attempts", status.currentAttempts())
+        .put("master_total_sync_attempts", status.totalAttempts());
+    if (link != null && link.isSynchronizing()) {
       long size = link.snapshotSize();
       long received = link.snapshotReceived();
       text.put("master_sync_total_bytes", size)
@@ -118,15 +126,14 @@ final class InfoReplication {
           .put("master_sync_perc", size > 0 ? PERCENT * received / size : 0, 2)
           .put("master_sync_last_io_seconds_ago", link.silentSeconds());
     }
-    LinkUptime uptime = link.uptime();
-    if (link.isUp()) {
-      text.put("master_link_up_since_seconds", uptime.upSeconds());
+    if (isUp) {
+      text.put("master_link_up_since_seconds", status.up());
     } else {
-      text.put("master_link_down_since_seconds", uptime.downSeconds());
+      text.put("master_link_down_since_seconds", status.down());
     }
-    text.put("total_disconnect_time_sec", uptime.totalDownSeconds());
+    text.put("total_disconnect_time_sec", status.totalDown());
     text.put("slave_priority", config.integer(Settings.REPLICA_PRIORITY))
-        .put("slave_read_only", config.isOn(Settings.REPLICA_READ_ONLY) ? 1 : 0)
+        .put("slave_read_only", link == null || config.isOn(Settings.REPLICA_READ_ONLY) ? 1 : 0)
         .put("replica_announced", config.isOn(Settings.REPLICA_ANNOUNCED) ? 1 : 0);
   }
 }

@@ -196,6 +196,10 @@ interface ClusterSettings {
   Setting<Integer> CLUSTER_DISK_TIMEOUT =
       CLUSTER.integer("cluster-disk-timeout", 5000, 100, 3_600_000).with(EFFECTIVE);
 
+  /** Milliseconds without progress after which a leader steps down, and a script is aborted. */
+  Setting<Integer> CLUSTER_PROGRESS_TIMEOUT =
+      CLUSTER.integer("cluster-progress-timeout", 10_000, 1000, 86_400_000).with(EFFECTIVE);
+
   /** Answer reads under a short lease, without asking a majority each time. */
   Setting<Boolean> CLUSTER_LEASE_READS = CLUSTER.bool("cluster-lease-reads", false).with(EFFECTIVE);
 

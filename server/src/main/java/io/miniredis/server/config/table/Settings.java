@@ -58,6 +58,7 @@ public final class Settings
           SANITIZE_DUMP_PAYLOAD,
           CLUSTER_MAX_FEATURE_VERSION,
           CLUSTER_DIGEST_INTERVAL,
+          CLUSTER_PROGRESS_TIMEOUT,
           CLUSTER_REQUIRE_FULL_COVERAGE);
 
   private Settings() {}

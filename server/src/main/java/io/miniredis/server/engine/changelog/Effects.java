@@ -46,7 +46,7 @@ public final class Effects {
   private int start;
   private int count;
   private boolean open;
-  private boolean tooLarge;
+  private boolean incomplete;
   private final LongConsumer onResize;
   private @Nullable Effects messages; // made for the first message of this unit
 
@@ -132,7 +132,7 @@ public final class Effects {
   /** Ends a command. */
   public void end() {
     open = false;
-    if (tooLarge) {
+    if (incomplete) {
       return;
     }
     int arguments = start + MAX_HEADER;
@@ -147,7 +147,7 @@ public final class Effects {
   /** Adds a command as its client sent it. */
   public void repeat(int database, Arguments command) {
     begin(database, "");
-    if (!tooLarge) {
+    if (!incomplete) {
       length = start + MAX_HEADER; // the arguments name it
       count = 0;
     }
@@ -160,7 +160,7 @@ public final class Effects {
   /** Marks the unit as incomplete: the data has changed in a way that no effect describes. */
   public void abandon() {
     commands++;
-    tooLarge = true;
+    incomplete = true;
   }
 
   /** The commands that publish messages. Only replicas get them, after the writes of this unit. */
@@ -180,9 +180,14 @@ public final class Effects {
     return commands == 0;
   }
 
+  /** Keeps the effects so far, if there are any, from all followers: they are half of a script. */
+  public void markIncomplete() {
+    incomplete |= !isEmpty();
+  }
+
   /** Whether it has all effects of the work. */
   public boolean isWhole() {
-    return !open && !tooLarge;
+    return !open && !incomplete;
   }
 
   /** The database that the first command works on. */
@@ -237,7 +242,7 @@ public final class Effects {
   public void clear() {
     length = FRONT;
     open = false;
-    tooLarge = false;
+    incomplete = false;
     commands = 0;
     firstDatabase = NONE;
     database = NONE;
@@ -289,10 +294,10 @@ public final class Effects {
   /** Makes room, for EXEC too; false if there is none, now or before. */
   private boolean hasRoom(long more) {
     long needed = length + more + EXEC.length;
-    if (needed > bytes.length && !tooLarge) {
+    if (needed > bytes.length && !incomplete) {
       grow(needed);
     }
-    return !tooLarge;
+    return !incomplete;
   }
 
   private void grow(long needed) {
@@ -300,10 +305,10 @@ public final class Effects {
       if (needed <= MAX_BYTES) {
         replace(Arrays.copyOf(bytes, capacityFor(needed)));
       } else {
-        tooLarge = true;
+        incomplete = true;
       }
     } catch (OutOfMemoryError e) {
-      tooLarge = true;
+      incomplete = true;
     }
   }
 }

@@ -2,9 +2,12 @@ package io.miniredis.server.engine.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The state of one client of a cluster node. For its own event loop. */
+/**
+ * The state of one client of a cluster node. For its own event loop; whoever serves a blocked
+ * client may set the barrier.
+ */
 public final class ClientClusterState {
-  private @Nullable CommitBarrier barrier;
+  private volatile @Nullable CommitBarrier barrier;
 
   private long readRound;
   private long readRoundBytes; // of the input that had arrived when the round began

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ public final class BusyScript {
   private final Queue<Runnable> afterwards = new ConcurrentLinkedQueue<>();
   private final AtomicInteger script = new AtomicInteger(); // set lazily: it is for every script
   private Kind kind = Kind.SCRIPT; // published by the script's mark
+  private long begun; // likewise
+  private volatile BooleanSupplier mustAbort = () -> false;
   private volatile @Nullable Running function;
   volatile boolean on;
   private volatile boolean ending; // the server shuts down
@@ -94,6 +97,11 @@ public final class BusyScript {
     return script.get() != NOTHING;
   }
 
+  /** A number that identifies the running script; 0 if none runs. */
+  public long current() {
+    return isRunning() ? begun : 0;
+  }
+
   /** Whether a script runs that has called a command that writes. */
   public boolean hasWritten() {
     return script.get() == WROTE;
@@ -102,6 +110,7 @@ public final class BusyScript {
   /** Notes the start of a script; its thread has all shards locked. */
   public void begin(Kind kind) {
     this.kind = kind;
+    begun++;
     script.lazySet(RUNNING);
   }
 
@@ -142,6 +151,19 @@ public final class BusyScript {
   /** Whether the running script was killed. */
   public boolean isKillRequested() {
     return ending || script.get() == TO_END;
+  }
+
+  /**
+   * Sets the condition on which a script ends even if it has written. The script's own thread asks
+   * now and then, with all shards locked.
+   */
+  public void abortWhen(BooleanSupplier condition) {
+    mustAbort = condition;
+  }
+
+  /** See {@link #abortWhen}. */
+  public boolean mustAbort() {
+    return mustAbort.getAsBoolean();
   }
 
   /** Kills the running script, unless it has written. */

@@ -36,6 +36,25 @@ public interface ReplicationRole {
     }
   }
 
+  /**
+   * The link of a replica, as INFO reports it. Times are seconds.
+   *
+   * @param silent since the master was last heard
+   * @param up since the link came up, if it is up
+   * @param down since it went down; -1 if it has not been up
+   */
+  record Link(
+      long silent,
+      boolean isSynchronizing,
+      long currentAttempts,
+      long totalAttempts,
+      long up,
+      long down,
+      long totalDown) {}
+
+  /** The link to the {@link #master}; null if there is none. */
+  @Nullable Link linkStatus();
+
   /** The master of this server; null if it is one itself. */
   @Nullable Master master();
 

@@ -1,0 +1,285 @@
+package io.miniredis.server.cluster.health;
+
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.GroupRole;
+import io.miniredis.server.cluster.group.Leadership;
+import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.server.engine.keyspace.BusyScript;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rule of progress: a leader that has work, and completes none of it within {@code
+ * cluster-progress-timeout}, resigns. Raft alone would keep it, since heartbeats need neither the
+ * engine nor the connection that carries entries. This class takes no lock of the data.
+ *
+ * <p>Work is a round that waits for its commit, a script, or a probe in an event loop. Clients that
+ * are blocked or paused are none. A loop that finishes commands makes progress, however late it is.
+ *
+ * <p>A member that has resigned stays out of the next elections. If no other member serves
+ * meanwhile, it leads again, and waits twice as long the next time.
+ *
+ * <p>The control loop calls {@link #tick}; any thread may call the other methods.
+ */
+public final class ProgressWatchdog {
+  private static final Logger LOG = LoggerFactory.getLogger(ProgressWatchdog.class);
+
+  private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** An engine that has not responded for this long makes no candidate. */
+  private static final long UNRESPONSIVE_MILLIS = 1000;
+
+  /** Less than the time after which the followers of a stalled leader count as behind. */
+  private static final long UNREADY_MILLIS = 2000;
+
+  private static final int ELECTIONS_SKIPPED = 5;
+  private static final int MAX_BACKOFF = 8;
+
+  /** An event loop, which has at most one probe at a time. */
+  private final class ProbedLoop {
+    final Stall stall = new Stall(ticker);
+    final Stall lag = new Stall(ticker);
+    private final Executor executor;
+    private final LongSupplier commands;
+    private volatile boolean isProbed;
+    private long probedNanos = ticker.nanos();
+
+    ProbedLoop(Executor executor, LongSupplier commands) {
+      this.executor = executor;
+      this.commands = commands;
+    }
+
+    void tick() {
+      boolean waits = isProbed;
+      stall.update(waits, waits ? commands.getAsLong() : 0);
+      lag.update(waits, 0);
+      if (!waits && ticker.nanos() - probedNanos >= PROBE_NANOS) {
+        isProbed = true;
+        probedNanos = ticker.nanos();
+        try {
+          executor.execute(() -> isProbed = false);
+        } catch (RejectedExecutionException e) {
+          LOG.trace("An event loop has ended, and so counts as stalled", e);
+        }
+      }
+    }
+  }
+
+  private final GroupMember member;
+  private final GroupLog log;
+  private final Heartbeats heartbeats;
+  private final ReadIndex readIndex;
+  private final BusyScript busy;
+  private final Config config;
+  private final Ticker ticker;
+  private final List<ProbedLoop> loops = new CopyOnWriteArrayList<>();
+  private final Stall script;
+  private final Stall commits;
+  private final Stall unexplainedCommits;
+  private final AtomicLong resignations = new AtomicLong();
+  private volatile long overdueScript;
+  private volatile long engineMillis;
+  private volatile boolean staysOut;
+  private long resignedNanos;
+  private int backoff = 1;
+
+  /** Watches nothing if the group's log is in memory: a test may stop at a breakpoint. */
+  public ProgressWatchdog(
+      GroupMember member,
+      GroupLog log,
+      Heartbeats heartbeats,
+      ReadIndex readIndex,
+      BusyScript busy,
+      ChangeLog changeLog,
+      Config config,
+      Ticker ticker) {
+    this.member = member;
+    this.log = log;
+    this.heartbeats = heartbeats;
+    this.readIndex = readIndex;
+    this.busy = busy;
+    this.config = config;
+    this.ticker = ticker;
+    script = new Stall(ticker);
+    commits = new Stall(ticker);
+    unexplainedCommits = new Stall(ticker);
+    if (log.isOnDisk()) {
+      busy.abortWhen(() -> abortsScript(changeLog));
+    }
+  }
+
+  /**
+   * Adds an event loop.
+   *
+   * @param commands the number of commands that it has finished
+   */
+  public void watch(Executor eventLoop, LongSupplier commands) {
+    loops.add(new ProbedLoop(eventLoop, commands));
+  }
+
+  /**
+   * A follower's script only reads. A leader's may end only once nothing of it can be committed.
+   */
+  private boolean abortsScript(ChangeLog changeLog) {
+    if (member.isDeposed()) {
+      changeLog.unit().markIncomplete();
+      return true;
+    }
+    return member.serving() == null && busy.current() == overdueScript;
+  }
+
+  public void tick() {
+    if (!log.isOnDisk()) {
+      return;
+    }
+    long timeout = config.integer(Settings.CLUSTER_PROGRESS_TIMEOUT);
+    measure(timeout);
+    forgive(timeout);
+    // a sole member is as a single server
+    long stalled =
+        member.members().size() == 1 ? 0 : Math.max(engineMillis, unexplainedCommits.millis());
+    if (stalled >= timeout) {
+      member.raise(
+          Alarm.STALLED,
+          cause() + " within cluster-progress-timeout (" + timeout + " ms). " + advice());
+    } else if (!staysOut) {
+      member.clear(Alarm.STALLED);
+    }
+    if (log.isLeader() && stalled >= timeout * backoff) {
+      staysOut = true;
+      resignedNanos = ticker.nanos();
+      backoff = Math.min(MAX_BACKOFF, 2 * backoff);
+      resignations.incrementAndGet();
+      LOG.warn("Giving up the leadership, since {} for {} ms", cause(), stalled);
+      member.resign();
+    } else if (stalled > 0 && isElectedInVain()) {
+      LOG.warn("Giving up the leadership: this member was elected, but cannot begin to serve");
+      member.resign();
+    }
+  }
+
+  private void measure(long timeout) {
+    long running = busy.current();
+    script.update(running != 0, running);
+    overdueScript = script.millis() >= timeout ? running : -1;
+    long longest = script.millis();
+    for (ProbedLoop loop : loops) {
+      loop.tick();
+      longest = Math.max(longest, loop.stall.millis());
+    }
+    engineMillis = longest;
+
+    GroupRole role = member.status().role();
+    Leadership own = role instanceof GroupRole.Leading leading ? leading.leadership() : null;
+    boolean hasWork =
+        own == null
+            ? !(role instanceof GroupRole.Elected elected && elected.isPostponed())
+            : own.hasEnded() || own.hasWork();
+    long progress = member.offset() + (own == null ? 0 : own.completedRounds());
+    commits.update(hasWork && log.isLeader() && !member.isLoading(), progress);
+    unexplainedCommits.update(commits.millis() > 0 && !isMajorityHindered(), progress);
+  }
+
+  /** Whether the members say why no majority stores entries. Another leader would wait as well. */
+  private boolean isMajorityHindered() {
+    Collection<MemberReport> others = heartbeats.memberReports().values();
+    long hindered =
+        others.stream()
+                .filter(
+                    other -> other.isRestoring() || other.has(Alarm.STALLED) || hasDiskAlarm(other))
+                .count()
+            + (hasDiskAlarm(heartbeats.ownReport()) ? 1 : 0);
+    return hindered > 0 && 2 * (others.size() + 1 - hindered) <= member.members().size();
+  }
+
+  private static boolean hasDiskAlarm(MemberReport report) {
+    return report.has(Alarm.DISK_FULL) || report.has(Alarm.DISK_STALLED);
+  }
+
+  /** Ends the consequences of the last resignation, when they have served their purpose. */
+  private void forgive(long timeout) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - resignedNanos);
+    boolean hasSuccessor = member.status().otherLeader() != null && readIndex.isCaughtUp();
+    if (hasSuccessor
+        || millis > (long) ELECTIONS_SKIPPED * config.integer(Settings.CLUSTER_ELECTION_TIMEOUT)) {
+      staysOut = false;
+    }
+    if (hasSuccessor || millis > 2 * MAX_BACKOFF * timeout) {
+      backoff = 1;
+    }
+  }
+
+  /** A member that may not lead is elected if it alone holds entries. It has sent them by now. */
+  private boolean isElectedInVain() {
+    GroupRole role = member.status().role();
+    boolean hasBegun =
+        role instanceof GroupRole.Leading leading
+            && !(role instanceof GroupRole.Starting)
+            && !leading.leadership().hasEnded();
+    return !hasBegun && !mayLead() && unexplainedCommits.millis() >= UNRESPONSIVE_MILLIS;
+  }
+
+  private String cause() {
+    if (responds()) {
+      return "nothing has been committed";
+    }
+    return script.millis() > 0 ? "a script has not ended" : "an event loop has not responded";
+  }
+
+  private String advice() {
+    return responds()
+        ? "Check the network of this member, such as its MTU and its firewall"
+        : "Look for the command in SLOWLOG and in the log. Restart this member if the alarm stays";
+  }
+
+  private boolean responds() {
+    return engineMillis < UNRESPONSIVE_MILLIS;
+  }
+
+  /** Whether this member may be elected. */
+  boolean mayLead() {
+    return !staysOut && responds();
+  }
+
+  /** Whether an event loop keeps a new connection waiting, even if it makes progress. */
+  boolean isLagging() {
+    return loops.stream().anyMatch(loop -> loop.lag.millis() >= UNRESPONSIVE_MILLIS);
+  }
+
+  /** Whether the role may be out of date, since it changes only between commands. */
+  public boolean isFrozen() {
+    return !responds() && (member.isDeposed() || member.alarms().isActive(Alarm.STALLED));
+  }
+
+  /** How long work has been waiting here without any progress. */
+  long stalledMillis() {
+    return Math.max(engineMillis, commits.millis());
+  }
+
+  /** Why clients should not come, even before the timeout; null if this member makes progress. */
+  public @Nullable String unreadiness() {
+    long millis = stalledMillis();
+    return millis < UNREADY_MILLIS ? null : cause() + " for " + millis + " ms";
+  }
+
+  long resignations() {
+    return resignations.get();
+  }
+}
