@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -58,6 +59,10 @@ public final class SimulatedTransport {
     context = new EventLoopContext(engine.dispatchers().getFirst(), loop, () -> {});
     engine.pubsub().mailbox(0).bind(loop);
     CronDriver.start(engine, loop, () -> {});
+  }
+
+  public Executor eventLoop() {
+    return loop;
   }
 
   /** Accepts a connection. */

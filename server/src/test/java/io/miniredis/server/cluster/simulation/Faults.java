@@ -1,12 +1,16 @@
 package io.miniredis.server.cluster.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Injects faults, each of which ends after a random time. They may overlap. */
 final class Faults {
@@ -15,6 +19,10 @@ final class Faults {
     CRASH_ALL,
     WIPE,
     PAUSE,
+    FROZEN_LOOPS,
+    WRONG_MTU,
+    BLOCKED_PORT,
+    FLAPPING_LINK,
     ISOLATE,
     LOST_QUORUM,
     ISOLATE_SHARD,
@@ -46,6 +54,8 @@ final class Faults {
 
   Faults(Simulation simulation) {
     this.simulation = simulation;
+    simulation.expectError("Alarm stalled");
+    simulation.expectError("Alarm unreachable");
   }
 
   /** Injects a fault at a node, or around it, for a random time. */
@@ -105,6 +115,10 @@ final class Faults {
         suspect(node.group);
         yield node::resume;
       }
+      case FROZEN_LOOPS -> node.freeze();
+      case WRONG_MTU -> add(network.wrongMtu, node);
+      case BLOCKED_PORT -> add(network.blockedPorts, node);
+      case FLAPPING_LINK -> flap(node);
       case ISOLATE -> isolate(node);
       case LOST_QUORUM -> cutOffFromGroup(node);
       case ISOLATE_SHARD ->
@@ -141,6 +155,27 @@ final class Faults {
         yield () -> {};
       }
     };
+  }
+
+  private static Runnable add(List<NodeAddress> faulty, SimulatedNode node) {
+    faulty.add(node.address);
+    return () -> faulty.remove(node.address);
+  }
+
+  /** Cuts a node off again and again, for about an election timeout. */
+  private Runnable flap(SimulatedNode node) {
+    AtomicReference<@Nullable Runnable> heal = new AtomicReference<>(() -> {});
+    flap(node, heal);
+    return () -> requireNonNull(heal.getAndSet(null)).run();
+  }
+
+  private void flap(SimulatedNode node, AtomicReference<@Nullable Runnable> heal) {
+    if (heal.get() != null) {
+      Runnable end = simulation.isolate(node);
+      heal.set(end);
+      simulation.after(simulation.random.nextInt(2000), end);
+      simulation.after(2500, () -> flap(node, heal));
+    }
   }
 
   private Runnable crash(List<SimulatedNode> nodes) {
@@ -214,7 +249,7 @@ final class Faults {
   private void forceElection(SimulatedGroup group) {
     SimulatedNode candidate = simulation.anyOf(simulation.followers(group));
     if (candidate.isRunning()) {
-      candidate.server().log().forceElection();
+      candidate.server().log().campaign();
     }
   }
 

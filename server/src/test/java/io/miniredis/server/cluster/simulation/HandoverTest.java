@@ -97,7 +97,7 @@ class HandoverTest {
           List<SimulatedNode> others =
               simulation.members().stream().filter(node -> !node.equals(leader)).toList();
           others.forEach(node -> node.server().log().applier.hold(true));
-          leader.server().log().forceElection();
+          leader.server().log().campaign();
           simulation.runUntil("it leads", leader::leads);
           simulation.runFor(3500);
           simulation.expectError("Alarm removed");

@@ -111,6 +111,7 @@ final class RandomRun {
       "cluster-digest-interval " + (5 + random.nextInt(20)),
       "cluster-node-timeout " + (random.nextBoolean() ? 15_000 : 3000),
       "cluster-disk-timeout 1000",
+      "cluster-progress-timeout " + Progress.TIMEOUT_MILLIS,
       seed % 3 == 0 ? FlowWorkload.LITTLE_MEMORY : "maxmemory 0",
       "latency-tracking no", // its histograms would be a third of all allocation
       "rdbcompression " + (random.nextInt(4) == 0 ? "yes" : "no")

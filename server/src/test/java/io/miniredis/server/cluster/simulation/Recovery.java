@@ -64,6 +64,7 @@ final class Recovery {
     replaceUnfitLeader(simulation.anyOf(simulation.groups));
     SimulatedGroup group = simulation.anyOf(simulation.groups);
     restoreRedundancy(group);
+    requireProgress(group);
     config.replacePassword();
     config.restartAfterRevocation(simulation.anyOf(simulation.followers(group)));
     awaitHealthy();
@@ -241,6 +242,18 @@ final class Recovery {
     simulation.runFor(10);
     faults.end();
     simulation.runFor(kind == Kind.ISOLATE ? SETTLE_MILLIS : 0);
+    awaitHealthy();
+  }
+
+  private void requireProgress(SimulatedGroup group) {
+    Progress progress = new Progress(simulation, group, faults);
+    if (simulation.oneIn(2)) {
+      progress.requireReplacementOfLeader(simulation.anyOf(Progress.OF_LEADER));
+    } else {
+      progress.requireIndifferenceToFollower(
+          simulation.anyOf(Progress.OF_FOLLOWER), Progress.TIMEOUT_MILLIS + 1000);
+      simulation.runFor(SETTLE_MILLIS);
+    }
     awaitHealthy();
   }
 

@@ -84,7 +84,7 @@ class ReplicaReadTest {
           var minority = List.of(leader.address, follower.address);
           simulation.runFor(200);
           simulation.network.partition(minority, simulation.allBut(minority));
-          successor.server().log().forceElection();
+          successor.server().log().campaign();
           simulation.runUntil("the majority has a leader", successor::leads);
           assertThat(successor.call("SET k new")).isEqualTo(OK);
           assertThat(leader.leads()).isTrue();
@@ -177,6 +177,63 @@ class ReplicaReadTest {
           simulation.runUntil("the reply", () -> !revocation.isEmpty());
 
           assertThat(revocation).containsExactly("+OK");
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "XREAD BLOCK 0 STREAMS s $; XADD s 1-1 f v; [[s [[1-1 [f v]]]]]",
+        "XREAD BLOCK 1500 STREAMS s $; PING; nil",
+        "Q.RESULT jobs job; Q.DONE jobs job RESULT paid; paid",
+        "Q.JOIN jobs; Q.DONE jobs job; +OK"
+      })
+  void aReplicaWakesItsBlockedReaders(String read, String write, String reply) {
+    Scenario.play(
+        simulation -> {
+          simulation
+              .leader()
+              .call("Q.CREATE jobs RESULTS 60000", "Q.PUT jobs x ID job", "Q.GET jobs");
+          List<String> replies = simulation.follower().connect().begin(read);
+          simulation.runFor(1000);
+          assertThat(replies).isEmpty();
+
+          simulation.leader().call(write);
+          simulation.runFor(1000);
+          assertThat(replies).containsExactly(reply);
+        });
+  }
+
+  @Test
+  void aReaderThatIsBlockedDuringAPromotionSeesOnlyCommittedWrites() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode promoted = simulation.follower();
+          List<String> early = promoted.connect().begin("XREAD BLOCK 0 STREAMS kept $");
+          List<String> late = promoted.connect().begin("XREAD BLOCK 0 STREAMS lost $");
+          simulation.runFor(200);
+          promoted.call("CLUSTER FAILOVER", "XADD kept 1-1 f v");
+          simulation.runFor(200);
+          simulation.isolate(promoted);
+          promoted.connect().begin("XADD lost 1-1 f v");
+          simulation.runFor(3000);
+
+          assertThat(early).containsExactly("[[kept [[1-1 [f v]]]]]");
+          assertThat(late).containsExactly(SimulatedClient.CLOSED);
+        });
+  }
+
+  @Test
+  void aReplicaThatIsCutOffEndsTheWaitOfItsReaders() {
+    Scenario.play(
+        simulation -> {
+          List<String> replies = simulation.follower().connect().begin("XREAD BLOCK 0 STREAMS s $");
+          simulation.runFor(200);
+          simulation.isolate(simulation.follower());
+          simulation.runFor(8000);
+
+          assertThat(replies).singleElement().asString().startsWith("-MASTERDOWN");
         });
   }
 }

@@ -108,7 +108,7 @@ class RevocationTest {
           SimulatedNode successor = simulation.follower();
           simulation.runFor(200);
           Runnable heal = simulation.isolate(deposed);
-          successor.server().log().forceElection();
+          successor.server().log().campaign();
           simulation.runUntil("the successor serves", successor::leads);
           successor.connect().begin(ADD);
           simulation.runUntil(

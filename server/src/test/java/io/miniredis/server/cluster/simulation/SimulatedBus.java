@@ -51,6 +51,12 @@ final class SimulatedBus implements ClusterBus {
     return response;
   }
 
+  @Override
+  public CompletableFuture<Boolean> probeClientPort(NodeAddress member) {
+    return CompletableFuture.completedFuture(
+        simulation.network.talk(self, member) && !simulation.network.blockedPorts.contains(member));
+  }
+
   private void receive(
       SimulatedBus sender,
       byte[] message,

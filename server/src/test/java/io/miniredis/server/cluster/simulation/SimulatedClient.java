@@ -37,7 +37,7 @@ final class SimulatedClient implements SimulatedTransport.Peer {
   SimulatedClient(Simulation simulation, SimulatedNode node) {
     this.simulation = simulation;
     this.node = node;
-    isOpen = node.isRunning();
+    isOpen = node.isRunning() && !simulation.network.blockedPorts.contains(node.address);
     socket = isOpen ? node.server().transport().connect(this) : null;
     if (isOpen) {
       node.clients.add(this);

@@ -89,6 +89,10 @@ final class SimulatedGroup {
     return isBootstrapped;
   }
 
+  long term() {
+    return lastTerm;
+  }
+
   long nextTerm() {
     return ++lastTerm;
   }

@@ -116,6 +116,7 @@ final class SimulatedLog implements GroupLog {
   private long stalledMillis = -1;
   private boolean refusesProposal;
   private long keptFree;
+  private long resignedTerm = -1;
 
   // of a leader
   private final Map<NodeAddress, Progress> followers = new LinkedHashMap<>();
@@ -159,7 +160,7 @@ final class SimulatedLog implements GroupLog {
 
   private void tick() {
     long now = simulation.now();
-    if (!isLeader()) {
+    if (!isInOffice()) {
       if (now >= campaignMillis) {
         loseLeader();
         campaign(/* forced= */ false);
@@ -201,19 +202,31 @@ final class SimulatedLog implements GroupLog {
     refusesProposal = refuses;
   }
 
-  /** Begins an election although the leader may be well, as after a closed connection. */
-  void forceElection() {
-    loop.execute(() -> campaign(/* forced= */ true));
-  }
-
   // ---- elections
 
-  private boolean isLeader() {
+  private boolean isInOffice() {
     return self.equals(leader);
   }
 
   private boolean leads(long term) {
     return isLeader() && successor == null && storage.term == term;
+  }
+
+  @Override
+  public boolean isLeader() {
+    return isInOffice() && resignedTerm != storage.term;
+  }
+
+  @Override
+  public void resign() {
+    simulation.trace.add(self, "resigns");
+    simulation.count("resignations");
+    resignedTerm = storage.term;
+  }
+
+  @Override
+  public void campaign() {
+    loop.execute(() -> campaign(/* forced= */ true));
   }
 
   private void postponeCampaign() {
@@ -224,7 +237,7 @@ final class SimulatedLog implements GroupLog {
     postponeCampaign();
     List<NodeAddress> members = storage.last.members;
     boolean mayCampaign = applier.mayLead() || (laggingCandidate != null && !forced);
-    if (isLeader() || isStalled() || !mayCampaign || !members.contains(self)) {
+    if (isInOffice() || isStalled() || !mayCampaign || !members.contains(self)) {
       return;
     }
     List<SimulatedLog> voters = new ArrayList<>();
@@ -372,6 +385,9 @@ final class SimulatedLog implements GroupLog {
   }
 
   private void replicate() {
+    if (!isLeader()) {
+      return;
+    }
     Append append = new Append(storage.term, storage.last, commitIndex, storage.snapshot);
     long sentRound = round;
     for (NodeAddress node : followers.keySet()) {
@@ -398,7 +414,10 @@ final class SimulatedLog implements GroupLog {
     }
     heardMillis = simulation.now();
     postponeCampaign();
-    if (isStalled()) {
+    boolean isTooLarge =
+        simulation.network.wrongMtu.contains(from)
+            && append.last.bytes - storage.last.bytes > SimulatedNetwork.MTU;
+    if (isStalled() || isTooLarge) {
       return;
     }
     Snapshot snapshot = append.snapshot;

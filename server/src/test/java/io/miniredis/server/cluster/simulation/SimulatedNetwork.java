@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The links between nodes. Each message has a delay of its own, so messages overtake each other.
  */
 final class SimulatedNetwork {
+  static final int MTU = 1400;
+
   private record Cut(List<NodeAddress> from, List<NodeAddress> to) {}
 
   private record Delay(NodeAddress node, boolean isInbound, int maxMillis) {}
@@ -23,6 +26,12 @@ final class SimulatedNetwork {
 
   /** The nodes whose processes are paused. Their messages wait. */
   final Set<NodeAddress> paused = new HashSet<>();
+
+  /** The nodes whose port for clients takes no new connections, once for each fault. */
+  final List<NodeAddress> blockedPorts = new ArrayList<>();
+
+  /** The nodes whose packets above {@link #MTU} are dropped, once for each fault. */
+  final List<NodeAddress> wrongMtu = new ArrayList<>();
 
   private final Random random;
   private final List<Cut> cuts = new ArrayList<>();
@@ -38,7 +47,12 @@ final class SimulatedNetwork {
   Runnable cut(List<NodeAddress> from, List<NodeAddress> to) {
     Cut cut = new Cut(from, to);
     cuts.add(cut);
-    return () -> cuts.remove(cut);
+    AtomicBoolean isCut = new AtomicBoolean(true);
+    return () -> {
+      if (isCut.getAndSet(false)) {
+        cuts.remove(cut);
+      }
+    };
   }
 
   /** Drops all messages between two sides, until the result runs. */

@@ -139,6 +139,7 @@ final class SimulatedNode {
       ClusterNode cluster =
           MemberMode.join(
               parts, layout, (settings, self, members) -> new ClusterProvider.Services(log, bus));
+      cluster.watch(engine, List.of(transport.eventLoop()));
       server = new Server(host, engine, cluster, log, bus, transport, parts.persistence());
     } catch (IOException e) {
       throw new AssertionError(address + " cannot start", e);
@@ -218,6 +219,16 @@ final class SimulatedNode {
     }
   }
 
+  /**
+   * Holds all that needs the locks of the data, as an endless command does, until the result runs.
+   * Raft, the bus and the control loop go on.
+   */
+  Runnable freeze() {
+    return server == null
+        ? () -> {}
+        : server.host.freeze("event-loop", "applier", "mini-redis-cluster-locks");
+  }
+
   /** Sets the time of day of the machine, as a difference from the true one. */
   void skewClock(long millis) {
     simulation.trace.add(address, "has a clock that is off by", millis);
@@ -257,6 +268,8 @@ final class SimulatedNode {
     String alarm = node.alarms().describe();
     if (alarm != null) {
       return this + " has the " + alarm;
+    } else if (node.health().unreadiness() != null) {
+      return this + ": " + node.health().unreadiness();
     } else if (!node.hasLeader()) {
       return this + " has no leader";
     } else if (!node.isCaughtUp()) {

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,7 @@ public final class SimulatedScheduler implements AutoCloseable {
   /** One process: its scheduler, its clock and its random sources. */
   public final class Host implements Scheduler {
     private final List<SimulatedLoop> held = new ArrayList<>();
+    private final List<String> frozen = new ArrayList<>();
     private final Random hiccups = newRandom();
     private final Environment environment =
         new Environment(new HostClock(), this, newRandom(), newRandom());
@@ -155,14 +157,33 @@ public final class SimulatedScheduler implements AutoCloseable {
     /** Holds the host's tasks until {@link #resume}, as SIGSTOP does. Its time goes on. */
     public void pause() {
       paused = true;
-      runnable.stream().filter(loop -> loop.host == this).forEach(held::add);
-      runnable.removeAll(held);
+      pauseIf(loop -> true);
     }
 
     public void resume() {
       paused = false;
-      runnable.addAll(held);
+      wakeHeld();
+    }
+
+    /** Holds the tasks of the loops with these names, until the result runs. */
+    public Runnable freeze(String... names) {
+      frozen.addAll(List.of(names));
+      pauseIf(loop -> frozen.contains(loop.name));
+      return () -> {
+        List.of(names).forEach(frozen::remove);
+        wakeHeld();
+      };
+    }
+
+    private void pauseIf(Predicate<SimulatedLoop> which) {
+      runnable.stream().filter(loop -> loop.host == this).filter(which).forEach(held::add);
+      runnable.removeAll(held);
+    }
+
+    private void wakeHeld() {
+      List<SimulatedLoop> loops = List.copyOf(held);
       held.clear();
+      loops.forEach(SimulatedLoop::wake);
     }
 
     /** Lets a loop that gets work wait for a CPU, now and then and up to this time; 0 ends that. */
@@ -287,7 +308,7 @@ public final class SimulatedScheduler implements AutoCloseable {
 
     private void wake() {
       if (!closed && !host.crashed) {
-        (host.paused ? host.held : runnable).add(this);
+        (host.paused || host.frozen.contains(name) ? host.held : runnable).add(this);
       }
     }
 
