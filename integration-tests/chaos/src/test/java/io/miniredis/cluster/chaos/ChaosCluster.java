@@ -88,6 +88,8 @@ final class ChaosCluster implements Closeable {
     settings.addAll(List.of("--cluster-enabled", hasSlots ? "yes" : "no"));
     settings.addAll(List.of("--cluster-nodes", nodes));
     settings.addAll(List.of("--leader-port", hasSlots ? "0" : String.valueOf(node.leaderPort)));
+    settings.addAll(List.of("--sentinel-port", hasSlots ? "0" : String.valueOf(node.sentinelPort)));
+    settings.addAll(List.of("--metrics-port", String.valueOf(node.metricsPort)));
     settings.addAll(List.of("--cluster-secret", secret));
     settings.addAll(List.of("--cluster-previous-secret", previousSecret));
     settings.addAll(List.of("--cluster-snapshot-log-size", "16kb"));

@@ -25,12 +25,13 @@ class ChaosTest {
 
   @ParameterizedTest(name = "slots: {0}")
   @CsvSource({
-    "true, PAUSE ROTATE_SECRET EMPTY_DISK",
-    "false, DIVERGE CUT DNS_DOWN HAND_OVER REPLACE_MEMBER"
+    "true, PAUSE LARGE_PACKETS_DROPPED ROTATE_SECRET EMPTY_DISK",
+    "false, DIVERGE FOLLOWER_RESETS ENDLESS_SCRIPT FORCED_FAILOVER CUT DNS_DOWN HAND_OVER REPLACE_MEMBER"
   })
   void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit(boolean hasSlots, String faults)
       throws IOException {
-    try (var cluster = new ChaosCluster(directory, 3, hasSlots, List.of())) {
+    try (var cluster =
+        new ChaosCluster(directory, 3, hasSlots, List.of("--cluster-progress-timeout", "5000"))) {
       Nemesis nemesis = new Nemesis(cluster, new Random(SEED));
       try {
         cluster.start();

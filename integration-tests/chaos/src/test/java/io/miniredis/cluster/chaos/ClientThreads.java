@@ -71,8 +71,8 @@ final class ClientThreads {
       return Integer.parseInt(reply.substring(reply.lastIndexOf(':') + 1));
     }
     if (isError(reply)
-        && !reply.startsWith("-EXECABORT Transaction discarded because of: OOM")
-        && !reply.matches("-(CLUSTERDOWN|MASTERDOWN|READONLY|TRYAGAIN|LOADING|OOM) .*")) {
+        && !reply.matches("-EXECABORT Transaction discarded because of: (OOM|BUSY) .*")
+        && !reply.matches("-(CLUSTERDOWN|MASTERDOWN|READONLY|TRYAGAIN|LOADING|OOM|BUSY) .*")) {
       unexpectedErrors.add(reply);
     }
     return 0;

@@ -15,6 +15,24 @@ enum Fault {
   PAUSE_GROUP,
   /** A cut from all other nodes, but not from the clients. */
   CUT,
+  /** A script that writes, and never ends. */
+  ENDLESS_SCRIPT,
+  /** DEBUG SLEEP, which holds all locks and an event loop. */
+  FROZEN_LOOPS,
+  /** Its messages to other nodes pass only if they fit a packet, as with a wrong MTU. */
+  LARGE_PACKETS_DROPPED,
+  /** Its ports for clients take no connections; the bus does. */
+  BLOCKED_CLIENT_PORT,
+  /** It can open no file, and accept no connection. It needs prlimit. */
+  NO_FILE_DESCRIPTORS,
+  /** The connections between a follower and the leader are reset, again and again. */
+  FOLLOWER_RESETS,
+  /** Any of the five faults from {@link #ENDLESS_SCRIPT} on, at a follower. */
+  FOLLOWER_STALLS,
+  /** An endless script on a follower, then SIGKILL and a restart of the leader. */
+  FOLLOWER_SCRIPT_AND_KILL,
+  /** An endless script without a timeout, then CLUSTER FAILOVER FORCE or SENTINEL FAILOVER. */
+  FORCED_FAILOVER,
   /** The name server falls silent or forgets all names, then SIGKILL and a restart. */
   DNS_DOWN,
   /** SIGKILL, and a restart without files. */

@@ -16,9 +16,14 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Proxies in front of the bus ports, which cut a node off from the others but not from clients. */
 final class FaultyNetwork implements Closeable {
+  static final int MTU = 1400;
+
   private record Frame(long id, byte[] payload) {
     static Frame read(DataInputStream in) throws IOException {
       byte[] payload = new byte[in.readInt()];
@@ -49,6 +54,9 @@ final class FaultyNetwork implements Closeable {
   private final List<TcpProxy> proxies = new ArrayList<>();
   private volatile NodeAddress isolated;
   private volatile boolean forging;
+  private NodeAddress withWrongMtu;
+  private volatile Set<NodeAddress> resetLink = Set.of();
+  private final Map<Socket, Route> connections = new ConcurrentHashMap<>();
 
   /** Forwards the announced bus port of a node to the port that it listens on. */
   void proxy(NodeAddress node, int realPort) {
@@ -71,7 +79,34 @@ final class FaultyNetwork implements Closeable {
     notifyAll();
   }
 
+  /** Holds back the large frames of a node, and so all that follow them on their connections. */
+  synchronized void dropLargePackets(NodeAddress sender) {
+    withWrongMtu = sender;
+  }
+
+  /** Closes the connections between two nodes, and all new ones. */
+  void reset(NodeAddress one, NodeAddress other) throws IOException {
+    resetLink = Set.of(one, other);
+    for (var connection : connections.entrySet()) {
+      if (isReset(connection.getValue())) {
+        connection.getKey().close();
+      }
+    }
+  }
+
+  private boolean isReset(Route route) {
+    return resetLink.containsAll(List.of(route.sender, route.receiver));
+  }
+
+  private synchronized void awaitMtu(Frame frame, Route route) throws InterruptedException {
+    while (frame.payload.length > MTU && route.sender.equals(withWrongMtu)) {
+      wait();
+    }
+  }
+
   synchronized void heal() {
+    withWrongMtu = null;
+    resetLink = Set.of();
     isolated = null;
     forging = false;
     notifyAll();
@@ -93,15 +128,18 @@ final class FaultyNetwork implements Closeable {
   private void forward(Socket from, Socket to, Route route)
       throws IOException, InterruptedException {
     DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
+    connections.put(from, route);
     try {
-      while (true) {
+      while (!isReset(route)) {
         Frame frame = Frame.read(in);
         if (!forge(frame, from, route)) {
           awaitHealing(route);
+          awaitMtu(frame, route);
           frame.write(to);
         }
       }
     } finally {
+      connections.remove(from);
       awaitHealing(route); // a close does not cross the cut either
     }
   }

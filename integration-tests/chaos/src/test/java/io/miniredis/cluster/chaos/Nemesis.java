@@ -28,6 +28,7 @@ final class Nemesis {
   private final FaultyNetwork network;
   private final Random random;
   private Build nextBuild;
+  private int forcedFailovers;
 
   Nemesis(ChaosCluster cluster, Random random) {
     this.cluster = cluster;
@@ -42,6 +43,7 @@ final class Nemesis {
     NodeProcess leader = cluster.owner(tag);
     NodeProcess follower = pick(cluster.followers(leader));
     List<NodeProcess> group = cluster.group(leader);
+    Stalls stalls = new Stalls(cluster, workload, leader, follower);
     workload.takeGapMillis();
     switch (fault) {
       case KILL -> kill(leader);
@@ -50,6 +52,16 @@ final class Nemesis {
       case PAUSE_FOLLOWER_AND_KILL -> pauseAndKill(follower, leader);
       case PAUSE_GROUP -> pauseAll(group);
       case CUT -> cut(leader);
+      case ENDLESS_SCRIPT,
+          FROZEN_LOOPS,
+          LARGE_PACKETS_DROPPED,
+          BLOCKED_CLIENT_PORT,
+          NO_FILE_DESCRIPTORS ->
+          stalls.ofLeader(fault);
+      case FOLLOWER_RESETS -> stalls.ofFollower(fault);
+      case FOLLOWER_STALLS -> stalls.ofFollower(pick(Stalls.KINDS));
+      case FOLLOWER_SCRIPT_AND_KILL -> stalls.killBesideScript();
+      case FORCED_FAILOVER -> stalls.forceFailover(!cluster.hasSlots && forcedFailovers++ % 2 == 0);
       case DNS_DOWN -> killWithoutDns(leader);
       case EMPTY_DISK -> emptyDisk(leader);
       case EMPTY_DISK_BEHIND_CUT -> emptyDiskBehindCut(leader);
@@ -458,11 +470,11 @@ final class Nemesis {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private static void sleep(long millis) {
+  static void sleep(long millis) {
     LockSupport.parkNanos(MILLISECONDS.toNanos(millis));
   }
 
-  private static void require(boolean condition, String otherwise) {
+  static void require(boolean condition, String otherwise) {
     if (!condition) {
       throw new AssertionError(otherwise);
     }

@@ -11,6 +11,10 @@ import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +33,8 @@ final class NodeProcess {
 
   final NodeAddress address;
   final int leaderPort = FreePorts.next();
+  final int sentinelPort = FreePorts.next();
+  final int metricsPort = FreePorts.next();
   final int realBusPort = FreePorts.next();
 
   // for the next start
@@ -101,6 +107,32 @@ final class NodeProcess {
   /** Makes every write to a file fail, until the next start. */
   void breakDisk() {
     Launcher.of("prlimit", "--pid", runs.getLast().pid(), "--fsize=0").run();
+  }
+
+  /** Lets it open nothing more, until the result runs. */
+  Runnable exhaustDescriptors() {
+    long pid = runs.getLast().pid();
+    String limit =
+        Launcher.of("prlimit", "--pid", pid, "--nofile", "--output=SOFT", "--noheadings")
+            .run()
+            .strip();
+    Launcher.of("prlimit", "--pid", pid, "--nofile=3:").run();
+    return () -> Launcher.of("prlimit", "--pid", pid, "--nofile=" + limit + ":").tryRun();
+  }
+
+  /** The body of a page of its metrics port; empty unless it answers with 200. */
+  String get(String path) {
+    try {
+      URLConnection request =
+          URI.create("http://127.0.0.1:" + metricsPort + path).toURL().openConnection();
+      request.setConnectTimeout(2000);
+      request.setReadTimeout(2000);
+      try (InputStream in = request.getInputStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (IOException e) {
+      return "";
+    }
   }
 
   boolean isRunning() {

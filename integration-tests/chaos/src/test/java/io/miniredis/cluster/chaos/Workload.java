@@ -51,6 +51,10 @@ final class Workload {
     return NANOSECONDS.toMillis(longestGap.getAndSet(0));
   }
 
+  long millisSinceWrite() {
+    return NANOSECONDS.toMillis(System.nanoTime() - lastWrite.get());
+  }
+
   private String currentKey() {
     return tag + writes.get() / WRITES_PER_KEY;
   }

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One server of a comparison: a permanent connection for administration, and the connections and
@@ -49,11 +50,19 @@ final class ComparedServer implements AutoCloseable {
   private final Map<String, String> settingsBefore = new HashMap<>();
   private RawConnection admin;
   private int protocol = 2;
+  private @Nullable ComparedServer replica;
+  private Predicate<Step> isForReplica = step -> false;
 
   ComparedServer(TestServer server) throws IOException {
     clock = server.clock();
     port = server.port();
     admin = new RawConnection(port);
+  }
+
+  /** Sends some steps to a replica of this server, once that has all earlier writes. */
+  void readFrom(ComparedServer ownReplica, Predicate<Step> steps) {
+    replica = ownReplica;
+    isForReplica = steps;
   }
 
   /** Runs a case in one protocol. Returns the outcomes of its steps, up to the first failure. */
@@ -118,6 +127,14 @@ final class ComparedServer implements AutoCloseable {
   private void begin(int respVersion, Map<String, String> settings) throws IOException {
     protocol = respVersion;
     reset();
+    configure(settings);
+    if (replica != null) {
+      replica.protocol = respVersion;
+      replica.configure(settings);
+    }
+  }
+
+  private void configure(Map<String, String> settings) throws IOException {
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       Reply now = admin.call("CONFIG", "GET", setting.getKey()).reply();
       if (now.items() == null || now.list().isEmpty()) {
@@ -146,6 +163,9 @@ final class ComparedServer implements AutoCloseable {
 
   /** Closes the connections of the case and restores the settings. */
   private void end() throws IOException {
+    if (replica != null) {
+      replica.end();
+    }
     for (RawConnection rawConnection : connections.values()) {
       rawConnection.close();
     }
@@ -171,6 +191,13 @@ final class ComparedServer implements AutoCloseable {
 
   /** Runs a step; returns its replies, or an empty list if it reads none. */
   private List<RawConnection.Answer> run(Step step) throws IOException {
+    if (replica != null && isForReplica.test(step)) {
+      admin.callAll(List.of(List.of("PUBLISH", "sync", ""), List.of("WAIT", "1", "0")));
+      replica.variables.putAll(variables);
+      List<RawConnection.Answer> answers = replica.run(step);
+      variables.putAll(replica.variables);
+      return answers;
+    }
     RawConnection rawConnection = connection(step.conn());
     return switch (step) {
       case Step.Command command -> command(rawConnection, command);

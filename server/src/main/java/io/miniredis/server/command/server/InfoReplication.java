@@ -115,6 +115,8 @@ final class InfoReplication {
         .put("master_sync_in_progress", status.isSynchronizing() ? 1 : 0)
         .put("slave_read_repl_offset", offset + (link == null ? 0 : link.unappliedBytes()))
         .put("slave_repl_offset", offset)
+        .put("replica_full_sync_buffer_size", 0) // no changes arrive beside a snapshot
+        .put("replica_full_sync_buffer_peak", 0)
         .put("master_current_sync_attempts", status.currentAttempts())
         .put("master_total_sync_attempts", status.totalAttempts());
     if (link != null && link.isSynchronizing()) {
@@ -127,7 +129,7 @@ final class InfoReplication {
           .put("master_sync_last_io_seconds_ago", link.silentSeconds());
     }
     if (isUp) {
-      text.put("master_link_up_since_seconds", status.up());
+      text.put("master_link_up_since_seconds", status.up()).put("master_client_io_thread", 0);
     } else {
       text.put("master_link_down_since_seconds", status.down());
     }
