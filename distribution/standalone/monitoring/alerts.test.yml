@@ -46,6 +46,56 @@ tests:
             exp_annotations:
               summary: bad has no leader, and refuses commands.
               runbook: docs/reference/alerts.md#miniredisnoleader
+  - name: MiniRedisNoProgress
+    interval: 15s
+    input_series:
+      - { series: 'miniredis_cluster_stalled_seconds{job="mini-redis", instance="bad"}', values: 0+15x40 }
+      - { series: 'miniredis_cluster_leader_unreachable_seconds{job="mini-redis", instance="bad-port"}', values: 0+15x40 }
+      - { series: 'miniredis_cluster_failed_relays_total{job="mini-redis", instance="bad-relay"}', values: 0+1x40 }
+      - { series: 'miniredis_cluster_resignations_total{job="mini-redis", instance="bad-again"}', values: 0+1x40 }
+      - { series: 'miniredis_cluster_stalled_seconds{job="mini-redis", instance="good"}', values: 0.1x40 }
+      - { series: 'miniredis_cluster_resignations_total{job="mini-redis", instance="good"}', values: 3x40 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisNoProgress }
+      - eval_time: 10m
+        alertname: MiniRedisNoProgress
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: Clients of bad have waited while nothing completed.
+              runbook: docs/reference/alerts.md#miniredisnoprogress
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad-port }
+            exp_annotations:
+              summary: Clients of bad-port have waited while nothing completed.
+              runbook: docs/reference/alerts.md#miniredisnoprogress
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad-relay }
+            exp_annotations:
+              summary: Clients of bad-relay have waited while nothing completed.
+              runbook: docs/reference/alerts.md#miniredisnoprogress
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad-again }
+            exp_annotations:
+              summary: Clients of bad-again have waited while nothing completed.
+              runbook: docs/reference/alerts.md#miniredisnoprogress
+  - name: MiniRedisEventLoopLag
+    interval: 15s
+    input_series:
+      - { series: 'miniredis_event_loop_blocked_seconds{job="mini-redis", instance="bad", loop="0"}', values: 0+15x40 }
+      - { series: 'miniredis_event_loop_lag_seconds_sum{job="mini-redis", instance="bad-slow", loop="0"}', values: 0+14x40 }
+      - { series: 'miniredis_event_loop_blocked_seconds{job="mini-redis", instance="good", loop="0"}', values: 0x40 }
+      - { series: 'miniredis_event_loop_lag_seconds_sum{job="mini-redis", instance="good", loop="0"}', values: 0+1x40 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisEventLoopLag }
+      - eval_time: 10m
+        alertname: MiniRedisEventLoopLag
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: An event loop of bad keeps its clients waiting.
+              runbook: docs/reference/alerts.md#minirediseventlooplag
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad-slow }
+            exp_annotations:
+              summary: An event loop of bad-slow keeps its clients waiting.
+              runbook: docs/reference/alerts.md#minirediseventlooplag
   - name: MiniRedisClusterDown
     interval: 1m
     input_series:
@@ -128,6 +178,10 @@ tests:
       - { series: 'miniredis_cluster_has_leader{job="mini-redis", instance="bad"}', values: 1x5 }
       - { series: 'miniredis_cluster_lag_seconds{job="mini-redis", instance="good"}', values: 1x5 }
       - { series: 'miniredis_cluster_has_leader{job="mini-redis", instance="good"}', values: 1x5 }
+      - { series: 'miniredis_cluster_lag_seconds{job="mini-redis-2", instance="good"}', values: 30x5 }
+      - { series: 'miniredis_cluster_has_leader{job="mini-redis-2", instance="good"}', values: 1x5 }
+      - { series: 'miniredis_cluster_stalled_seconds{job="mini-redis-2", instance="leader"}', values: 30x5 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis-2", instance="leader"}', values: 1x5 }
     alert_rule_test:
       - { eval_time: 4m, alertname: MiniRedisMemberLagging }
       - eval_time: 5m

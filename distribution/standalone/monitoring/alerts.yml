@@ -25,6 +25,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader, and refuses commands."
           runbook: docs/reference/alerts.md#miniredisnoleader
+      - alert: MiniRedisNoProgress
+        # The window joins stalls that come again after each election.
+        expr: |
+          max_over_time(miniredis_cluster_stalled_seconds[45s]) > 2
+            or miniredis_cluster_leader_unreachable_seconds > 0
+            or increase(miniredis_cluster_failed_relays_total[45s]) > 0
+            or increase(miniredis_cluster_resignations_total[5m]) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Clients of {{ $labels.instance }} have waited while nothing completed."
+          runbook: docs/reference/alerts.md#miniredisnoprogress
+      - alert: MiniRedisEventLoopLag
+        # A loop that hangs records no lag until it runs again.
+        expr: |
+          max without (loop) (miniredis_event_loop_blocked_seconds) > 1
+            or max without (loop) (rate(miniredis_event_loop_lag_seconds_sum[1m])) > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "An event loop of {{ $labels.instance }} keeps its clients waiting."
+          runbook: docs/reference/alerts.md#minirediseventlooplag
       - alert: MiniRedisClusterDown
         expr: miniredis_cluster_up == 0 and miniredis_cluster_leader == 1
         for: 1m
@@ -64,7 +86,10 @@ groups:
           summary: "{{ $labels.instance }} has the alarm {{ $labels.alarm }}, and serves no reads."
           runbook: docs/reference/alerts.md#miniredismemberalarm
       - alert: MiniRedisMemberLagging
-        expr: miniredis_cluster_lag_seconds > 10 and miniredis_cluster_has_leader == 1
+        # Nobody keeps up with a leader that has stalled.
+        expr: |
+          miniredis_cluster_lag_seconds > 10 and miniredis_cluster_has_leader == 1
+            unless on (job, namespace) (miniredis_cluster_stalled_seconds > 2 and miniredis_cluster_leader == 1)
         for: 5m
         labels: { severity: warning }
         annotations:
