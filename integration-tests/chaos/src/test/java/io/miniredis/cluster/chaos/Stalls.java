@@ -168,12 +168,12 @@ final class Stalls {
     long start = System.nanoTime();
     long lastRed = start;
     while (cluster.followers(leader).stream().noneMatch(this::writes)) {
-      if (workload.millisSinceWrite() < 1000
-          || cluster.group(leader).stream().anyMatch(Stalls::isRed)) {
+      long silence = millisSince(lastRed);
+      if (workload.millisSinceWrite() < 1000 || isAnyLightRed()) {
         lastRed = System.nanoTime();
+      } else {
+        require(silence < MAX_SILENCE_MILLIS, "no write succeeds, and every light is green");
       }
-      require(
-          millisSince(lastRed) < MAX_SILENCE_MILLIS, "no write succeeds, and every light is green");
       require(
           millisSince(start) < boundMillis,
           "the leader is not replaced within " + boundMillis + " ms");
@@ -189,8 +189,10 @@ final class Stalls {
     }
   }
 
-  private static boolean isRed(NodeProcess node) {
-    return node.get("/ready").isEmpty() || ALERT.matcher(node.get("/metrics")).find();
+  private boolean isAnyLightRed() {
+    return leader.get("/ready").isEmpty()
+        || follower.get("/ready").isEmpty()
+        || ALERT.matcher(follower.get("/metrics")).find();
   }
 
   private void requireNoHalfScript() {

@@ -50,6 +50,7 @@ class SettingsTest {
           "cluster-snapshot-log-size",
           "cluster-digest-interval",
           "cluster-disk-timeout",
+          "cluster-progress-timeout",
           "cluster-max-feature-version",
           "cluster-max-clock-skew",
           "cluster-lease-reads",
