@@ -5,7 +5,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 RESULTS = ROOT / "benchmarks/target/results"
 
 # The names of the servers, which are the columns of the tables.
-OURS, BEFORE, REDIS, VALKEY = "Mini-Redis", "before", "Redis", "Valkey"
+OURS, BEFORE, REDIS, VALKEY, ETCD = "Mini-Redis", "before", "Redis", "Valkey", "etcd"
 
 
 class Failure(Exception):

@@ -48,7 +48,7 @@ def own_options(benchmark, options):
     if benchmark.name != "embedded-startup":
         before.append(f"--before-settings={shlex.join(options.before_settings)}")
     resume = ["--resume", options.resume] if "resume" in benchmark.module.OPTIONS else []
-    shared = [f"--{name}={getattr(options, name)}" for name in ("redis", "valkey", "spec", "memtier", "build")]
+    shared = [f"--{name}={getattr(options, name)}" for name in ("redis", "valkey", "etcd", "spec", "memtier", "build")]
     return benchmark.parse([*shared, *before, *resume, *["--quick"] * options.quick])
 
 

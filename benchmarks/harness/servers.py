@@ -20,7 +20,7 @@ class Server:
         with self.cleanup:
             scratch = pathlib.Path(self.cleanup.enter_context(tempfile.TemporaryDirectory()))
             self.log = scratch / "log"
-            place = ["--port", self.port, "--bind", "127.0.0.1", "--dir", self.folder or scratch, "--save", ""]
+            place = self.place(self.folder or scratch)
             begin = time.perf_counter()
             with open(self.log, "w") as log:
                 self.process = subprocess.Popen([*map(str, self.program + place)], stdout=log, stderr=log)
@@ -33,6 +33,10 @@ class Server:
 
     def __exit__(self, *_):
         self.cleanup.close()
+
+    def place(self, folder):
+        """The arguments with its address and its files."""
+        return ["--port", self.port, "--bind", "127.0.0.1", "--dir", folder, "--save", ""]
 
     def restart(self):
         self.__exit__()
@@ -96,6 +100,15 @@ def running(options, *settings, without=()):
 def free_port():
     with socket.create_server(("127.0.0.1", 0)) as listener:
         return listener.getsockname()[1]
+
+
+def node_ports():
+    """Ports whose bus port is free as well, below the ephemeral range."""
+    for port in range(20_000, 22_000):
+        with contextlib.suppress(OSError):
+            for candidate in port, port + 10_000:
+                socket.create_server(("127.0.0.1", candidate)).close()
+            yield port
 
 
 def allow_connections(count):

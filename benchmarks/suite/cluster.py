@@ -5,13 +5,13 @@ appendfsync always. Redis is a master with two replicas, and gets WAIT 1 after e
 that pair, so this program is the client of both clusters in those rows.
 With --before, it measures only the writes of the two builds.
 """
-import contextlib, random, selectors, socket, time
+import contextlib, random, selectors, time
 
 from harness import BEFORE, OURS, REDIS
 from harness.builds import programs
 from harness.load import redis_benchmark
 from harness.resp import Connection, ErrorReply, command
-from harness.servers import Server, until
+from harness.servers import Server, node_ports, until
 
 OPTIONS = {
     "requests": (40_000, 500, "requests of a round without a pipeline; pipelines get ten times as many"),
@@ -21,15 +21,6 @@ OPTIONS = {
 CONNECTIONS, KEYS, VALUE = 50, 100_000, b"x" * 64
 ALWAYS = "--appendonly", "yes", "--appendfsync", "always"
 CLUSTER, SINGLE, REDIS_CLUSTER = "cluster", "one server", "Redis Cluster with `WAIT 1`"
-
-
-def node_ports():
-    """Ports whose bus port is free as well, below the ephemeral range."""
-    for port in range(20_000, 22_000):
-        with contextlib.suppress(OSError):
-            for candidate in port, port + 10_000:
-                socket.create_server(("127.0.0.1", candidate)).close()
-            yield port
 
 
 def leader(nodes):

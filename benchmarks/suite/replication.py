@@ -15,8 +15,7 @@ from harness.builds import output, programs, redis_tool
 from harness.figures import percentile
 from harness.load import paced, redis_benchmark, strings
 from harness.resp import ErrorReply, command
-from harness.servers import Server, until
-from suite.cluster import node_ports
+from harness.servers import Server, node_ports, until
 
 OPTIONS = {
     "keys": (1_000_000, 10_000, "keys of the master"),

@@ -1,0 +1,104 @@
+"""Many clients in one thread, each with one request at a time: for loads that redis-benchmark cannot send."""
+import contextlib, select, time
+
+from . import Failure
+from .resp import TIMEOUT_SECONDS, Connection, ErrorReply
+
+
+class Client:
+    """A connection that never blocks. A subclass has begin(), which sends a request, and take(bytes) for its reply."""
+
+    def __init__(self, port):
+        self.socket = Connection(port).socket
+        self.socket.setblocking(False)
+        self.unsent, self.began, self.events = [], 0, select.EPOLLIN
+
+    def flush(self):
+        with contextlib.suppress(BlockingIOError):
+            count = self.socket.sendmsg(self.unsent)
+            while self.unsent and count >= len(self.unsent[0]):
+                count -= len(self.unsent.pop(0))
+            if count:
+                self.unsent[0] = memoryview(self.unsent[0])[count:]
+
+    def receive(self):
+        """Returns whether the reply is complete."""
+        count = self.socket.recv_into(Connection.buffer)
+        if not count:
+            raise Failure("the server has closed a connection")
+        return self.take(Connection.buffer[:count])
+
+
+class RespClient(Client):
+    """request() returns the pieces of a request. Its replies have this many lines, and values have no line breaks."""
+
+    def __init__(self, port, request, lines=1):
+        super().__init__(port)
+        self.request, self.lines, self.missing = request, lines, 0
+
+    def begin(self):
+        self.unsent += self.request()
+        self.missing = self.lines
+
+    def take(self, data):
+        at = 0
+        while True:
+            if data[at:at + 1] == b"-":
+                raise ErrorReply(data[at + 1:].splitlines()[0].decode(errors="replace"))
+            if not (at := data.find(b"\n", at) + 1):
+                return self.missing == 0
+            self.missing -= 1
+
+
+def with_value(value, *words):
+    """The pieces of a command whose last argument is not copied. All arguments are bytes."""
+    head = b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
+    return [b"*%d\r\n%s$%d\r\n" % (len(words) + 1, head, len(value)), value, b"\r\n"]
+
+
+@contextlib.contextmanager
+def connected(count, connect):
+    """Yields this many results of connect()."""
+    with contextlib.ExitStack() as stack:
+        clients = []
+        for _ in range(count):
+            clients.append(connect())
+            stack.enter_context(clients[-1].socket)
+        yield clients
+
+
+def closed_loop(clients, seconds=float("inf"), requests=float("inf")):
+    """Each client sends its next request when it has a reply, up to either limit. Returns the milliseconds of each."""
+    def begin(client):
+        client.began = time.perf_counter()
+        client.begin()
+
+    def send(client):
+        if client.unsent:
+            client.flush()
+        events = select.EPOLLIN | (select.EPOLLOUT if client.unsent else 0)
+        if events != client.events:
+            client.events = events
+            poll.modify(client.socket, events)
+
+    times, active, end = [], len(clients), time.perf_counter() + seconds
+    by_number = {client.socket.fileno(): client for client in clients}
+    with select.epoll() as poll:
+        for client in clients:
+            poll.register(client.socket, client.events)
+            begin(client)
+            send(client)
+        while active:
+            if not (ready := poll.poll(TIMEOUT_SECONDS)):
+                raise Failure("the server does not reply")
+            for number, events in ready:
+                client = by_number[number]
+                if events != select.EPOLLOUT and client.receive():
+                    now = time.perf_counter()
+                    times.append((now - client.began) * 1000)
+                    if now < end and len(times) + active <= requests:
+                        begin(client)
+                    else:
+                        active -= 1
+                send(client)
+    return times

@@ -1,0 +1,156 @@
+"""Three members on this machine that acknowledge a write when two have fsynced it: of Mini-Redis, etcd or Redis."""
+import concurrent.futures, contextlib, itertools, pathlib, re, shutil, tempfile
+
+from . import ETCD, REDIS, Failure
+from .builds import output, programs
+from .clients import RespClient, with_value
+from .etcd import EtcdClient, EtcdMember
+from .resp import Connection, command
+from .servers import Server, node_ports, until
+
+
+class Group:
+    """`with` starts the members, and waits for a leader. A key() or value() returns the next one, as bytes."""
+
+    def __init__(self, name, program):
+        self.name, self.program = name, program
+
+    def __enter__(self):
+        with contextlib.ExitStack() as stack:
+            self.members = self.create([stack.enter_context(tempfile.TemporaryDirectory()) for _ in range(3)])
+            stack.callback(self.kill)
+            self.start()
+            self.cleanup = stack.pop_all()
+        return self
+
+    def __exit__(self, *_):
+        self.cleanup.close()
+
+    def start(self):
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            list(threads.map(Server.__enter__, self.members))
+        self.leader()
+
+    def kill(self):
+        for member in self.members:
+            member.__exit__()
+
+    def leader(self):
+        def find():
+            with contextlib.suppress(OSError):
+                return next(filter(self.leads, self.members), None)
+
+        return until(f"a leader of {self.name}", find)
+
+    def cpu(self):
+        """The seconds of all members, without JIT compilation."""
+        return sum(member.cpu() - member.compiler_cpu() for member in self.members)
+
+    def follower(self):
+        leader = self.leader()
+        return next(member for member in self.members if member is not leader)
+
+
+def wipe(member):
+    member.__exit__()
+    shutil.rmtree(member.folder)
+    pathlib.Path(member.folder).mkdir()
+
+
+def call(member, *words):
+    with Connection(member.port) as client:
+        return client.call(*words)
+
+
+def info(member, field):
+    with Connection(member.port) as client:
+        return client.info(field)
+
+
+class ReplicationGroup(Group):
+    def create(self, folders):
+        ports = list(itertools.islice(node_ports(), len(folders)))
+        nodes = ",".join(f"127.0.0.1:{port}" for port in ports)
+        return [Server(self.name, self.program, "--cluster-nodes", nodes, port=port, folder=folder)
+                for port, folder in zip(ports, folders)]
+
+    def leads(self, member):
+        return call(member, "SET", "leader", "found") and int(info(member, "tcp_port")) == member.port  # others relay
+
+    def writer(self, port, key, value):
+        return RespClient(port, lambda: with_value(value(), b"SET", key()))
+
+    def reader(self, port, key):
+        return RespClient(port, lambda: [command("GET", key())], lines=2)
+
+
+class RedisGroup(Group):
+    WAIT = command("WAITAOF", 1, 1, 0)
+
+    def create(self, folders):
+        program = [*self.program, "--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", 0]
+        master = Server(REDIS, program, folder=folders[0])
+        return [master, *(Server(REDIS, program, "--replicaof", "127.0.0.1", master.port, folder=folder)
+                          for folder in folders[1:])]
+
+    def leads(self, member):
+        return call(member, "INFO", "replication").count("state=online") == 2
+
+    def writer(self, port, key, value):
+        return RespClient(port, lambda: [*with_value(value(), b"SET", key()), self.WAIT], lines=4)
+
+    def snapshot(self):
+        master = self.leader()
+        until("a rewrite", lambda: call(master, "BGREWRITEAOF"))
+        until("its end", lambda: info(master, "aof_rewrite_in_progress") == info(master, "aof_rewrite_scheduled") == "0")
+
+    def replace(self, member):
+        wipe(member)
+        member.__enter__()
+        until("the replica", lambda: info(member, "master_link_status") == "up")
+        until("its append-only file", lambda: info(member, "aof_rewrite_in_progress") == "0")
+
+
+class EtcdGroup(Group):
+    def create(self, folders):
+        members = [EtcdMember(self.program, folder) for folder in folders]
+        for member in members:
+            member.members = members
+        return members
+
+    def leads(self, member):
+        status = member.status()
+        return status.get("leader") == status["header"]["member_id"]
+
+    def writer(self, port, key, value):
+        return EtcdClient(port, "Put", lambda: (key(), value()))
+
+    def reader(self, port, key):
+        return EtcdClient(port, "Range", lambda: (key(),))
+
+    def snapshot(self):
+        with tempfile.TemporaryDirectory() as folder:
+            etcdctl = pathlib.Path(shutil.which(self.program)).with_name("etcdctl")
+            output([etcdctl, "--endpoints", self.leader().url, "snapshot", "save", f"{folder}/snapshot"])
+
+    def replace(self, member):
+        def attempt(at, path, **request):
+            with contextlib.suppress(OSError):
+                return at.post(path, **request)
+
+        leader, number = self.leader(), member.status()["header"]["member_id"]
+        wipe(member)
+        until("the removal", lambda: attempt(leader, "cluster/member/remove", ID=number))
+        until("the addition", lambda: attempt(leader, "cluster/member/add", peerURLs=[member.peer_url]))
+        member.state = "existing"
+        member.__enter__()
+        until("a linearizable read", lambda: attempt(member, "kv/range", key="AA=="))
+
+
+def groups(options, figures):
+    """The groups of all builds and peers, not started yet."""
+    if not shutil.which(options.etcd):
+        raise Failure("etcd is missing: install it, or name it with --etcd")
+    figures.add_condition(f"{ETCD} {output([options.etcd, '--version'])[0][-1]}")
+    return [*(ReplicationGroup(*build) for build in programs(options, without=[REDIS]).items()),
+            EtcdGroup(ETCD, options.etcd), RedisGroup(REDIS, programs(options)[REDIS])]
