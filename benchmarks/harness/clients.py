@@ -1,5 +1,5 @@
 """Many clients in one thread, each with one request at a time: for loads that redis-benchmark cannot send."""
-import contextlib, select, time
+import contextlib, random, select, time
 
 from . import Failure
 from .resp import TIMEOUT_SECONDS, Connection, ErrorReply
@@ -48,6 +48,11 @@ class RespClient(Client):
             if not (at := data.find(b"\n", at) + 1):
                 return self.missing == 0
             self.missing -= 1
+
+
+def random_bytes(length):
+    """Bytes that do not compress, and that RespClient cannot take for the end of a line or for an error."""
+    return memoryview(random.randbytes(length).replace(b"\n", b"n").replace(b"-", b"m"))
 
 
 def with_value(value, *words):

@@ -5,7 +5,7 @@ from . import ETCD, REDIS, Failure
 from .builds import output, programs
 from .clients import RespClient, with_value
 from .etcd import EtcdClient, EtcdMember
-from .resp import Connection, command
+from .resp import Connection, ErrorReply, command
 from .servers import Server, node_ports, until
 
 
@@ -36,15 +36,18 @@ class Group:
             member.__exit__()
 
     def leader(self):
-        def find():
-            with contextlib.suppress(OSError):
-                return next(filter(self.leads, self.members), None)
+        def leads(member):
+            with contextlib.suppress(OSError, ErrorReply):
+                return self.leads(member)
 
-        return until(f"a leader of {self.name}", find)
+        try:
+            return until(f"a leader of {self.name}", lambda: next(filter(leads, self.members), None))
+        except Failure as failure:
+            raise Failure("\n".join([str(failure), *(each.log.read_text()[-1500:] for each in self.members)])) from None
 
     def cpu(self):
         """The seconds of all members, without JIT compilation."""
-        return sum(member.cpu() - member.compiler_cpu() for member in self.members)
+        return sum(member.warm_cpu() for member in self.members)
 
     def follower(self):
         leader = self.leader()

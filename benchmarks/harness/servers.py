@@ -1,5 +1,5 @@
 """Runs servers on the loopback address, with their default settings but without automatic snapshots."""
-import contextlib, pathlib, re, resource, socket, subprocess, tempfile, time
+import contextlib, os, pathlib, re, resource, socket, subprocess, tempfile, time
 
 from . import Failure
 from .builds import jdk_tool, output, programs
@@ -68,6 +68,11 @@ class Server:
     def cpu(self):
         """The user and system time of all threads in seconds, from the clock of clock_getcpuclockid(3)."""
         return time.clock_gettime(~self.process.pid << 3 | 2)
+
+    def warm_cpu(self):
+        """As `cpu`, without JIT compilation, and with the child processes that have ended, such as a rewrite's."""
+        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
+        return self.cpu() - self.compiler_cpu() + (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
 
     def compiler_cpu(self):
         """The seconds of `cpu` that the current threads of a JVM's JIT compiler have taken."""

@@ -9,8 +9,8 @@ import contextlib, time
 from harness import OURS
 from harness.builds import programs
 from harness.load import redis_benchmark
-from harness.servers import Server, until
-from suite.cluster import CONNECTIONS, KEYS, VALUE, node_ports
+from harness.servers import Server, node_ports, until
+from suite.cluster import CONNECTIONS, KEYS, VALUE
 
 OPTIONS = {
     "requests": (30_000, 500, "requests of a round without a pipeline; pipelines get ten times as many"),
