@@ -13,6 +13,7 @@ import io.miniredis.server.cluster.config.EnforcedConfig;
 import io.miniredis.server.cluster.config.MetadataFile;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.NodeTicks;
 import io.miniredis.server.cluster.gather.Coordinator;
 import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
@@ -105,7 +106,6 @@ import java.util.function.Consumer;
  */
 public final class ClusterNode {
 
-  private static final long TICK_MILLIS = 50;
   private static final long TRIM_MILLIS = 60_000;
 
   private final ClusterProvider.Services services;
@@ -113,6 +113,7 @@ public final class ClusterNode {
   private final PausedCommands pausedCommands;
   private final WriteRefusal writeRefusal;
   private final ControlLoop loop;
+  private final NodeTicks ticks;
   private final Scheduler.OwnedLoop messageThread;
   private final MemberRole role;
   final ClusterRpc rpc;
@@ -198,6 +199,7 @@ public final class ClusterNode {
     Config config = engine.config();
     MemoryBudget memory = engine.memory();
     loop = new ControlLoop(engine.scheduler(), engine.shards(), engine.entropy());
+    ticks = new NodeTicks(loop, this::tick, this::doChores);
     messageThread = engine.scheduler().newLoop("mini-redis-cluster-messages");
     rpc = new ClusterRpc(services.bus(), loop);
 
@@ -546,7 +548,7 @@ public final class ClusterNode {
     onBuilt.accept(node);
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
-    node.loop.every(TICK_MILLIS, node::tick);
+    node.ticks.start();
     return node;
   }
 
@@ -884,6 +886,7 @@ public final class ClusterNode {
   }
 
   private void react() {
+    ticks.hurry();
     pausedCommands.release();
     reportLeader();
     readIndex.tick();
@@ -937,15 +940,32 @@ public final class ClusterNode {
     heartbeats.tick();
     health.tick();
     diskLimits.tick();
-    features.tick();
     startupCheck.tick();
     alarmHandover.tick();
-    if (isCaughtUp()) {
-      checkBus.run();
-    }
+
     role.tick();
     writeRefusal.goodMembers(role.goodReplicas());
     reportLeader();
+    if (!isSettled()) {
+      ticks.hurry();
+    }
+  }
+
+  /** Whether nothing is under way that needs fast ticks. */
+  private boolean isSettled() {
+    return isCaughtUp()
+        && hasUsers()
+        && migrations.areSettled()
+        && !member.needsAttention()
+        && diskLimits.isAmple()
+        && heartbeats.areRoutine();
+  }
+
+  private void doChores() {
+    features.tick();
+    if (isCaughtUp()) {
+      checkBus.run();
+    }
     keys.tick();
     longRequests.tick();
     definitions.tick();

@@ -7,6 +7,7 @@ import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,7 +63,7 @@ final class InboundLink extends Link {
   }
 
   @Override
-  void receive(Channel channel, long id, byte[] payload) {
+  void receive(Channel channel, long id, ByteBuffer payload) {
     bus.handle(requireNonNull(service), payload)
         .whenComplete(
             (response, error) -> {

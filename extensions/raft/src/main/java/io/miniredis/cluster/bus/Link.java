@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,8 @@ abstract class Link extends ByteToMessageDecoder {
   /** Takes a frame of the handshake, and returns whether it was the last. */
   abstract boolean handshake(Channel channel, byte[] payload) throws IOException;
 
-  abstract void receive(Channel channel, long id, byte[] payload);
+  /** Takes a request or a response, whose bytes are valid only during the call. */
+  abstract void receive(Channel channel, long id, ByteBuffer payload);
 
   abstract void handshakeFailed(String reason);
 
@@ -88,9 +90,20 @@ abstract class Link extends ByteToMessageDecoder {
   }
 
   static void send(Channel channel, long id, byte[] payload) {
-    ByteBuf frame = channel.alloc().buffer(HEADER_BYTES + payload.length);
-    channel.writeAndFlush(
-        frame.writeInt(payload.length).writeLong(id).writeBytes(payload), channel.voidPromise());
+    send(channel, id, Payload.of(payload));
+  }
+
+  static void send(Channel channel, long id, Payload payload) {
+    int size = payload.size();
+    ByteBuf frame = channel.alloc().buffer(HEADER_BYTES + size).writeInt(size).writeLong(id);
+    payload.writeTo(frame.nioBuffer(HEADER_BYTES, size));
+    channel.writeAndFlush(frame.writerIndex(HEADER_BYTES + size), channel.voidPromise());
+  }
+
+  static byte[] copyOf(ByteBuffer payload) {
+    byte[] bytes = new byte[payload.remaining()];
+    payload.get(bytes);
+    return bytes;
   }
 
   @Override
@@ -117,14 +130,14 @@ abstract class Link extends ByteToMessageDecoder {
       return;
     }
     long id = in.skipBytes(Integer.BYTES).readLong();
-    byte[] payload = new byte[length];
-    in.readBytes(payload);
+    ByteBuffer payload = in.nioBuffer(in.readerIndex(), length);
+    in.skipBytes(length);
     if (authenticated && id == 0) {
-      receiveControl(channel, payload);
+      receiveControl(channel, copyOf(payload));
     } else if (authenticated) {
       receive(channel, id, payload);
     } else {
-      authenticated = handshake(channel, payload);
+      authenticated = handshake(channel, copyOf(payload));
     }
   }
 

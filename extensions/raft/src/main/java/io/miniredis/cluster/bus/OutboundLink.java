@@ -10,6 +10,7 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ final class OutboundLink extends Link {
   private static final long MAX_PENDING_BYTES = 32 << 20;
 
   private record Request(
-      byte[] message, boolean byAnyName, long deadline, CompletableFuture<byte[]> response) {}
+      Payload message, boolean byAnyName, long deadline, CompletableFuture<byte[]> response) {}
 
   private final TcpBus bus;
   private final NodeAddress node;
@@ -117,7 +118,7 @@ final class OutboundLink extends Link {
   }
 
   void request(
-      byte[] message, boolean byAnyName, long timeoutMillis, CompletableFuture<byte[]> response) {
+      Payload message, boolean byAnyName, long timeoutMillis, CompletableFuture<byte[]> response) {
     if (closed != null) {
       response.completeExceptionally(closed);
     } else if (pendingBytes > MAX_PENDING_BYTES) {
@@ -126,7 +127,7 @@ final class OutboundLink extends Link {
       long deadline = System.nanoTime() + MILLISECONDS.toNanos(timeoutMillis);
       Request request = new Request(message, byAnyName, deadline, response);
       pending.put(++lastId, request);
-      pendingBytes += message.length;
+      pendingBytes += message.size();
       if (authenticated) {
         transmit(lastId, request);
       }
@@ -185,7 +186,8 @@ final class OutboundLink extends Link {
   }
 
   @Override
-  void receive(Channel connection, long id, byte[] payload) {
+  void receive(Channel connection, long id, ByteBuffer frame) {
+    byte[] payload = copyOf(frame);
     lastEvent = System.nanoTime();
     if (id < 0) {
       remove(-id).completeExceptionally(failure(new String(payload, UTF_8)));
@@ -227,6 +229,11 @@ final class OutboundLink extends Link {
     close(reason);
   }
 
+  /** Whether it is established, and waits neither for a response nor for its replacement. */
+  boolean isQuiet() {
+    return authenticated && pending.isEmpty() && !outdated && !hasMoved;
+  }
+
   /** Fails overdue requests. A silent connection is closed: TCP would retry it ever more rarely. */
   void expire(long now) {
     List<Long> overdue =
@@ -251,7 +258,7 @@ final class OutboundLink extends Link {
     if (request == null) {
       return new CompletableFuture<>();
     }
-    pendingBytes -= request.message.length;
+    pendingBytes -= request.message.size();
     return request.response;
   }
 

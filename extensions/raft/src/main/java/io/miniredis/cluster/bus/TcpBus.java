@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -64,6 +65,7 @@ public final class TcpBus implements ClusterBus {
   private static final int REQUEST_MILLIS = 5000;
   private static final int CONNECT_MILLIS = 2000;
   private static final int EXPIRY_MILLIS = 100;
+  private static final int QUIET_EXPIRY_MILLIS = 500;
 
   private record Route(NodeAddress node, BusService service) {}
 
@@ -81,13 +83,14 @@ public final class TcpBus implements ClusterBus {
   private final String bind;
   private final EventLoopGroup loop;
   private final ExecutorService nodeThread = Executors.newSingleThreadExecutor(threads("messages"));
-  private final Map<BusService, Function<byte[], CompletableFuture<byte[]>>> handlers =
+  private final Map<BusService, Function<ByteBuffer, CompletableFuture<byte[]>>> handlers =
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private final Set<OutboundLink> draining = new HashSet<>(); // already replaced in links
   private volatile PreAuthBudget budget =
       PreAuthBudget.of(0, Ticker.system()); // until it shares a server's
   private @Nullable Renewal renewal; // of the bus thread
+
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
   private volatile boolean closed;
@@ -164,7 +167,7 @@ public final class TcpBus implements ClusterBus {
     }
     channels.add(bound.channel());
     resolver.listensOn(self, address.getAddress());
-    loop.scheduleWithFixedDelay(this::expire, EXPIRY_MILLIS, EXPIRY_MILLIS, MILLISECONDS);
+    loop.execute(this::expireAndRepeat);
     LOG.info("The cluster bus listens on {}:{}", address.getHostString(), port);
     if (!security.authenticates() && !address.getAddress().isLoopbackAddress()) {
       LOG.warn(
@@ -218,10 +221,16 @@ public final class TcpBus implements ClusterBus {
 
   /** Sets the handler of a service. The bus thread calls it, in the order of each sender. */
   public void serve(BusService service, Function<byte[], CompletableFuture<byte[]>> handler) {
+    serveInPlace(service, message -> handler.apply(Link.copyOf(message)));
+  }
+
+  /** As {@link #serve}, without a copy: the bytes are valid only until the handler returns. */
+  public void serveInPlace(
+      BusService service, Function<ByteBuffer, CompletableFuture<byte[]>> handler) {
     handlers.put(service, handler);
   }
 
-  CompletableFuture<byte[]> handle(BusService service, byte[] message) {
+  CompletableFuture<byte[]> handle(BusService service, ByteBuffer message) {
     var handler = handlers.get(service);
     return handler == null || (service == BusService.NODE && quarantined)
         ? CompletableFuture.failedFuture(new IOException("the node is starting"))
@@ -279,7 +288,7 @@ public final class TcpBus implements ClusterBus {
     onLink(
         new Route(node, BusService.NODE),
         response,
-        link -> link.request(message, byAnyName, REQUEST_MILLIS, response));
+        link -> link.request(Payload.of(message), byAnyName, REQUEST_MILLIS, response));
     return response.whenCompleteAsync((result, error) -> {}, nodeThread);
   }
 
@@ -292,7 +301,7 @@ public final class TcpBus implements ClusterBus {
         response,
         link -> {
           used.set(link);
-          link.request(new byte[0], /* byAnyName= */ false, REQUEST_MILLIS, response);
+          link.request(Payload.of(new byte[0]), /* byAnyName= */ false, REQUEST_MILLIS, response);
         });
     return response.thenApply(empty -> requireNonNull(requireNonNull(used.get()).address()));
   }
@@ -319,6 +328,16 @@ public final class TcpBus implements ClusterBus {
       NodeAddress node,
       BusService service,
       byte[] message,
+      long timeoutMillis,
+      CompletableFuture<byte[]> response) {
+    send(node, service, Payload.of(message), timeoutMillis, response);
+  }
+
+  /** The same for a message that is encoded later. It must not change until the response. */
+  public void send(
+      NodeAddress node,
+      BusService service,
+      Payload message,
       long timeoutMillis,
       CompletableFuture<byte[]> response) {
     onLink(
@@ -420,6 +439,16 @@ public final class TcpBus implements ClusterBus {
             link.close(reason(done.cause()));
           }
         });
+  }
+
+  private void expireAndRepeat() {
+    expire();
+    boolean isQuiet =
+        renewal == null
+            && draining.isEmpty()
+            && links.values().stream().allMatch(OutboundLink::isQuiet);
+    loop.schedule(
+        this::expireAndRepeat, isQuiet ? QUIET_EXPIRY_MILLIS : EXPIRY_MILLIS, MILLISECONDS);
   }
 
   private void expire() {

@@ -88,7 +88,7 @@ final class BusRpcClient implements RpcClient {
     member.bus.send(
         Peers.address(endpoint),
         isHeartbeat(request) ? BusService.HEARTBEAT : BusService.RAFT,
-        RaftCodec.encode((Message) request),
+        RaftCodec.payloadOf((Message) request),
         Math.max(
             timeoutMillis, member.getElectionTimeoutMs()), // see RaftMember.shortenElectionTimer
         response);

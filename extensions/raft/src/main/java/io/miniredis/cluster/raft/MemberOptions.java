@@ -66,6 +66,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
     getRaftOptions().setMaxReplicatorInflightMsgs(8);
     getRaftOptions().setMaxByteCountPerRpc(GroupLog.MAX_ENTRY_BYTES);
     getRaftOptions().setMaxBodySize(GroupLog.MAX_ENTRY_BYTES / 2); // one more entry may follow
+    getRaftOptions().setMaxAppendBufferSize(8 * GroupLog.MAX_ENTRY_BYTES); // for one fsync
     useFewThreads();
   }
 
@@ -73,7 +74,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
     setAppendEntriesExecutors(
         new DefaultFixedThreadsExecutorGroup(new ExecutorService[] {bus.executor()}));
     setRpcProcessorThreadPoolSize(9); // a third of them is started
-    setTimerPoolSize(2);
+    setTimerPoolSize(1);
     // Each timer that is not shared wakes up a thousand times a second.
     setSharedElectionTimer(true);
     setSharedVoteTimer(true);

@@ -11,10 +11,14 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.miniredis.cluster.bus.Payload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Raft's messages on the bus: a byte for the type, then Protocol Buffers. */
@@ -36,34 +40,67 @@ public final class RaftCodec {
           TimeoutNowResponse.getDefaultInstance(),
           ErrorResponse.getDefaultInstance());
 
+  private static final List<Class<?>> CLASSES =
+      TYPES.stream().<Class<?>>map(Message::getClass).toList();
+
+  private record Encoder(byte type, Message message) implements Payload {
+    @Override
+    public int size() {
+      return 1 + message.getSerializedSize();
+    }
+
+    @Override
+    public void writeTo(ByteBuffer frame) {
+      try {
+        CodedOutputStream out = CodedOutputStream.newInstance(frame.put(type));
+        message.writeTo(out);
+        out.flush();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
   private RaftCodec() {}
 
   /**
    * Encodes a message; throws {@link IllegalArgumentException} if the bus does not carry its type.
    */
   public static byte[] encode(Message message) {
-    int type = TYPES.indexOf(message.getDefaultInstanceForType());
+    Payload payload = payloadOf(message);
+    ByteBuffer bytes = ByteBuffer.allocate(payload.size());
+    payload.writeTo(bytes);
+    return bytes.array();
+  }
+
+  /** As {@link #encode}, without an array in between. */
+  static Payload payloadOf(Message message) {
+    int type = CLASSES.indexOf(message.getClass());
     if (type < 0) {
       throw new IllegalArgumentException(
           "unsupported: " + message.getDescriptorForType().getName());
     }
-    byte[] bytes = new byte[1 + message.getSerializedSize()];
-    bytes[0] = (byte) type;
-    try {
-      message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes;
+    return new Encoder((byte) type, message);
   }
 
   /** Decodes a message; throws {@link IllegalArgumentException} if the bytes are none. */
   public static Message decode(byte[] bytes) {
-    if (bytes.length == 0 || bytes[0] < 0 || bytes[0] >= TYPES.size()) {
+    return view(ByteBuffer.wrap(bytes));
+  }
+
+  /**
+   * As {@link #decode}. The message refers to the bytes, so it is valid only as long as they are.
+   */
+  static Message view(ByteBuffer bytes) {
+    ByteBuffer rest = bytes.slice();
+    int type = rest.hasRemaining() ? rest.get() : -1;
+    if (type < 0 || type >= TYPES.size()) {
       throw new IllegalArgumentException("unknown type of Raft message");
     }
     try {
-      return TYPES.get(bytes[0]).getParserForType().parseFrom(bytes, 1, bytes.length - 1);
+      CodedInputStream in = UnsafeByteOperations.unsafeWrap(rest).newCodedInput();
+      in.enableAliasing(true);
+      return TYPES.get(type).getParserForType().parseFrom(in);
     } catch (IOException e) {
       throw new IllegalArgumentException("malformed Raft message", e);
     }

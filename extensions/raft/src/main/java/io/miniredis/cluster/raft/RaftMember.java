@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class RaftMember {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
   private static final int RETRY_MILLIS = 20;
-  private static final int MAX_ANNOUNCEMENT_DELAY_MILLIS = 10;
+
   private static final int SHUTDOWN_SECONDS = 10;
 
   private final MemberOptions options;
@@ -50,7 +49,7 @@ final class RaftMember {
   private final RaftStateMachine machine;
   private final FastFailover fastFailover;
   private final ReadIndexRequest readIndex;
-  private final AtomicBoolean announcing = new AtomicBoolean();
+
   private volatile boolean started;
 
   RaftMember(
@@ -62,9 +61,16 @@ final class RaftMember {
     this.candidacy = new Candidacy(node, server::mayLead, this::lastStored, workers);
     this.fastFailover = new FastFailover(node, options, candidacy, this::lastStored, workers);
     options.mayCampaign = candidacy::mayCampaign;
+    CommitAnnouncer announcer =
+        new CommitAnnouncer(
+            () -> node.isLeader(false),
+            node::getLastLogIndex,
+            node::getLastCommittedIndex,
+            this::sendHeartbeats,
+            this::schedule);
     this.machine =
         new RaftStateMachine(
-            server, node, options, candidacy, workers, failed, this::announceCommitSoon);
+            server, node, options, candidacy, workers, failed, announcer::committed);
     this.readIndex =
         ReadIndexRequest.newBuilder()
             .setGroupId(identity.groupId())
@@ -77,6 +83,7 @@ final class RaftMember {
   /** Loads the files and begins to take requests; returns whether that succeeded. */
   boolean start() {
     NodeManager.getInstance().addAddress(node.getServerId().getEndpoint());
+    GroupExecutor.install(node.getGroupId(), options.bus.executor());
     if (!node.init(options)) {
       return false;
     }
@@ -89,7 +96,7 @@ final class RaftMember {
 
     options.bus.onDisconnect(fastFailover::disconnected);
     for (BusService service : List.of(BusService.RAFT, BusService.HEARTBEAT)) {
-      options.bus.serve(service, request -> requests.handle(RaftCodec.decode(request)));
+      options.bus.serveInPlace(service, requests::handle);
     }
     options.bus.serve(
         BusService.STATUS,
@@ -207,35 +214,13 @@ final class RaftMember {
             });
   }
 
-  /**
-   * Followers learn of a commit with the next entry or heartbeat. A leader that has no next entry
-   * within a millisecond sends heartbeats.
-   */
-  private void announceCommitSoon() {
-    if (node.isLeader(false) && announcing.compareAndSet(false, true)) {
-      schedule(
-          () -> {
-            announcing.set(false);
-            announceCommit(node.getLastCommittedIndex(), 1);
-          },
-          1);
-    }
-  }
-
-  /** A heartbeat commits only entries that its follower has stored, so a slow one needs another. */
-  private void announceCommit(long index, long lastDelayMillis) {
-    if (node.isLeader(false) && index == node.getLastLogIndex()) {
-      node.handleReadIndexRequest(
-          readIndex,
-          new RpcResponseClosureAdapter<>() {
-            @Override
-            public void run(Status status) {}
-          });
-      long delay = 3 * lastDelayMillis;
-      if (delay <= MAX_ANNOUNCEMENT_DELAY_MILLIS) {
-        schedule(() -> announceCommit(index, delay), delay);
-      }
-    }
+  private void sendHeartbeats() {
+    node.handleReadIndexRequest(
+        readIndex,
+        new RpcResponseClosureAdapter<>() {
+          @Override
+          public void run(Status status) {}
+        });
   }
 
   private void schedule(Runnable task, long millis) {
@@ -338,6 +323,7 @@ final class RaftMember {
   /** Leaves the group, and waits for the files to be closed. */
   void stop() {
     machine.stop();
+    GroupExecutor.remove(node.getGroupId(), options.bus.executor());
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     if (node.getNodeState() == State.STATE_UNINITIALIZED) {
       options.log.shutdown();

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.Message;
 import io.miniredis.cluster.bus.ThrottledLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,16 +59,31 @@ final class RaftRequestHandler {
     this.workers = workers;
   }
 
+  /** Takes a request whose bytes are valid only during the call. It copies one that must wait. */
+  CompletableFuture<byte[]> handle(ByteBuffer bytes) {
+    Message request = RaftCodec.view(bytes);
+    if (request instanceof AppendEntriesRequest entries && !mustWait(entries)) {
+      Response response = new Response();
+      respond(request, response); // SOFAJRaft copies the entries before it returns
+      return response.bytes;
+    }
+    return handle(RaftCodec.view(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip()));
+  }
+
   CompletableFuture<byte[]> handle(Message request) {
     Response response = new Response();
     if (!(request instanceof AppendEntriesRequest entries)) {
       workers.execute(() -> respond(request, response));
-    } else if (options.mayWaitForDisk(entries.getTerm()) || deferred.get() > 0) {
+    } else if (mustWait(entries)) {
       defer(entries, response);
     } else {
       respond(request, response);
     }
     return response.bytes;
+  }
+
+  private boolean mustWait(AppendEntriesRequest request) {
+    return options.mayWaitForDisk(request.getTerm()) || deferred.get() > 0;
   }
 
   private void defer(AppendEntriesRequest request, Response response) {

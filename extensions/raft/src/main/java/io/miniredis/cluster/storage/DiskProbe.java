@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskProbe {
   private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
+  private static final long AMPLE_MILLIS = 1500; // between measurements of a nearly empty disk
   private static final long IDLE_MILLIS = 250; // between measurements while the log is unchanged
 
   private final WatchedDisk disk;
@@ -52,10 +53,12 @@ public final class DiskProbe {
    */
   public void tick(long writeMillis) {
     boolean writes = millisSince(writtenNanos) >= writeMillis;
+    DiskSpace last = measured;
     boolean isStale =
-        measured.equals(DiskSpace.UNLIMITED)
-            || measured.log() != log.bytes()
-            || millisSince(measuredNanos) >= IDLE_MILLIS;
+        last.equals(DiskSpace.UNLIMITED)
+            || (space().isAmple()
+                ? log.bytes() < last.log() || millisSince(measuredNanos) >= AMPLE_MILLIS
+                : last.log() != log.bytes() || millisSince(measuredNanos) >= IDLE_MILLIS);
     if (!running && (writes || isStale)) {
       running = true;
       workers.execute(() -> probe(writes));

@@ -8,12 +8,16 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.entity.codec.v2.LogOutter.PBLogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftLogStorage implements LogStorage {
   private static final int SEGMENT_BYTES = 8 << 20;
   private static final int RECENT_ENTRIES = 8;
+  private static final int MAX_HEAD_BYTES = 48;
 
   private interface Change {
     void run() throws IOException;
@@ -143,17 +148,38 @@ public final class RaftLogStorage implements LogStorage {
   }
 
   private void append(List<LogEntry> entries) throws IOException {
-    List<byte[]> records = new ArrayList<>(entries.size());
+    List<LogRecord> records = new ArrayList<>(entries.size());
     long last = log.lastIndex();
     for (LogEntry entry : entries) {
       if (entry.getId().getIndex() != last + 1) {
         throw new IOException(
             "Entry " + entry.getId().getIndex() + " does not follow entry " + last);
       }
-      records.add(codec.encoder().encode(entry));
+      records.add(encode(entry));
       recent.set(Math.floorMod(++last, RECENT_ENTRIES), entry);
     }
     log.append(records);
+  }
+
+  /** Encodes an entry as the codec does, but leaves its data in place, as the last field. */
+  private LogRecord encode(LogEntry entry) throws IOException {
+    ByteBuffer data = entry.getData();
+    if (entry.getType() != EntryType.ENTRY_TYPE_DATA || data == null) {
+      return LogRecord.of(codec.encoder().encode(entry));
+    }
+    ByteBuffer head =
+        ByteBuffer.allocate(MAX_HEAD_BYTES)
+            .put(LogEntryV2CodecFactory.MAGIC_BYTES)
+            .put(LogEntryV2CodecFactory.VERSION)
+            .put(LogEntryV2CodecFactory.RESERVED);
+    CodedOutputStream fields = CodedOutputStream.newInstance(head);
+    fields.writeEnum(PBLogEntry.TYPE_FIELD_NUMBER, EntryType.ENTRY_TYPE_DATA_VALUE);
+    fields.writeInt64(PBLogEntry.TERM_FIELD_NUMBER, entry.getId().getTerm());
+    fields.writeInt64(PBLogEntry.INDEX_FIELD_NUMBER, entry.getId().getIndex());
+    fields.writeTag(PBLogEntry.DATA_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    fields.writeUInt32NoTag(data.remaining());
+    fields.flush();
+    return new LogRecord(head.flip(), data);
   }
 
   @Override

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * look like such a run, a header neither begins nor ends with zeros.
  */
 final class Segment {
-  static final byte[] SYNC_MARK = {};
+  private static final List<LogRecord> SYNC_MARK = List.of(LogRecord.of(new byte[0]));
 
   private static final int MAX_READ = 256 << 10;
   private static final int HEADER_BYTES = 16;
@@ -80,7 +80,7 @@ final class Segment {
       if (payload.length > 0) {
         payloads.accept(payload);
       }
-      add(payload);
+      add(payload.length);
     }
     if (size() < bytes.limit() && (wasSynced(bytes, size()) || !isTorn(bytes, size()))) {
       throw damagedAt(size());
@@ -122,37 +122,57 @@ final class Segment {
     return payload;
   }
 
-  /** Encodes a batch for the end of the file, which is empty or ends with a sync mark. */
-  ByteBuffer encode(List<byte[]> payloads) {
-    return encode(payloads, Math.max(0, size() - HEADER_BYTES));
+  /**
+   * Writes a batch through a buffer to the end of the file, which is empty or ends with a sync
+   * mark.
+   */
+  void write(List<LogRecord> records, ByteBuffer buffer, Disk.Appender out) throws IOException {
+    write(records, Math.max(0, size() - HEADER_BYTES), buffer, out);
   }
 
-  /** Encodes a sync mark for the end of the file. */
-  ByteBuffer encodeSyncMark() {
-    return encode(List.of(SYNC_MARK), size());
-  }
-
-  private ByteBuffer encode(List<byte[]> payloads, int syncedBytes) {
-    ByteBuffer batch =
-        ByteBuffer.allocate(payloads.stream().mapToInt(p -> HEADER_BYTES + p.length).sum());
-    for (byte[] payload : payloads) {
-      int at = batch.position();
-      batch.putInt(~payload.length).putInt(syncedBytes).putInt(crc(ByteBuffer.wrap(payload)));
-      batch.putInt(headerCrc(batch, at, size() + at)).put(payload);
+  private void write(List<LogRecord> records, int syncedBytes, ByteBuffer buffer, Disk.Appender out)
+      throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    int offset = size();
+    buffer.clear();
+    for (LogRecord record : records) {
+      header.clear().putInt(~record.length()).putInt(syncedBytes).putInt(record.checksum());
+      copy(header.putInt(headerCrc(header, 0, offset)).flip(), buffer, out);
+      copy(record.head(), buffer, out);
+      copy(record.body(), buffer, out);
+      offset += HEADER_BYTES + record.length();
     }
-    return batch.flip();
+    out.write(buffer.flip());
   }
 
-  /** Counts a record or a sync mark that is in the file. */
-  void add(byte[] payload) {
-    if (payload.length == 0) {
+  void writeSyncMark(ByteBuffer buffer, Disk.Appender out) throws IOException {
+    write(SYNC_MARK, size(), buffer, out);
+  }
+
+  private static void copy(ByteBuffer bytes, ByteBuffer buffer, Disk.Appender out)
+      throws IOException {
+    int at = bytes.position();
+    while (at < bytes.limit()) {
+      if (!buffer.hasRemaining()) {
+        out.write(buffer.flip());
+        buffer.clear();
+      }
+      int length = Math.min(bytes.limit() - at, buffer.remaining());
+      buffer.put(bytes.slice(at, length));
+      at += length;
+    }
+  }
+
+  /** Counts a record that is in the file; a length of 0 is a sync mark. */
+  void add(int length) {
+    if (length == 0) {
       offsets[count] += HEADER_BYTES;
       return;
     }
     if (count + 1 == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * offsets.length);
     }
-    offsets[count + 1] = size() + HEADER_BYTES + payload.length;
+    offsets[count + 1] = size() + HEADER_BYTES + length;
     count++;
   }
 

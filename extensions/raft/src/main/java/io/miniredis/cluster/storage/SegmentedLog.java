@@ -23,11 +23,13 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentedLog implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+  private static final int MAX_WRITE = 256 << 10;
   private static final String EMPTY = "empty"; // a file that exists while there is no segment
 
   private final Disk disk;
   private final Path directory;
   private final NavigableMap<Long, Segment> segments = new TreeMap<>();
+  private final ByteBuffer writeBuffer; // direct, or the JDK would copy it once more
   private volatile int segmentBytes;
   private Disk.@Nullable Appender appender;
   private @Nullable SeekableByteChannel reader;
@@ -37,6 +39,7 @@ final class SegmentedLog implements Closeable {
     this.disk = disk;
     this.directory = directory;
     this.segmentBytes = segmentBytes;
+    this.writeBuffer = ByteBuffer.allocateDirect(Math.min(segmentBytes, MAX_WRITE));
   }
 
   /** Changes the size at which a new file begins. Any thread. */
@@ -158,25 +161,25 @@ final class SegmentedLog implements Closeable {
   }
 
   /** Appends records, none of them empty, with one fsync. */
-  void append(List<byte[]> records) throws IOException {
+  void append(List<LogRecord> records) throws IOException {
     if (tail().size() >= segmentBytes) {
       requireNonNull(appender).force(); // only the last file may have a torn sync mark
       appendTo(new Segment(directory, tail().nextIndex()));
     }
     Disk.Appender out = requireNonNull(appender);
-    out.write(tail().encode(records));
+    tail().write(records, writeBuffer, out);
     out.force();
     synchronized (this) {
-      records.forEach(tail()::add);
+      records.forEach(record -> tail().add(record.length()));
     }
     markSynced();
   }
 
   /** Records that all bytes so far are synced, before anybody relies on them. */
   private void markSynced() throws IOException {
-    requireNonNull(appender).write(tail().encodeSyncMark());
+    tail().writeSyncMark(writeBuffer, requireNonNull(appender));
     synchronized (this) {
-      tail().add(Segment.SYNC_MARK);
+      tail().add(0);
     }
   }
 

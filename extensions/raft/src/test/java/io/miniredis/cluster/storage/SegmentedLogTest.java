@@ -72,7 +72,8 @@ class SegmentedLogTest {
           batch.put(log.lastIndex() + i, "record " + random.nextLong());
         }
         allowed.putAll(batch);
-        log.append(batch.values().stream().map(text -> text.getBytes(UTF_8)).toList());
+        log.append(
+            batch.values().stream().map(text -> LogRecord.of(text.getBytes(UTF_8))).toList());
         required.putAll(batch);
       }
     }
@@ -85,7 +86,7 @@ class SegmentedLogTest {
     try (SegmentedLog log = open(new VolatileDisk(), image)) {
       assertThat(contents(log)).as("seed " + SEED).containsAllEntriesOf(required);
       assertThat(allowed).as("seed " + SEED).containsAllEntriesOf(contents(log));
-      log.append(List.of(new byte[] {1}));
+      log.append(List.of(LogRecord.of(new byte[] {1})));
       assertThat(log.read(log.lastIndex())).containsExactly(1);
     }
     Directories.delete(image);
@@ -154,7 +155,10 @@ class SegmentedLogTest {
   /** Writes two batches, and returns the file as it was before the fsync of the second. */
   private byte[] withUnsyncedBatch() throws IOException {
     try (SegmentedLog log = filled(1)) {
-      log.append(List.of("x".repeat(100).getBytes(UTF_8), "y".repeat(100).getBytes(UTF_8)));
+      log.append(
+          List.of(
+              LogRecord.of("x".repeat(100).getBytes(UTF_8)),
+              LogRecord.of("y".repeat(100).getBytes(UTF_8))));
     }
     return Arrays.copyOf(Files.readAllBytes(firstFile()), SYNCED_BYTES + 2 * 116);
   }
@@ -184,7 +188,7 @@ class SegmentedLogTest {
   private SegmentedLog filled(int records) throws IOException {
     SegmentedLog log = open(new VolatileDisk(), directory);
     for (int i = 0; i < records; i++) {
-      log.append(List.of(new byte[24]));
+      log.append(List.of(LogRecord.of(new byte[24])));
     }
     return log;
   }

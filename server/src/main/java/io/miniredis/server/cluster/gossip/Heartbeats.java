@@ -274,6 +274,16 @@ public final class Heartbeats {
     beat(intervalNanos());
   }
 
+  /** Whether all members answer, and heartbeats are no more frequent than by default. */
+  public boolean areRoutine() {
+    for (NodeAddress each : member.members()) {
+      if (!link(each).connected() || hasAlarm(each)) {
+        return false;
+      }
+    }
+    return intervalNanos() >= INTERVAL_NANOS;
+  }
+
   private long intervalNanos() {
     long millis = config.number(Settings.CLUSTER_PING_INTERVAL);
     return millis == 0 ? INTERVAL_NANOS : TimeUnit.MILLISECONDS.toNanos(millis);

@@ -846,6 +846,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
             .thenCompose(done -> isSnapshotDue() ? commit(this::beginSnapshot) : Futures.done());
   }
 
+  /** Whether it has an alarm, or leads and is due to take a snapshot. */
+  public boolean needsAttention() {
+    return !alarms().active().isEmpty() || (serving() != null && data.needsSnapshot(false));
+  }
+
   private boolean isSnapshotDue() {
     return data.needsSnapshot(log.isNeededForCatchUp())
         || compactsEarly

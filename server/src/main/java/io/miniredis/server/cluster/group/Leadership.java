@@ -4,7 +4,6 @@ import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.engine.client.CommitBarrier;
-import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.metrics.DurationHistogram;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * round. A round with effects becomes an entry, whose commit also proves that the round's reads
  * were current. A round without effects asks the log to confirm the leadership instead. Rounds
  * complete in order, since a read may have seen the effects of an earlier one. Few rounds are in
- * flight, so they grow under load.
+ * flight, so they grow under load; see also {@link CommitDelay}.
  *
  * <p>The monitor is taken after the locks of shards and of the change log. Nothing blocks under it,
  * except that the import of a new group reads its temporary file.
@@ -54,7 +54,8 @@ public final class Leadership implements CommitBarrier {
   private record Unsent(Supplier<byte[]> bytes, int heapBytes) {}
 
   private final long id;
-  private final Ticker ticker;
+  private final ControlLoop loop;
+  private final CommitDelay delay = new CommitDelay();
   private final GroupLog log;
   private final long term;
   private final long maxUnsentBytes;
@@ -96,7 +97,7 @@ public final class Leadership implements CommitBarrier {
       DurationHistogram commitTimes,
       Runnable onFailure) {
     id = loop.newId();
-    ticker = loop;
+    this.loop = loop;
     maxUnsentBytes = Math.min(room, MAX_UNSENT_BYTES);
     this.log = log;
     this.term = term;
@@ -116,16 +117,14 @@ public final class Leadership implements CommitBarrier {
   synchronized void append(byte[] bytes, int offset, int size) {
     if (size > MAX_PAYLOAD) { // its array never changes again, so no copy needs to fit the heap
       Dataset unit = (from, to) -> ByteBuffer.wrap(bytes, offset + (int) from, (int) (to - from));
-      proposePieces(size, unit, Kind.PART, Kind.EFFECTS, bytes.length).proposedNanos =
-          ticker.nanos();
+      proposePieces(size, unit, Kind.PART, Kind.EFFECTS, bytes.length).proposedNanos = loop.nanos();
       send();
       return;
     }
-    long before = created;
-    write(bytes, offset, size);
-    if (created != before) {
-      closeRound(Kind.EFFECTS); // followers must buffer parts until their round ends
+    if (length + size > MAX_PAYLOAD) {
+      closeRound(Kind.EFFECTS); // followers would have to join the parts of a split unit
     }
+    write(bytes, offset, size);
   }
 
   /** Proposes an entry after all effects so far. */
@@ -240,7 +239,7 @@ public final class Leadership implements CommitBarrier {
 
   private void closeRound(Kind kind) {
     createEntry(kind);
-    takeOpenRound().proposedNanos = ticker.nanos();
+    takeOpenRound().proposedNanos = loop.nanos();
     send();
   }
 
@@ -296,7 +295,8 @@ public final class Leadership implements CommitBarrier {
       send();
     }
     if (length > 0) {
-      if (created - committed < MAX_WRITES_IN_FLIGHT) {
+      if (created - committed < MAX_WRITES_IN_FLIGHT
+          && !delay.holds(open.waiters.size(), loop.nanos())) {
         closeRound(Kind.EFFECTS);
       }
     } else if (!open.waiters.isEmpty() && readsInFlight < MAX_READS_IN_FLIGHT) {
@@ -335,7 +335,7 @@ public final class Leadership implements CommitBarrier {
       Round round = rounds.remove();
       completedRounds++;
       if (round.proposedNanos != 0) {
-        commitTimes.record(ticker.nanos() - round.proposedNanos);
+        measure(round);
       }
       round.waiters.forEach(waiter -> waiter.accept(true));
     }
@@ -352,6 +352,17 @@ public final class Leadership implements CommitBarrier {
 
   public synchronized long completedRounds() {
     return completedRounds;
+  }
+
+  /** Records the duration of a commit, which also bounds the delay of the next round. */
+  private void measure(Round round) {
+    long now = loop.nanos();
+    long took = now - round.proposedNanos;
+    commitTimes.record(took);
+    long nanos = delay.begin(round.waiters.size() + open.waiters.size(), took, now);
+    if (nanos > 0) {
+      loop.after(TimeUnit.NANOSECONDS.toMillis(nanos) + 1, this::flush);
+    }
   }
 
   /** The bytes of changes that are in the leader's memory, and not committed yet. */

@@ -128,7 +128,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private void addPart(ByteBuffer payload) throws IOException {
     keyspace.requireRoom(partBytes(), state.memoryLimit());
     partBytes.addAndGet(payload.remaining());
-    parts.add(ByteBuffer.allocate(payload.remaining()).put(payload).flip());
+    parts.add(payload);
   }
 
   private void clearParts() {

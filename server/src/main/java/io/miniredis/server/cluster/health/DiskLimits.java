@@ -21,6 +21,8 @@ import io.miniredis.server.engine.memory.DiskQuota.Grant;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The owner of a group's policy for disk space. For the control loop.
@@ -48,6 +50,9 @@ public final class DiskLimits {
   /** A file system may report the space of a deleted file late. */
   private static final long ALARM_DELAY_NANOS = SECONDS.toNanos(1);
 
+  /** How long a decision stands while all disks have ample space. Below the delay of the alarm. */
+  private static final long AMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
+
   /** Writes that have waited this long for room are refused. */
   private static final long MAX_WAIT_NANOS = SECONDS.toNanos(30);
 
@@ -62,6 +67,9 @@ public final class DiskLimits {
   private final Runnable askMembers;
   private volatile List<NodeAddress> successors = List.of();
   private long fullSinceOffset = Long.MAX_VALUE;
+  private @Nullable Leadership decidedFor;
+  private long decidedNanos;
+  private boolean wasAmple; // the space of all members
 
   // the last times at which something was true
   private long hadRoomNanos;
@@ -96,6 +104,11 @@ public final class DiskLimits {
     return successors;
   }
 
+  /** Whether all disks are far from full. */
+  public boolean isAmple() {
+    return wasAmple || log.diskSpace().equals(DiskSpace.UNLIMITED);
+  }
+
   public void tick() {
     loop.assertInLoop();
     DiskSpace space = log.diskSpace();
@@ -103,9 +116,16 @@ public final class DiskLimits {
       return;
     }
     DiskQuota quota = memory.disk();
+    Leadership leadership = member.serving();
+    if (leadership == decidedFor
+        && wasAmple
+        && space.isAmple()
+        && !quota.isSpent()
+        && since(decidedNanos) < AMPLE_NANOS) {
+      return;
+    }
     long logged = quota.logged();
     long stored = memory.stored();
-    Leadership leadership = member.serving();
     long uncommitted = leadership == null ? 0 : leadership.uncommittedBytes();
     long offset = member.offset() + uncommitted;
     DiskRoom room = estimate(space, stored - memory.startup(), offset);
@@ -120,6 +140,13 @@ public final class DiskLimits {
 
     GroupDisks disks = new GroupDisks(size, own, others, quota.wanted());
     successors = disks.successors();
+    decidedFor = leadership;
+    decidedNanos = loop.nanos();
+    wasAmple =
+        !hasAlarm
+            && space.isAmple()
+            && others.size() == size - 1
+            && others.stream().allMatch(other -> other.room().space().isAmple());
     boolean isFull = disks.areFull();
     fullSinceOffset = isFull ? Math.min(fullSinceOffset, offset) : Long.MAX_VALUE;
 

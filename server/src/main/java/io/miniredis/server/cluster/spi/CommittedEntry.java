@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** A proposed entry that a majority has stored. Valid during {@link StateMachine#apply} only. */
 public interface CommittedEntry {
-  /** The proposed bytes, from position to limit of a buffer that has an array. */
+  /**
+   * The proposed bytes, from position to limit of a buffer that has an array. They never change.
+   */
   ByteBuffer data();
 
   /**

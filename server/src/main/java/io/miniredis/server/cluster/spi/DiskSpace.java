@@ -13,6 +13,8 @@ public record DiskSpace(long free, long reserve, long log, long snapshots) {
   /** The space of a log that is not on a disk, or that has not measured it yet. */
   public static final DiskSpace UNLIMITED = new DiskSpace(1L << 56, 0, 0, 0);
 
+  private static final long AMPLE_BYTES = 1L << 30;
+
   private static final long MIN_MARGIN = 1 << 20;
 
   /** What can be written before the disk is full. */
@@ -28,5 +30,13 @@ public record DiskSpace(long free, long reserve, long log, long snapshots) {
   /** The unit of all safety margins: a fortieth of the capacity. */
   public long margin() {
     return Math.max(MIN_MARGIN, capacity() / 40);
+  }
+
+  /**
+   * Whether the log and the snapshots cannot fill the disk within seconds, so that it needs less
+   * attention.
+   */
+  public boolean isAmple() {
+    return free > AMPLE_BYTES + 2 * (log + snapshots);
   }
 }

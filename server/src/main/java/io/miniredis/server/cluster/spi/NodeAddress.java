@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * The address of a node, which is also its identity.
@@ -15,6 +16,7 @@ import java.util.HexFormat;
 public record NodeAddress(String host, int port, int busPort) {
   private static final int BUS_OFFSET = 10_000;
   private static final int MAX_PORT = 65_535;
+  private static final Pattern IPV4 = Pattern.compile("[0-9.]+");
 
   public NodeAddress {
     if (host.isEmpty() || port < 1 || port > MAX_PORT || busPort < 0 || busPort > MAX_PORT) {
@@ -59,7 +61,7 @@ public record NodeAddress(String host, int port, int busPort) {
 
   /** Whether the host is a name that may get another address: no IP address, and not localhost. */
   public boolean hasName() {
-    return !host.equals("localhost") && !host.contains(":") && !host.matches("[0-9.]+");
+    return !host.equals("localhost") && !host.contains(":") && !IPV4.matcher(host).matches();
   }
 
   /** {@code host:port}. */

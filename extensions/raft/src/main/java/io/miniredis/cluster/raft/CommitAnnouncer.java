@@ -1,0 +1,81 @@
+package io.miniredis.cluster.raft;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Tells the followers of a commit that no further entry follows.
+ *
+ * <p>Each entry and heartbeat carries the commit index. A leader that has no next entry within a
+ * millisecond sends heartbeats, so that replicas apply a write at once. While entries follow each
+ * other, it checks less often: a timer for each would wake the bus thread twice.
+ */
+final class CommitAnnouncer {
+  private static final long MAX_CHECK_MILLIS = 4;
+  private static final long MAX_REPEAT_MILLIS = 10;
+
+  private final BooleanSupplier leads;
+  private final LongSupplier lastIndex;
+  private final LongSupplier committedIndex;
+  private final Runnable sendHeartbeats;
+  private final ObjLongConsumer<Runnable> timer;
+  private final AtomicLong commits = new AtomicLong();
+  private final AtomicBoolean watching = new AtomicBoolean();
+
+  /**
+   * @param timer runs a task after a delay in milliseconds
+   */
+  CommitAnnouncer(
+      BooleanSupplier leads,
+      LongSupplier lastIndex,
+      LongSupplier committedIndex,
+      Runnable sendHeartbeats,
+      ObjLongConsumer<Runnable> timer) {
+    this.leads = leads;
+    this.lastIndex = lastIndex;
+    this.committedIndex = committedIndex;
+    this.sendHeartbeats = sendHeartbeats;
+    this.timer = timer;
+  }
+
+  /** Reports that the commit index has risen. For any thread. */
+  void committed() {
+    commits.incrementAndGet();
+    watch(1);
+  }
+
+  private void watch(long millis) {
+    if (leads.getAsBoolean() && watching.compareAndSet(false, true)) {
+      long before = commits.get();
+      timer.accept(() -> check(before, millis), millis);
+    }
+  }
+
+  private void check(long commitsBefore, long waitedMillis) {
+    watching.set(false); // first, so that a later commit starts another timer
+    if (!leads.getAsBoolean()) {
+      return; // a leader that steps down holds the lock of the indexes until it has saved the term
+    }
+    long index = committedIndex.getAsLong();
+    boolean hasMoved = commits.get() != commitsBefore;
+    if (!hasMoved && index == lastIndex.getAsLong()) {
+      announce(index, 1);
+    } else if (hasMoved || waitedMillis < MAX_CHECK_MILLIS) { // else the next commit starts again
+      watch(Math.min(2 * waitedMillis, MAX_CHECK_MILLIS));
+    }
+  }
+
+  /** A heartbeat commits only entries that its follower has stored, so a slow one needs another. */
+  private void announce(long index, long lastDelayMillis) {
+    if (leads.getAsBoolean() && index == lastIndex.getAsLong()) {
+      sendHeartbeats.run();
+      long delay = 3 * lastDelayMillis;
+      if (delay <= MAX_REPEAT_MILLIS) {
+        timer.accept(() -> announce(index, delay), delay);
+      }
+    }
+  }
+}

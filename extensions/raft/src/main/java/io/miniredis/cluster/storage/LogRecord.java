@@ -1,0 +1,24 @@
+package io.miniredis.cluster.storage;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * The payload of a record in two parts, so that the data of an entry is not copied to join them.
+ */
+record LogRecord(ByteBuffer head, ByteBuffer body) {
+  static LogRecord of(byte[] payload) {
+    return new LogRecord(ByteBuffer.wrap(payload), ByteBuffer.allocate(0));
+  }
+
+  int length() {
+    return head.remaining() + body.remaining();
+  }
+
+  int checksum() {
+    CRC32C crc = new CRC32C();
+    crc.update(head.duplicate());
+    crc.update(body.duplicate());
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,65 @@
+package io.miniredis.server.cluster.control;
+
+import io.miniredis.server.engine.clock.Scheduler;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The periodic work of a node, which slows down while nothing happens. Changes arrive as events;
+ * ticks only notice timeouts and repeat what has failed. For the {@link ControlLoop}.
+ */
+public final class NodeTicks {
+  static final long BUSY_MILLIS = 50;
+  static final long CALM_MILLIS = 200;
+  private static final long HURRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int CALM_TICKS_PER_CHORE = 5;
+
+  private final ControlLoop loop;
+  private final Runnable tick;
+  private final Runnable chores;
+  private Scheduler.@Nullable Timer next;
+  private long hurriedNanos;
+  private long calmTicks; // in a row, with the next one
+
+  /**
+   * @param tick runs every 50 ms, or every 200 ms on a calm node
+   * @param chores run after each tick, or once per second on a calm node
+   */
+  public NodeTicks(ControlLoop loop, Runnable tick, Runnable chores) {
+    this.loop = loop;
+    this.tick = tick;
+    this.chores = chores;
+  }
+
+  /** Starts the ticks. For any thread. */
+  public void start() {
+    loop.execute(
+        () -> {
+          hurriedNanos = loop.nanos();
+          schedule();
+        });
+  }
+
+  /** Keeps the ticks fast for the next two seconds. */
+  public void hurry() {
+    loop.assertInLoop();
+    hurriedNanos = loop.nanos();
+    if (calmTicks > 0 && next != null) {
+      next.cancel();
+      schedule();
+    }
+  }
+
+  private void schedule() {
+    calmTicks = loop.nanos() - hurriedNanos < HURRY_NANOS ? 0 : calmTicks + 1;
+    next = loop.after(calmTicks == 0 ? BUSY_MILLIS : CALM_MILLIS, this::run);
+  }
+
+  private void run() {
+    schedule();
+    tick.run();
+    if (calmTicks % CALM_TICKS_PER_CHORE == 0) {
+      chores.run();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.miniredis.server.cluster.group;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets the clients that a commit has released join the next round: group commit, as with
+ * PostgreSQL's {@code commit_delay}.
+ *
+ * <p>Without it, clients that write one after the other split into two halves that take turns. Each
+ * write then waits for two commits, and every member pays for twice as many messages and fsyncs. So
+ * after a commit with many clients, the next round stays open until nearly all of them are back,
+ * but for little longer than that commit took. If they do not come back in time, the delay is of no
+ * use, and is tried again with exponential backoff. Not thread-safe.
+ */
+final class CommitDelay {
+  private static final int MIN_CLIENTS = 8;
+  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final int MAX_BACKOFF_ROUNDS = 64;
+
+  private int expected; // 0 without a delay
+  private long deadlineNanos;
+  private int backoffRounds;
+  private int skippedRounds;
+
+  /**
+   * Begins a delay if that is promising, and returns its length in nanoseconds, or 0.
+   *
+   * @param clients those that the commit releases, and those in the open round
+   */
+  long begin(int clients, long commitNanos, long now) {
+    expected = 0;
+    if (clients < MIN_CLIENTS) {
+      return 0;
+    }
+    if (skippedRounds > 0) {
+      skippedRounds--;
+      return 0;
+    }
+    long nanos = Math.min(commitNanos + commitNanos / 2, MAX_NANOS);
+    expected = clients - clients / 16;
+    deadlineNanos = now + nanos;
+    return nanos;
+  }
+
+  /** Whether the open round, which has this many clients, waits for more. */
+  boolean holds(int clients, long now) {
+    if (expected == 0) {
+      return false;
+    }
+    if (now - deadlineNanos >= 0) {
+      skippedRounds = backoffRounds;
+      backoffRounds = Math.min(2 * backoffRounds + 1, MAX_BACKOFF_ROUNDS);
+    } else if (clients >= expected) {
+      backoffRounds = backoffRounds * 3 / 4;
+    } else {
+      return true;
+    }
+    expected = 0;
+    return false;
+  }
+}
