@@ -1,0 +1,46 @@
+package io.miniredis.server.cluster.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class CommitDelayTest {
+  private static final long COMMIT = 1_000_000;
+
+  private final CommitDelay delay = new CommitDelay();
+
+  @Test
+  void aFewClientsNeverWait() {
+    assertThat(delay.begin(7, COMMIT, 0)).isZero();
+    assertThat(delay.holds(1, 0)).isFalse();
+  }
+
+  @Test
+  void aRoundWaitsUntilNearlyAllClientsAreBack() {
+    delay.begin(50, COMMIT, 0);
+
+    assertThat(delay.holds(46, 1)).isTrue();
+    assertThat(delay.holds(47, 2)).isFalse();
+    assertThat(delay.holds(1, 3)).as("the next round").isFalse();
+  }
+
+  @Test
+  void evenAfterASlowCommitItEndsWithinTenMilliseconds() {
+    long nanos = delay.begin(50, 5000 * COMMIT, 0);
+
+    assertThat(nanos).isEqualTo(10_000_000);
+    assertThat(delay.holds(1, nanos - 1)).isTrue();
+    assertThat(delay.holds(1, nanos)).isFalse();
+  }
+
+  @Test
+  void clientsThatDoNotComeBackAreRarelyAwaited() {
+    int delays = 0;
+    for (int round = 0; round < 1000; round++) {
+      delays += delay.begin(50, COMMIT, 0) > 0 ? 1 : 0;
+      assertThat(delay.holds(25, 2 * COMMIT)).isFalse();
+    }
+
+    assertThat(delays).isBetween(15, 25);
+  }
+}
