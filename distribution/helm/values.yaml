@@ -1,6 +1,6 @@
 # The guide is docs/guides/kubernetes.md. A value that is not listed here is refused.
 
-# 1 is a single server; 3, 5 or 7 is a replication group. It cannot change after the installation.
+# 1 is a single server; 3, 5 or 7 is a replication group. A change takes the steps in the guide.
 replicaCount: 3
 
 image:
@@ -10,20 +10,33 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# Shared with a parent chart. This chart reads imageRegistry, which replaces the registry of image.repository,
+# imagePullSecrets, and storageClass or defaultStorageClass, for volumes that name no class.
+global: {}
+
 # The name of the resources, and their label app.kubernetes.io/instance. By default, the release's name,
 # followed by -mini-redis (or a subchart's alias) unless it contains that.
 fullnameOverride: ""
 
+# For all resources and pods, except the claims of the StatefulSet, whose templates are immutable.
+commonLabels: {}
+commonAnnotations: {}
+
 auth:
-  # Required: a Secret with the key "password", and "cluster-secret" for a replication group.
-  # Its optional keys are "cluster-previous-secret" and "sentinel-password".
+  # Required: a Secret with the keys below.
   existingSecret: ""
+  keys:
+    password: password
+    clusterSecret: cluster-secret # for a replication group
+    clusterPreviousSecret: cluster-previous-secret # only during a rotation
+    sentinelPassword: sentinel-password # optional under this name
 
 tls:
   # TLS for clients, the console and the cluster bus, instead of plain text.
   enabled: false
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The pods reload it when it changes.
   existingSecret: ""
+  keys: { certificate: tls.crt, key: tls.key, ca: ca.crt }
   # Whether clients need a certificate too.
   authClients: false
 
@@ -45,7 +58,7 @@ console:
   # The host names of your Ingress or proxy. They add the Service NAME-console.
   hosts: []
 
-# Volumes cannot change after the installation. To enlarge one, edit its PersistentVolumeClaim.
+# A change of the volumes, here or under backup, takes the steps in the guide.
 persistence:
   # Only a single server can run without a volume, as a cache.
   enabled: true
@@ -60,9 +73,9 @@ backup:
   size: 20Gi # for keep + 1 snapshots
   storageClass: ""
 
-# The server sizes its heap to the memory limit.
+# The server sizes its heap to the memory limit. By default, a pod requests that much memory, and one CPU or its lower limit.
 resources:
-  requests: { cpu: "1", memory: 1Gi }
+  requests: {}
   limits: { memory: 1Gi }
 
 # How the members of a group are spread: "required" leaves a pod pending, "preferred" shares a node or zone.
@@ -127,3 +140,9 @@ tolerations: []
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
+
+# These three may contain templates. Containers can mount the volumes data, backups, auth, tls and tmp.
+# examples/backup-copy.yaml shows a sidecar.
+extraContainers: []
+initContainers: [] # they also run before a restore
+extraObjects: []

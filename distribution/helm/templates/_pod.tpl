@@ -4,7 +4,16 @@
 enableServiceLinks: false # their variables could begin with MINI_REDIS_
 automountServiceAccountToken: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- range $name := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
+{{- with concat (.Values.imagePullSecrets | default list) ((.Values.global).imagePullSecrets | default list) }}
+imagePullSecrets:
+  {{- range . }}
+  - {{ ternary (dict "name" .) . (kindIs "string" .) | toJson }}
+  {{- end }}
+{{- end }}
+{{- with .Values.initContainers }}
+initContainers: {{- tpl (toYaml .) $ | nindent 2 }}
+{{- end }}
+{{- range $name := list "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
 {{- with get $.Values $name }}
 {{ toYaml (dict $name .) }}
 {{- end }}
@@ -28,12 +37,31 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{- define "mini-redis.image" -}}
+{{- $repository := .Values.image.repository }}
+{{- with (.Values.global).imageRegistry }}
+{{- $repository = print (trimSuffix "/" .) "/" (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $repository "") }}
+{{- end }}
+{{- $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with .Values.image.digest }}@{{ . }}{{ end }}
+{{- end }}
+
+{{/* The heap grows up to the memory limit, so all of it is reserved. */}}
+{{- define "mini-redis.resources" -}}
+{{- $limits := .Values.resources.limits }}
+{{- $cpu := $limits.cpu | default "1" }}
+{{- $requests := dict "memory" $limits.memory "cpu" (ternary $cpu "1" (lt (include "mini-redis.number" $cpu | float64) 1.0)) }}
+{{- range $resource, $request := .Values.resources.requests }}
+{{- $_ := set $requests $resource $request }}
+{{- end }}
+{{- toYaml (dict "limits" $limits "requests" $requests) }}
+{{- end }}
+
 {{- define "mini-redis.container" -}}
-{{- $image := .Values.image -}}
+{{- $keys := .Values.auth.keys -}}
 name: mini-redis
-image: "{{ $image.repository }}:{{ $image.tag | default .Chart.AppVersion }}{{ with $image.digest }}@{{ . }}{{ end }}"
-imagePullPolicy: {{ $image.pullPolicy }}
-resources: {{- toYaml .Values.resources | nindent 2 }}
+image: {{ include "mini-redis.image" . | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources: {{- include "mini-redis.resources" . | nindent 2 }}
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 volumeMounts:
   - { name: data, mountPath: /data }
@@ -53,14 +81,14 @@ env:
     valueFrom: { fieldRef: { fieldPath: metadata.name } }
   {{- $secret := .Values.auth.existingSecret | quote }}
   - name: REDISCLI_AUTH # for kubectl exec
-    valueFrom: { secretKeyRef: { name: {{ $secret }}, key: password } }
+    valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ quote $keys.password }} } }
   {{- if include "mini-redis.isGroup" . }}
   - name: MINI_REDIS_CLUSTER_PREVIOUS_SECRET
-    valueFrom: { secretKeyRef: { name: {{ $secret }}, key: cluster-previous-secret, optional: true } }
+    valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ quote $keys.clusterPreviousSecret }}, optional: true } }
   {{- end }}
   {{- if .Values.sentinel.enabled }}
   - name: MINI_REDIS_SENTINEL_PASSWORD
-    valueFrom: { secretKeyRef: { name: {{ $secret }}, key: sentinel-password, optional: true } }
+    valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ quote $keys.sentinelPassword }}, optional: {{ eq $keys.sentinelPassword "sentinel-password" }} } }
   {{- end }}
   {{- $settings := include "mini-redis.defaultSettings" . | fromYaml }}
   {{- range $name, $value := merge (include "mini-redis.ownSettings" . | fromYaml) .Values.config }}
@@ -88,11 +116,11 @@ MINI_REDIS_{{ . | upper | replace "-" "_" }}
 {{/* The settings that follow from the values. Secrets are files, because the server refuses an empty one. */}}
 {{- define "mini-redis.ownSettings" -}}
 {{- $name := include "mini-redis.fullname" . -}}
-requirepass-file: /etc/mini-redis/auth/password
+requirepass-file: /etc/mini-redis/auth/{{ .Values.auth.keys.password }}
 metrics-port: 9121
 metrics-bind: "*"
 {{- if include "mini-redis.isGroup" . }}
-cluster-secret-file: /etc/mini-redis/auth/cluster-secret
+cluster-secret-file: /etc/mini-redis/auth/{{ .Values.auth.keys.clusterSecret }}
 cluster-nodes: {{ range $i := until (int .Values.replicaCount) }}{{ if $i }},{{ end }}{{ $name }}-{{ $i }}.{{ $name }}-headless:6379{{ end }}
 cluster-announce-ip: $(POD).{{ $name }}-headless # the pod's own entry, whatever the DNS has cached
 replica-announce-ip: $(POD).{{ $name }}-headless.{{ .Release.Namespace }}.svc # for Sentinel clients of any namespace
@@ -104,9 +132,9 @@ sentinel-port: 26379
 {{- if .Values.tls.enabled }}
 port: 0
 tls-port: 6379
-tls-cert-file: /etc/mini-redis/tls/tls.crt
-tls-key-file: /etc/mini-redis/tls/tls.key
-tls-ca-cert-file: /etc/mini-redis/tls/ca.crt
+tls-cert-file: /etc/mini-redis/tls/{{ .Values.tls.keys.certificate }}
+tls-key-file: /etc/mini-redis/tls/{{ .Values.tls.keys.key }}
+tls-ca-cert-file: /etc/mini-redis/tls/{{ .Values.tls.keys.ca }}
 tls-auth-clients: {{ .Values.tls.authClients }}
 {{- if include "mini-redis.isGroup" . }}
 tls-cluster: true

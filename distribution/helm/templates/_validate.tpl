@@ -1,9 +1,9 @@
-{{/* Refuses values that cannot work together, or with what is installed. The schema checks each value alone. */}}
+{{/* Refuses values that cannot work together. The schema checks each value alone. */}}
 {{- define "mini-redis.validate" -}}
 {{- $name := include "mini-redis.fullname" . }}
 {{- $isGroup := include "mini-redis.isGroup" . }}
-{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,40}[a-z0-9])?$" $name) }}
-{{- fail (printf "the name %s must be a DNS label of at most 42 characters that begins with a letter: set fullnameOverride" $name) }}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,37}[a-z0-9])?$" $name) }}
+{{- fail (printf "the name %s must be a DNS label of at most 39 characters that begins with a letter: set fullnameOverride" $name) }}
 {{- end }}
 
 {{- with .Values }}
@@ -41,6 +41,21 @@
 {{- if hasKey ($.Values.podLabels | default dict) $label }}
 {{- fail (printf "the chart selects its pods by the label %s: remove it from podLabels" $label) }}
 {{- end }}
+{{- end }}
+
+{{- range $label, $_ := merge (dict) .commonLabels .metrics.podMonitor.labels .metrics.prometheusRule.labels }}
+{{- if regexMatch "^(app.kubernetes.io/(name|instance|component|managed-by)|helm.sh/chart)$" $label }}
+{{- fail (printf "the chart sets the label %s itself: remove it from your values" $label) }}
+{{- end }}
+{{- end }}
+{{- range $resource, $request := .resources.requests }}
+{{- $limit := get $.Values.resources.limits $resource | default $request }}
+{{- if gt (include "mini-redis.number" $request | float64) (include "mini-redis.number" $limit | float64) }}
+{{- fail (printf "resources.requests.%s exceeds its limit of %v: raise the limit" $resource $limit) }}
+{{- end }}
+{{- end }}
+{{- if lt (include "mini-redis.number" .resources.limits.memory | float64) (include "mini-redis.number" "96Mi" | float64) }}
+{{- fail "the server does not start with so little memory: set resources.limits.memory to at least 96Mi" }}
 {{- end }}
 
 {{- if .networkPolicy.enabled }}
@@ -81,16 +96,58 @@
 {{- end }}
 {{- end }}
 
-{{- /* The claim outlasts an uninstallation. Without a cluster, as in helm template, both lookups are empty. */}}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- range list $installed (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) }}
-{{- $count := dig "metadata" "annotations" "miniredis.io/replica-count" $.Values.replicaCount . }}
-{{- if ne (int $count) (int $.Values.replicaCount) }}
-{{- fail (printf "%s has the data of replicaCount %v, and scaling changes no membership: keep that value, or install another release and restore a backup into it" $name $count) }}
+{{- if ne (len $settings) (len (uniq $settings)) }}
+{{- fail "a setting appears twice in config and extraEnv, and only one would apply: remove the other" }}
+{{- end }}
+{{- include "mini-redis.validateNames" . }}
+{{- include "mini-redis.validateUnused" . }}
+{{- end }}
+
+{{/* The API server would accept some of these in a StatefulSet, and refuse its pod after the old one has stopped. */}}
+{{- define "mini-redis.validateNames" -}}
+{{- $volumes := list "data" "tmp" "auth" (ternary "backups" "" .Values.backup.enabled) (ternary "tls" "" .Values.tls.enabled) }}
+{{- range .Values.extraVolumes }}
+{{- if has .name $volumes }}
+{{- fail (printf "the pod already has a volume %s: rename the one in extraVolumes" .name) }}
+{{- end }}
+{{- $volumes = append $volumes .name }}
+{{- end }}
+{{- $names := list }}
+{{- $server := dict "name" "mini-redis" "volumeMounts" .Values.extraVolumeMounts }}
+{{- range concat (list $server) .Values.initContainers .Values.extraContainers }}
+{{- if has .name $names }}
+{{- fail (printf "the pod already has a container %s: rename the other" .name) }}
+{{- end }}
+{{- $names = append $names .name }}
+{{- range .volumeMounts }}
+{{- if not (has .name $volumes) }}
+{{- fail (printf "the pod has no volume %s to mount: add it to extraVolumes" .name) }}
 {{- end }}
 {{- end }}
-{{- $tls := toString .Values.tls.enabled }}
-{{- if and $isGroup (dig "spec" "replicas" 0 $installed) (ne $tls (dig "metadata" "annotations" "miniredis.io/tls" $tls $installed)) }}
-{{- fail (printf "members with and without TLS cannot form a group, so tls.enabled needs a restart of all: first run kubectl scale statefulset %s --replicas 0" $name) }}
+{{- end }}
+{{- end }}
+
+{{/* Refuses values of a feature that is off. A template cannot read values.yaml, so this repeats their defaults. */}}
+{{- define "mini-redis.validateUnused" -}}
+{{- with .Values }}
+{{- range list
+  (list "persistence.enabled" .persistence.enabled "persistence" .persistence (dict "size" "5Gi" "storageClass" ""))
+  (list "backup.enabled" .backup.enabled "backup" .backup (dict "intervalSeconds" 3600 "keep" 24 "size" "20Gi" "storageClass" ""))
+  (list "tls.enabled" .tls.enabled "tls.keys" .tls.keys (dict "certificate" "tls.crt" "key" "tls.key" "ca" "ca.crt"))
+  (list "sentinel.enabled" .sentinel.enabled "auth.keys" .auth.keys (dict "sentinelPassword" "sentinel-password"))
+  (list "a replication group" (gt (int .replicaCount) 1) "auth.keys" .auth.keys
+    (dict "clusterSecret" "cluster-secret" "clusterPreviousSecret" "cluster-previous-secret"))
+  (list "networkPolicy.enabled" .networkPolicy.enabled "networkPolicy" .networkPolicy
+    (dict "clientsFrom" (list (dict "podSelector" dict)) "metricsFrom" (list (dict "namespaceSelector" dict)) "consoleFrom" list))
+  (list "console.hosts" .console.hosts "networkPolicy" .networkPolicy (dict "consoleFrom" list))
+  (list "metrics.podMonitor.enabled" .metrics.podMonitor.enabled "metrics.podMonitor" .metrics.podMonitor (dict "interval" "15s" "labels" dict))
+  (list "metrics.prometheusRule.enabled" .metrics.prometheusRule.enabled "metrics.prometheusRule" .metrics.prometheusRule (dict "labels" dict)) }}
+{{- $feature := index . 0 }}{{ $isOn := index . 1 }}{{ $path := index . 2 }}{{ $values := index . 3 }}
+{{- range $key, $default := index . 4 }}
+{{- if and (not $isOn) (ne (toJson (get $values $key)) (toJson $default)) }}
+{{- fail (printf "%s.%s has no effect without %s: remove it" $path $key $feature) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

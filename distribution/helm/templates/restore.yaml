@@ -7,7 +7,7 @@
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  {{- include "mini-redis.metadata" (list $ (printf "-restore-%d" $pod)) | nindent 2 }}
+  {{- include "mini-redis.metadata" (list $ (printf "%s-%d" (include "mini-redis.restoreSuffix" $) $pod)) | nindent 2 }}
 spec:
   suspend: true
   schedule: "0 0 29 2 *"
@@ -19,9 +19,12 @@ spec:
           labels:
             {{- include "mini-redis.releaseLabels" $ | nindent 12 }}
             app.kubernetes.io/component: restore
-            {{- with $.Values.podLabels }}
+            {{- with merge (dict) ($.Values.podLabels | default dict) $.Values.commonLabels }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- with $.Values.commonAnnotations }}
+          annotations: {{- toYaml . | nindent 12 }}
+          {{- end }}
         spec:
           {{- include "mini-redis.podSpec" $ | nindent 10 }}
           restartPolicy: Never

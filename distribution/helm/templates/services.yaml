@@ -1,16 +1,14 @@
 # Always writable: in a replication group, the leader port of every member serves the leader's data.
+# A single server and a member both have a port of this name, so the Service leads to whichever runs.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "mini-redis.metadata" (list . "") | nindent 2 }}
-  {{- with .Values.service.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "mini-redis.metadata" (list . "" dict .Values.service.annotations) | nindent 2 }}
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "mini-redis.selectorLabels" . | nindent 4 }}
   ports:
-    - { name: redis, port: {{ .Values.service.port }}, targetPort: {{ if include "mini-redis.isGroup" . }}leader{{ else }}redis{{ end }} }
+    - { name: redis, port: {{ .Values.service.port }}, targetPort: writable }
     {{- if .Values.sentinel.enabled }}
     - { name: sentinel, port: 26379, targetPort: sentinel }
     {{- end }}
@@ -25,7 +23,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "mini-redis.selectorLabels" . | nindent 4 }}
   ports:
-    - { name: redis, port: 6379, targetPort: redis }
+    - { name: redis, port: 6379 }
     {{- if .Values.sentinel.enabled }}
     - { name: sentinel, port: 26379, targetPort: sentinel }
     {{- end }}

@@ -1,13 +1,16 @@
 {{- include "mini-redis.validate" . -}}
+{{- include "mini-redis.validateInstalled" . -}}
 {{- $isGroup := include "mini-redis.isGroup" . -}}
 {{- $selector := dict "matchLabels" (include "mini-redis.selectorLabels" . | fromYaml) -}}
+{{- $claims := include "mini-redis.claims" . | fromYaml -}}
+{{- $annotations := merge (include "mini-redis.layout" . | fromYaml) (dict
+  "miniredis.io/volumes" (toJson $claims)
+  "miniredis.io/release" (print .Release.Name "/" .Chart.Name)
+  "miniredis.io/restore-jobs" (print (include "mini-redis.fullname" .) (include "mini-redis.restoreSuffix" .))) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "mini-redis.metadata" (list . "") | nindent 2 }}
-  annotations:
-    miniredis.io/replica-count: {{ .Values.replicaCount | quote }}
-    miniredis.io/tls: {{ .Values.tls.enabled | quote }}
+  {{- include "mini-redis.metadata" (list . "" dict $annotations) | nindent 2 }}
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ include "mini-redis.fullname" . }}-headless
@@ -16,10 +19,9 @@ spec:
   selector: {{- toYaml $selector | nindent 4 }}
   template:
     metadata:
-      labels: {{- toYaml (merge (dict) $selector.matchLabels (.Values.podLabels | default dict)) | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      labels: {{- toYaml (merge (dict) $selector.matchLabels (.Values.podLabels | default dict) .Values.commonLabels) | nindent 8 }}
+      {{- $default := dict "kubectl.kubernetes.io/default-container" "mini-redis" }}
+      annotations: {{- toYaml (merge (dict) (.Values.podAnnotations | default dict) .Values.commonAnnotations $default) | nindent 8 }}
     spec:
       {{- include "mini-redis.podSpec" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -49,10 +51,10 @@ spec:
       containers:
         - {{ include "mini-redis.container" . | indent 10 | trim }}
           ports:
-            - { name: redis, containerPort: 6379 }
+            - { name: {{ if $isGroup }}redis{{ else }}writable{{ end }}, containerPort: 6379 }
             - { name: http, containerPort: 9121 }
             {{- if $isGroup }}
-            - { name: leader, containerPort: 6380 }
+            - { name: writable, containerPort: 6380 }
             - { name: bus, containerPort: 16379 }
             {{- end }}
             {{- if .Values.sentinel.enabled }}
@@ -71,28 +73,28 @@ spec:
           lifecycle:
             preStop:
               exec: { command: [sleep, {{ .Values.preStopSeconds | quote }}] }
+        {{- with .Values.extraContainers }}
+        {{- tpl (toYaml .) $ | nindent 8 }}
+        {{- end }}
       volumes:
         {{- include "mini-redis.volumes" . | nindent 8 }}
   {{- if not .Values.persistence.enabled }}
         - { name: data, emptyDir: {} }
   {{- else }}
   volumeClaimTemplates:
-    {{- range $volume, $values := dict "data" .Values.persistence "backups" .Values.backup }}
-    {{- if $values.enabled }}
+    {{- range $volume, $claim := $claims }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
         name: {{ $volume }}
         labels: { miniredis.io/volume: {{ $volume }} }
-        annotations: # immutable here, so that kubectl apply refuses another replicaCount too
-          miniredis.io/replica-count: {{ $.Values.replicaCount | quote }}
+        annotations: {{- include "mini-redis.layout" $ | nindent 10 }}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $values.storageClass }}
+        {{- with $claim.class }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: { storage: {{ $values.size }} }
-    {{- end }}
+          requests: { storage: {{ $claim.size }} }
     {{- end }}
   {{- end }}

@@ -24,7 +24,15 @@ class HelmChartTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"Install", "A single server", "TLS", "ACL users", "Network access", "Monitoring"})
+      strings = {
+        "Install",
+        "A single server",
+        "TLS",
+        "ACL users",
+        "Network access",
+        "Monitoring",
+        "Fit it into your platform"
+      })
   void theValuesOfTheGuidePassTheLinter(String heading, @TempDir Path directory)
       throws IOException {
     Path values =
@@ -60,12 +68,75 @@ class HelmChartTest {
           config.requirepass=secret                           | put it into the Secret
           config.cluster-force-recovery=yes                   | it would apply at every start
           extraEnv[0].name=MINI_REDIS_PORT                    | the setting port is not allowed
+          resources.requests.memory=1.5Gi                     | exceeds its limit
+          resources.limits.memory=512m                        | at least 96Mi
+          backup.enabled=false,backup.keep=3                  | backup.keep has no effect
+          metrics.podMonitor.labels.a=b                       | labels has no effect
+          auth.keys.sentinelPassword=s                        | without sentinel.enabled
+          config.hz=5,extraEnv[0].name=MINI_REDIS_HZ          | appears twice
+          extraVolumes[0].name=data                           | already has a volume
+          extraVolumeMounts[0].name=other                     | has no volume other
+          commonLabels.helm\\.sh/chart=x                      | sets the label
           """)
   void badValuesAreRefusedWithAdvice(String values, String advice) {
     Result result = helm("template").arguments("--set", values).tryRun();
 
     assertThat(result.status()).isNotZero();
     assertThat(result.output()).contains(advice);
+  }
+
+  @Test
+  void limitsAloneSetTheRequests() {
+    assertThat(
+            render(
+                "statefulset.yaml", "--set=resources.limits.memory=8Gi,resources.limits.cpu=500m"))
+        .containsIgnoringWhitespaces("requests: cpu: 500m memory: 8Gi");
+  }
+
+  /** kubectl apply changes these even if it is refused the StatefulSet. */
+  @Test
+  void theOtherResourcesWorkWithThePodsOfAnyReplicaCount() {
+    String one = "--set=replicaCount=1,networkPolicy.enabled=false";
+    String three = "--set=replicaCount=3";
+
+    assertThat(render("services.yaml", one)).contains("targetPort: writable");
+    assertThat(render("services.yaml", three)).contains("targetPort: writable");
+    assertThat(render("statefulset.yaml", one)).contains("writable, containerPort: 6379");
+    assertThat(render("statefulset.yaml", three)).contains("writable, containerPort: 6380");
+    assertThat(render("restore.yaml", one)).contains("restore-1b-0");
+    assertThat(render("restore.yaml", three)).doesNotContain("restore-1b-0");
+  }
+
+  @Test
+  void theValuesOfAPlatformReachEveryResource(@TempDir Path directory) throws IOException {
+    Path values =
+        Files.writeString(
+            directory.resolve("values.yaml"),
+            GUIDE.blocks("Fit it into your platform", "yaml").get(0));
+
+    String rendered =
+        helm("template")
+            .arguments("--values", CHART.resolve("examples/backup-copy.yaml"), "--values", values)
+            .arguments("--set=initContainers[0].name=prepare,initContainers[0].image=tool")
+            .arguments(
+                "--set=global.storageClass=fast,global.imagePullSecrets={pull},global.other=1")
+            .arguments("--set=tls.enabled=true,tls.existingSecret=tls,tls.keys.ca=root.pem")
+            .run();
+
+    assertThat(rendered.split("\n---\n", -1))
+        .filteredOn(resource -> resource.contains("kind:"))
+        .hasSize(9)
+        .allSatisfy(
+            resource ->
+                assertThat(resource).contains("\n    team: shop", "\n    example.org/owner: shop"));
+    assertThat(rendered)
+        .contains(
+            "mirror.example.org/mini-redis/mini-redis:",
+            "{\"name\":\"pull\"}",
+            "storageClassName: \"fast\"")
+        .contains("auth/redis-password", "auth/bus", "tls/root.pem")
+        .contains("name: prepare", "name: backup-copy", "release-name-backups")
+        .doesNotContain("ghcr.io", "auth/password");
   }
 
   @Test

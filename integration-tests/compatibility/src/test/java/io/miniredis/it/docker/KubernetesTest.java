@@ -50,7 +50,7 @@ class KubernetesTest {
         anUploadedBackupIsRestored();
         aSurvivorIsRestored();
         thePasswordChanges();
-        theGroupIsNotScaled();
+        changesWithoutTheirStepsAreRefused();
       }
     }
   }
@@ -110,11 +110,11 @@ class KubernetesTest {
     }
   }
 
-  private void theGroupIsNotScaled() {
+  private void changesWithoutTheirStepsAreRefused() {
     String five = " mini-redis distribution/helm --values values.yaml --set replicaCount=5";
 
     assertThat(shell.tryRun("helm upgrade" + five).output())
-        .contains("has the data of replicaCount 3");
+        .contains("has replicaCount 3", "--cascade=orphan");
     assertThat(
             shell
                 .tryRun(
@@ -123,6 +123,13 @@ class KubernetesTest {
                         + " | kubectl apply --server-side --force-conflicts -f -")
                 .output())
         .contains("updates to statefulset spec");
+    assertThat(
+            shell
+                .tryRun("helm upgrade" + five.replace("replicaCount=5", "backup.size=30Gi"))
+                .output())
+        .contains("To change the volumes");
+    assertThat(shell.tryRun("helm upgrade" + five.replace("=5", "=1")).output())
+        .contains("cannot become a single server");
   }
 
   /** Sends a command to the single endpoint of a pod. */
