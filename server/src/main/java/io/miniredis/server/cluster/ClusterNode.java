@@ -57,6 +57,7 @@ import io.miniredis.server.cluster.rpc.LongRequests;
 import io.miniredis.server.cluster.sentinel.Sentinel;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.slots.Migrations;
+import io.miniredis.server.cluster.slots.ShardRemoval;
 import io.miniredis.server.cluster.slots.SlotAssignment;
 import io.miniredis.server.cluster.slots.SlotExporter;
 import io.miniredis.server.cluster.slots.SlotImporter;
@@ -455,6 +456,7 @@ public final class ClusterNode {
             exclusion,
             member,
             changes,
+            new ShardRemoval(view, member, editor, heartbeats, rpc, migrations, keys),
             heartbeats,
             features,
             rpc,
@@ -495,7 +497,17 @@ public final class ClusterNode {
             clock);
     slots =
         new SlotAssignment(
-            layout, view, member, editor, heartbeats, rpc, loop, migrations, importer, keyspace);
+            layout,
+            view,
+            member,
+            editor,
+            heartbeats,
+            rpc,
+            loop,
+            migrations,
+            importer,
+            keyspace,
+            keys);
 
     leaderWatch =
         new LeaderWatch(
@@ -861,7 +873,10 @@ public final class ClusterNode {
     @Override
     public CompletableFuture<Void> maintain() {
       raiseFeatureVersion.run();
-      return editor.commitNews().thenCompose(done -> slots.takeInitialShare());
+      return editor
+          .commitNews()
+          .thenCompose(done -> slots.takeInitialShare())
+          .thenCompose(done -> slots.closeOrphans());
     }
 
     @Override

@@ -199,9 +199,8 @@ public final class ClusterGate {
 
   /** The same for a blocked command, which may have begun while this node was a replica. */
   void served(Session session, @Nullable CommitBarrier barrier) {
-    CommitBarrier earlier = session.cluster().barrier();
-    if (barrier != null && (earlier == null || earlier.isSealed())) {
-      session.cluster().barrier(barrier);
+    if (barrier != null) {
+      session.cluster().awaitCommit(barrier);
     }
   }
 
@@ -357,7 +356,7 @@ public final class ClusterGate {
     changesConfig = null;
     unavailable = null;
     queues = session.isInTransaction() && !spec.neverQueued;
-    asking = session.cluster().isAsking() || spec.is(CommandFlag.ASKING);
+    asking = session.cluster().isAsking() || (hasSlots && movesKeys(spec));
     if (runsQueued(session, spec)) {
       forEachQueued(session, this::addKeys);
     } else {
@@ -436,10 +435,15 @@ public final class ClusterGate {
     }
   }
 
+  /** Such a command runs on either side of an open slot, so that keys can also move back. */
+  private static boolean movesKeys(CommandSpec spec) {
+    return spec.is(CommandFlag.ASKING) || spec.name().equals("MIGRATE");
+  }
+
   /** Checks where the keys are while MIGRATE moves those of their slot. */
   private @Nullable String refusalByKeys(Session session, CommandSpec spec, Arguments args) {
     String ask = cluster.askRedirection(slot);
-    if ((ask == null && !cluster.isImporting(slot)) || spec.name().equals("MIGRATE")) {
+    if ((ask == null && !cluster.isImporting(slot)) || movesKeys(spec)) {
       return null;
     }
     Map<String, Boolean> exists = new HashMap<>();

@@ -179,7 +179,7 @@ class SlotImporterTest {
                     .value(SLOT_OF_B::write)
                     .text("task")
                     .text(target.self())
-                    .flag(true))
+                    .text("ALL"))
         .join();
 
     boolean last = false;

@@ -197,6 +197,19 @@ class SlotRouterTest {
   }
 
   @Test
+  void migrateMovesKeysBackWhileTheSlotIsOpen() {
+    nodes.start(2, 0).execute("SET", "b", "1");
+    nodes.send(1, "CLUSTER SETSLOT 3300 IMPORTING " + nodes.id(0));
+    nodes.send(0, "CLUSTER SETSLOT 3300 MIGRATING " + nodes.id(1));
+
+    assertThat(nodes.send(0, "MIGRATE 127.0.0.1 " + nodes.port(1) + " b 0 10000")).isEqualTo("+OK");
+    assertThat(nodes.send(1, "MIGRATE 127.0.0.1 " + nodes.port(0) + " b 0 10000")).isEqualTo("+OK");
+
+    assertThat(nodes.client(0).pipeline("CLUSTER SETSLOT 3300 STABLE", "MGET b {b}x"))
+        .containsExactly("+OK", "[1 nil]");
+  }
+
+  @Test
   void anExpiredKeyOfAMigratingSlotIsDeletedAndAskedForAtTheTarget() {
     EmbeddedCluster cluster = nodes.start(2, 1);
     nodes.client(0).pipeline("DEBUG SET-ACTIVE-EXPIRE 0", "SET b 1 EX 60");

@@ -4,6 +4,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.slots.SlotAssignment;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.command.shared.ContainerErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.Session;
@@ -28,10 +29,28 @@ final class ClusterChanges {
 
   static final CommandSpec CLUSTER_ADDSLOTS =
       ClusterCommands.change("CLUSTER ADDSLOTS", -3, "slot [slot ...]")
+          .locksAll()
           .docs("3.0.0", "O(N) for N slots", "Assigns hash slots to this node.");
 
+  /**
+   * {@code redis-cli --cluster fix} sends it in a transaction, between DELSLOTS and BUMPEPOCH,
+   * whose errors it ignores. There it accepts slots that this shard has already.
+   */
   static void addSlots(Call call, ClusterNode node) {
-    change(call, node, node.slots()::add, SlotArguments.list(call, 2));
+    SlotSet slots = SlotArguments.list(call, 2);
+    if (!isInTransactionWithoutWrites(call.session())) {
+      change(call, node, node.slots()::add, slots);
+      return;
+    }
+    call.session().cluster().awaitCommit(node.slots().claim(slots));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  /** A change of slots is an entry of its own, which would split the writes around it. */
+  private static boolean isInTransactionWithoutWrites(Session session) {
+    return session.isInTransaction()
+        && !session.transaction().anyIs(CommandFlag.WRITE)
+        && !session.transaction().runsScripts();
   }
 
   static final CommandSpec CLUSTER_ADDSLOTSRANGE =
@@ -156,13 +175,49 @@ final class ClusterChanges {
   }
 
   static final CommandSpec CLUSTER_FORGET =
-      ClusterCommands.change("CLUSTER FORGET", 3, "<node-id | host:port>")
-          .docs("3.0.0", "O(1)", "Removes a node from the table of nodes.");
+      ClusterCommands.change("CLUSTER FORGET", 3, "<node-id | host:port | shard-id>")
+          .docs("3.0.0", "O(1)", "Removes a member, or an empty shard.");
 
   static void forget(Call call, ClusterNode node) {
     String name = call.arg(2).toString();
     Session client = call.session();
     change(call, node, () -> node.forget(name, client));
+  }
+
+  static final CommandSpec CLUSTER_ABANDON =
+      ClusterCommands.change(
+              "CLUSTER ABANDON",
+              -3,
+              "<node-id | host:port> [start-slot end-slot [start-slot end-slot ...]]")
+          .docs(
+              "0.1.0",
+              "O(N) for N shards",
+              "Removes a shard that is lost for good, and gives up its keys.");
+
+  /**
+   * Checked in this order: the ranges, the node, that its whole shard has failed, that the ranges
+   * are the lost slots.
+   */
+  static void abandon(Call call, ClusterNode node) {
+    String name = call.arg(2).toString();
+    SlotSet slots = SlotArguments.ranges(call, 3);
+    change(call, node, () -> node.membership().abandon(name, slots));
+  }
+
+  static final CommandSpec CLUSTER_RESET =
+      ClusterCommands.subcommand("CLUSTER RESET", -2, "[HARD | SOFT]")
+          .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .docs("3.0.0", "O(N) for N nodes", "Confirms that this node has left the cluster.");
+
+  /** The node keeps its files, and stays removed. */
+  static void reset(Call call, ClusterNode node) {
+    if (call.argc() > 3) {
+      throw ContainerErrors.arguments(call);
+    }
+    if (call.argc() == 3 && !call.argIs(2, "HARD") && !call.argIs(2, "SOFT")) {
+      throw CommandError.SYNTAX;
+    }
+    change(call, node, node.membership()::requireRemoved);
   }
 
   static final CommandSpec CLUSTER_FAILOVER =

@@ -39,6 +39,7 @@ public final class ClusterCommands {
             "CLUSTER",
             "3.0.0",
             "Commands about Redis Cluster.",
+            command(ClusterChanges.CLUSTER_ABANDON, onNode(ClusterChanges::abandon, server)),
             command(ClusterChanges.CLUSTER_ADDSLOTS, onNode(ClusterChanges::addSlots, server)),
             command(
                 ClusterChanges.CLUSTER_ADDSLOTSRANGE,
@@ -71,7 +72,7 @@ public final class ClusterCommands {
             command(TopologyReplies.CLUSTER_REPLICAS, onNode(TopologyReplies::replicas, server)),
             command(
                 ClusterRefusals.CLUSTER_REPLICATE, inCluster(ClusterRefusals::replicate, server)),
-            command(ClusterRefusals.CLUSTER_RESET, inCluster(ClusterRefusals::reset, server)),
+            command(ClusterChanges.CLUSTER_RESET, onNode(ClusterChanges::reset, server)),
             command(ClusterChanges.CLUSTER_SAVECONFIG, onNode(ClusterChanges::saveConfig, server)),
             command(
                 ClusterRefusals.CLUSTER_SET_CONFIG_EPOCH,

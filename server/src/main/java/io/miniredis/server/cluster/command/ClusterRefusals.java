@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 
 /** The subcommands of CLUSTER that have no use here. Each error says how the same is done. */
@@ -14,16 +13,9 @@ final class ClusterRefusals {
           .docs("3.0.0", "O(1)", "Makes this node a replica of a master.");
 
   static void replicate(Call call) {
-    throw unsupported(call, "cluster-nodes names the nodes of a shard");
-  }
-
-  static final CommandSpec CLUSTER_RESET =
-      ClusterCommands.subcommand("CLUSTER RESET", -2, "[HARD | SOFT]")
-          .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.STALE)
-          .docs("3.0.0", "O(N) for N nodes", "Makes this node forget the cluster.");
-
-  static void reset(Call call) {
-    throw unsupported(call, "start the node with an empty directory");
+    throw unsupported(
+        call,
+        "cluster-nodes names the nodes of a shard. With del-node, remove replicas before their master");
   }
 
   static final CommandSpec CLUSTER_SET_CONFIG_EPOCH =

@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.slots.ShardRemoval;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.state.FeatureNegotiation;
@@ -19,17 +20,17 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** CLUSTER MEET and FORGET, for the control loop. Failures are {@link CommandError}s. */
+/**
+ * CLUSTER MEET, FORGET, ABANDON and RESET, for the control loop. Failures are {@link
+ * CommandError}s.
+ */
 public final class ClusterMembership {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
   private static final long ADMISSION_MILLIS = 5000;
@@ -67,6 +68,7 @@ public final class ClusterMembership {
   private final Exclusion exclusion;
   private final GroupMember member;
   private final MemberChanges changes;
+  private final ShardRemoval shards;
   private final Heartbeats heartbeats;
   private final FeatureNegotiation features;
   private final ClusterRpc rpc;
@@ -81,6 +83,7 @@ public final class ClusterMembership {
       Exclusion exclusion,
       GroupMember member,
       MemberChanges changes,
+      ShardRemoval shards,
       Heartbeats heartbeats,
       FeatureNegotiation features,
       ClusterRpc rpc,
@@ -92,6 +95,7 @@ public final class ClusterMembership {
     this.exclusion = exclusion;
     this.member = member;
     this.changes = changes;
+    this.shards = shards;
     this.heartbeats = heartbeats;
     this.features = features;
     this.rpc = rpc;
@@ -289,9 +293,9 @@ public final class ClusterMembership {
 
   /**
    * Removes a member from its group. The leader of another group stands for that whole group, if it
-   * has no slots or all its members have failed.
+   * has no slots, and so does any member of a group that has failed.
    *
-   * @param name an id, or an address
+   * @param name the id or the address of a node, or the id of a shard
    */
   public CompletableFuture<Void> forget(String name) {
     return forget(name, /* isCurrent= */ false);
@@ -310,6 +314,10 @@ public final class ClusterMembership {
     }
     requireMember(); // a removed node does not learn at once that another was added again
     Topology topology = view.topology();
+    GroupInfo shard = view.hasSlots() ? topology.group(id) : null;
+    if (shard != null) {
+      return shards.forget(shard);
+    }
     GroupInfo group = topology.groupOfNode(id);
     if (group == null) {
       if (isForgotten(id)) {
@@ -328,18 +336,16 @@ public final class ClusterMembership {
                   : ": give an addr or an id of CLUSTER MEMBERS"));
     }
     boolean leadsOtherGroup = group.leader().id().equals(id) && !group.equals(topology.own());
-    if (leadsOtherGroup
-        && (group.slots().isEmpty() || group.members().stream().allMatch(topology::hasFailed))) {
-      forgetShard(group);
-      return Futures.done();
+    if ((leadsOtherGroup && group.slots().isEmpty()) || shards.hasFailed(group)) {
+      return shards.forget(group);
     } else if (group.members().size() > 1) {
       NodeAddress node =
           group.members().stream().filter(each -> each.id().equals(id)).findFirst().orElseThrow();
       return changes.request(group, node, false);
     } else if (leadsOtherGroup) {
       throw CommandError.of(
-          "ERR Can't forget a master with slots unless all nodes of its shard have failed. Move"
-              + " its slots to other shards first");
+          "ERR Can't forget a master with slots. Empty its shard with mini-redis drain, or if it is"
+              + " lost for good, see CLUSTER ABANDON");
     } else {
       throw CommandError.of("ERR I tried hard but I can't forget myself...");
     }
@@ -353,15 +359,38 @@ public final class ClusterMembership {
     }
   }
 
-  private void forgetShard(GroupInfo group) {
-    if (!group.slots().isEmpty() && member.leader() == null) {
+  /** Removes the failed shard of a node, and gives up its keys of these slots. */
+  public CompletableFuture<Void> abandon(String name, SlotSet slots) {
+    requireMember();
+    GroupInfo group = view.topology().groupOfNode(idOf(name));
+    if (group == null) {
       throw CommandError.of(
-          "CLUSTERDOWN This node has no leader, so it may be the one that is cut off. Send"
-              + " CLUSTER FORGET to a node of a working shard");
+          isForgotten(idOf(name))
+              ? "ERR " + name + " is already removed"
+              : "ERR Unknown node " + name);
     }
-    Set<String> ids = new HashSet<>(List.of(group.id()));
-    group.members().forEach(each -> ids.add(each.id()));
-    LOG.info("Forgetting the shard of {}", group.members());
-    heartbeats.announce(ClusterMetadata.ofForgotten(ids));
+    return shards.abandon(group, slots);
+  }
+
+  /**
+   * Fails unless this node is removed. It asks the others, since they no longer contact it then.
+   */
+  public CompletableFuture<Void> requireRemoved() {
+    CompletableFuture<?> asked =
+        Futures.all(
+            view.topology().nodes().stream()
+                .filter(node -> !node.equals(view.self()))
+                .map(node -> Futures.succeeds(() -> heartbeats.exchange(node), silent -> {}))
+                .toList());
+    return loop.when(asked::isDone, ADMISSION_MILLIS)
+        .thenRun(
+            () -> {
+              exclusion.update();
+              if (!member.alarms().isActive(Alarm.REMOVED)) {
+                throw CommandError.of(
+                    "ERR CLUSTER RESET is only for a node that is already removed. Send CLUSTER FORGET to"
+                        + " another node first");
+              }
+            });
   }
 }

@@ -46,7 +46,7 @@ public final class Exclusion {
     String removal = null;
     String next = null;
     if (metadata.forgotten().contains(view.state().group.id())) {
-      removal = "The shard of this node was removed from the cluster by CLUSTER FORGET. Stop it";
+      removal = "The shard of this node was removed from the cluster. Stop it";
     } else if (group != null) {
       String kind = view.hasSlots() ? "shard" : "replication group";
       String meet = "send " + group.leader().endpoint() + " " + ClusterMembership.meeting(self);

@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.slots.SlotImporter.Transfer;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.ClusterLayout;
@@ -14,8 +15,11 @@ import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
+import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -24,9 +28,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes the slots of this group by hand: CLUSTER ADDSLOTS, DELSLOTS, SETSLOT. For the control
  * loop. The results complete with the commit, or fail with a {@link CommandError}.
+ *
+ * <p>Only the states MIGRATING and IMPORTING lead clients to the keys that MIGRATE has moved. So a
+ * slot is never closed while its keys are on two shards: they are first gathered on one.
  */
 public final class SlotAssignment {
   private static final Logger LOG = LoggerFactory.getLogger(SlotAssignment.class);
+
+  private static final long RESPONSE_MILLIS = 2000;
+  private static final long SETTLE_MILLIS = 10_000;
+  private static final long TRIM_MILLIS = 60_000;
 
   private final ClusterLayout layout;
   private final ClusterView view;
@@ -38,6 +49,9 @@ public final class SlotAssignment {
   private final Migrations migrations;
   private final SlotImporter importer;
   private final ReplicatedKeyspace keyspace;
+  private final SlotKeys keys;
+  private final Map<Integer, CompletableFuture<Void>> closing =
+      new HashMap<>(); // for sources, by slot
 
   public SlotAssignment(
       ClusterLayout layout,
@@ -49,7 +63,8 @@ public final class SlotAssignment {
       ControlLoop loop,
       Migrations migrations,
       SlotImporter importer,
-      ReplicatedKeyspace keyspace) {
+      ReplicatedKeyspace keyspace,
+      SlotKeys keys) {
     this.layout = layout;
     this.view = view;
     this.member = member;
@@ -60,16 +75,36 @@ public final class SlotAssignment {
     this.migrations = migrations;
     this.importer = importer;
     this.keyspace = keyspace;
+    this.keys = keys;
     rpc.handleAsync(ClusterRpc.Request.ADOPT_SLOT, (in, out) -> adopt(SlotSet.readSlot(in)));
+    rpc.handleAsync(
+        ClusterRpc.Request.CLOSE_IMPORT,
+        (in, out) -> closeForSource(SlotSet.readSlot(in)).thenAccept(out::flag));
   }
 
   public CompletableFuture<Void> add(SlotSet slots) {
-    return change(
-        state -> {
-          refuse(slots.intersection(view.topology().assigned()), "ERR Slot %s is already busy");
-          requireTrimmed(state, slots);
-          state.addSlots(slots, view.topology().epoch() + 1);
-        });
+    return change(state -> add(state, slots));
+  }
+
+  private void add(GroupState state, SlotSet slots) {
+    refuse(slots.intersection(view.topology().assigned()), "ERR Slot %s is already busy");
+    requireTrimmed(state, slots);
+    state.addSlots(slots, view.topology().epoch() + 1);
+  }
+
+  /**
+   * Adds those of the slots that this group lacks, for a caller that has locked all shards and
+   * cannot wait.
+   *
+   * @return the commit for which the reply must wait
+   */
+  public CommitBarrier claim(SlotSet slots) {
+    CommitBarrier barrier = member.requireServing();
+    SlotSet lacking = slots.minus(view.state().servedSlots());
+    if (!lacking.isEmpty()) {
+      update(state -> add(state, lacking));
+    }
+    return barrier;
   }
 
   /**
@@ -105,9 +140,21 @@ public final class SlotAssignment {
     return change(
         state -> {
           refuse(slots.minus(view.topology().assigned()), "ERR Slot %s is already unassigned");
-          refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
+          if (!isGivingUp(slots)) {
+            refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
+          }
           state.removeSlots(slots);
         });
+  }
+
+  /**
+   * {@code redis-cli --cluster fix} releases a slot on each master where it has seen keys of it.
+   */
+  private boolean isGivingUp(SlotSet slots) {
+    return slots.size() == 1
+        && (view.state().isAnyOpen(slots)
+            || migrations.all().stream().anyMatch(task -> task.slots.equals(slots))
+            || keys.hasAny(slots.first()));
   }
 
   public CompletableFuture<Void> removeAll() {
@@ -152,30 +199,157 @@ public final class SlotAssignment {
           refuse(
               SlotSet.range(slot, slot).minus(state.group.slots()),
               "ERR I'm not the owner of hash slot %s");
-          state.migrating.put(slot, otherMaster(target).id());
+          String next = otherMaster(target).id();
+          String before = state.migrating.put(slot, next);
+          if (before != null && !before.equals(next)) {
+            throw CommandError.of(
+                "ERR The slot is migrating to another node. Close it first, by CLUSTER SETSLOT "
+                    + slot
+                    + " STABLE");
+          }
         });
   }
 
   public CompletableFuture<Void> setImporting(int slot, String source) {
     SlotSet one = SlotSet.range(slot, slot);
-    return change(
-        state -> {
-          refuse(
-              one.intersection(state.group.slots()), "ERR I'm already the owner of hash slot %s");
-          requireTrimmed(state, one);
-          state.importing.put(slot, otherMaster(source).id());
-        });
+    return loop.when(() -> !migrations.garbage().contains(slot), TRIM_MILLIS)
+        .thenCompose(
+            trimmed ->
+                change(
+                    state -> {
+                      refuse(
+                          one.intersection(state.group.slots()),
+                          "ERR I'm already the owner of hash slot %s");
+                      requireTrimmed(state, one);
+                      state.importing.put(slot, otherMaster(source).id());
+                    }));
   }
 
+  /**
+   * Closes a slot. If the target has keys of it, this group ends up with the slot and all its keys:
+   * the source rolls the move back, and the target finishes it.
+   */
   public CompletableFuture<Void> setStable(int slot) {
+    return whenIdle()
+        .thenCompose(
+            idle -> {
+              String id = view.state().migrating.get(slot);
+              GroupInfo target = id == null ? null : view.topology().group(id);
+              return target == null ? close(slot) : rollBack(slot, target.leader());
+            });
+  }
+
+  private CompletableFuture<Boolean> whenIdle() {
+    return loop.when(() -> !migrations.isActive(), SETTLE_MILLIS);
+  }
+
+  /** The target finishes the move if it has keys, and an ordinary import brings the slot back. */
+  private CompletableFuture<Void> rollBack(int slot, NodeAddress target) {
+    return Futures.recover(
+            () ->
+                Futures.repeat(
+                    () ->
+                        rpc.call(target, ClusterRpc.Request.CLOSE_IMPORT, out -> out.number(slot))
+                            .thenApply(in -> !in.flag())),
+            error -> {
+              throw CommandError.of(
+                  error.line()
+                      + " (the target of the slot, "
+                      + target.endpoint()
+                      + ", must close it first)");
+            })
+        .thenCompose(closed -> whenIdle())
+        .thenCompose(
+            idle ->
+                view.state().group.slots().contains(slot) ? close(slot) : take(slot, Transfer.ALL));
+  }
+
+  /**
+   * Yields whether the slot is closed. The source asks again, since the bus does not wait for long.
+   */
+  private CompletableFuture<Boolean> closeForSource(int slot) {
+    CompletableFuture<Void> result =
+        closing.compute(
+            slot,
+            (same, last) ->
+                last == null || (last.isDone() && !last.isCompletedExceptionally())
+                    ? close(slot)
+                    : last);
+    return loop.when(result::isDone, RESPONSE_MILLIS)
+        .thenCompose(
+            isDone -> {
+              if (!isDone) {
+                return CompletableFuture.completedFuture(false);
+              }
+              closing.remove(slot, result);
+              return result.thenApply(closed -> true);
+            });
+  }
+
+  private CompletableFuture<Void> close(int slot) {
     return change(
-        state -> {
-          state.migrating.remove(slot);
-          state.importing.remove(slot);
+            state -> {
+              state.migrating.remove(slot);
+              closeImport(state, slot);
+            })
+        .thenCompose(done -> view.state().isImporting(slot) ? takeRest(slot) : Futures.done());
+  }
+
+  /** Leaves the slot open if it has keys here and an owner elsewhere. */
+  private void closeImport(GroupState state, int slot) {
+    GroupInfo owner = view.topology().owner(slot);
+    if (!state.isImporting(slot) || !keys.hasAny(slot)) {
+      state.importing.remove(slot);
+    } else if (owner == null) {
+      add(state, SlotSet.range(slot, slot));
+    } else {
+      state.importing.put(slot, owner.id());
+    }
+  }
+
+  private CompletableFuture<Void> takeRest(int slot) {
+    return Futures.recoverWith(
+        () -> take(slot, Transfer.REST),
+        error -> {
+          throw CommandError.of(
+              error.line()
+                  + ". The slot "
+                  + slot
+                  + " may still have keys on two shards: repeat the command, or first MIGRATE them to one");
         });
   }
 
-  /** Makes all slots stable. */
+  private CompletableFuture<Void> take(int slot, Transfer transfer) {
+    return importer
+        .start(SlotSet.range(slot, slot), transfer)
+        .thenCompose(task -> loop.adopt(task.completion()));
+  }
+
+  /** Closes the slots that were open with a shard that is no longer in the cluster. */
+  public CompletableFuture<Void> closeOrphans() {
+    GroupState known = view.state();
+    if ((orphans(known.migrating).isEmpty() && orphans(known.importing).isEmpty())
+        || known.isRetired()
+        || migrations.isActive()) {
+      return Futures.done();
+    }
+    return change(
+        state -> {
+          orphans(state.migrating).forEach(state.migrating::remove);
+          orphans(state.importing).forEach(slot -> closeImport(state, slot));
+        });
+  }
+
+  private List<Integer> orphans(Map<Integer, String> open) {
+    return open.isEmpty()
+        ? List.of()
+        : open.entrySet().stream()
+            .filter(entry -> view.topology().group(entry.getValue()) == null)
+            .map(Map.Entry::getKey)
+            .toList();
+  }
+
+  /** Makes all slots stable, for a caller that then replaces all keys. */
   public CompletableFuture<Void> closeAll() {
     if (view.state().isAnyOpen(SlotSet.ALL)) {
       return change(
@@ -205,7 +379,7 @@ public final class SlotAssignment {
     if (!topology.assigned().contains(slot)) {
       return add(one);
     } else if (!topology.own().slots().contains(slot)) {
-      return importer.start(one, false).thenCompose(task -> loop.adopt(task.completion()));
+      return take(slot, Transfer.NONE);
     } else if (view.state().isAnyOpen(one)) {
       return setStable(slot);
     }
@@ -242,14 +416,12 @@ public final class SlotAssignment {
   }
 
   private CompletableFuture<Void> change(Consumer<GroupState> edit) {
-    return member
-        .whenElected()
-        .thenCompose(
-            elected ->
-                member.commit(
-                    () -> {
-                      migrations.requireNone();
-                      editor.update(edit);
-                    }));
+    return member.whenElected().thenCompose(elected -> member.commit(() -> update(edit)));
+  }
+
+  private void update(Consumer<GroupState> edit) {
+    migrations.requireNone();
+    editor.requireNotRetired();
+    editor.update(edit);
   }
 }

@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.slots.SlotImporter.Transfer;
 import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
@@ -100,22 +101,22 @@ public final class SlotExporter {
     MigrationTask task =
         new MigrationTask(
             clock, view.self(), in.text(), handoff.slots(), view.self(), in.address());
-    boolean withKeys = in.flag();
+    Transfer transfer = Transfer.valueOf(in.text());
     if (!task.slots.minus(view.topology().own().slots()).isEmpty()) {
       throw CommandError.of("ERR the source is not the owner of the slots");
     }
-    if (withKeys && view.state().isAnyOpen(task.slots)) {
+    if (transfer == Transfer.ALL && view.state().isAnyOpen(task.slots)) {
       throw SlotImporter.NOT_STABLE;
     }
     String promised = view.state().migrating.get(task.slots.first());
     if (promised != null && !promised.equals(handoff.target())) {
       throw CommandError.of("ERR the slot is migrating to another node");
     }
-    Export export = new Export(task, handoff, withKeys);
+    Export export = new Export(task, handoff, transfer);
     current = export;
     migrations.beginExport(task.slots, export.written);
     task.enter(MigrationTask.State.SEND_BULK_AND_STREAM);
-    if (withKeys) {
+    if (transfer != Transfer.NONE) {
       migrations.archive(task);
     }
   }
@@ -187,7 +188,7 @@ public final class SlotExporter {
 
   private void end(GroupState.Handoff handoff, boolean taken) {
     Export export = current;
-    boolean hasKeys = export == null || export.withKeys;
+    boolean hasKeys = export == null || export.transfer != Transfer.NONE;
     if (handoff.equals(view.state().handoff)) {
       LOG.info(
           "The slots {} {}",
@@ -196,9 +197,12 @@ public final class SlotExporter {
       editor.update(
           state -> {
             state.handoff = null;
-            if (taken) {
-              state.removeSlots(handoff.slots());
-              state.garbage = hasKeys ? state.garbage.plus(handoff.slots()) : state.garbage;
+            // a target that is gone may have passed some of them on
+            SlotSet moved =
+                taken ? handoff.slots() : handoff.slots().minus(view.topology().own().slots());
+            if (!moved.isEmpty()) {
+              state.removeSlots(moved);
+              state.garbage = hasKeys ? state.garbage.plus(moved) : state.garbage;
             }
           });
       router.redirectBlockedClients();
@@ -219,7 +223,7 @@ public final class SlotExporter {
   private final class Export {
     final MigrationTask task;
     final GroupState.Handoff handoff;
-    final boolean withKeys;
+    final Transfer transfer;
     final Leadership leadership = member.requireServing();
     final Set<String> written = ConcurrentHashMap.newKeySet();
     final HeapLease lease = new HeapLease(memory); // of the batch
@@ -233,10 +237,10 @@ public final class SlotExporter {
     private boolean scanComplete;
     private long batchesLeft = SPARE_BATCHES; // to catch up with the writers
 
-    Export(MigrationTask task, GroupState.Handoff handoff, boolean withKeys) {
+    Export(MigrationTask task, GroupState.Handoff handoff, Transfer transfer) {
       this.task = task;
       this.handoff = handoff;
-      this.withKeys = withKeys;
+      this.transfer = transfer;
     }
 
     boolean isAbandoned() {
@@ -250,8 +254,13 @@ public final class SlotExporter {
       lease.close();
       HeapReservation heap = new HeapReservation(lease::reserve);
       KeyBatch next = new KeyBatch();
-      if (!withKeys) {
+      if (transfer == Transfer.NONE) {
         keys.requireEmpty(task.slots.first());
+        release();
+      } else if (transfer == Transfer.REST) {
+        keys.inSlot(task.slots.first(), Long.MAX_VALUE)
+            .forEach(name -> next.copy(name, keys.open(name), heap));
+        keyspace.functionSources().forEach(next::loadLibrary);
         release();
       } else if (!scanComplete || !scanned.isEmpty()) {
         scanSome();

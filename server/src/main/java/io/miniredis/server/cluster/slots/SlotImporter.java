@@ -56,6 +56,19 @@ public final class SlotImporter {
   /** A batch becomes values, effects, and entries of the log. */
   private static final int COPIES = 3;
 
+  /** Which keys move with the slots. */
+  enum Transfer {
+    /** All, in place of those that the target has. */
+    ALL,
+    /**
+     * Those that MIGRATE has left of one slot. They go in one batch, since ASK would lead clients
+     * to early copies.
+     */
+    REST,
+    /** None: the source must have no key of the one slot. */
+    NONE
+  }
+
   /** The answer of the target to a source that asks about its handoff. */
   public enum Outcome {
     OPEN,
@@ -131,28 +144,26 @@ public final class SlotImporter {
 
   /** Begins to import slots of one other group. */
   public CompletableFuture<MigrationTask> start(SlotSet slots) {
-    return start(slots, true);
+    return start(slots, Transfer.ALL);
   }
 
-  /**
-   * @param withKeys false for one slot whose keys MIGRATE has moved
-   */
-  CompletableFuture<MigrationTask> start(SlotSet slots, boolean withKeys) {
+  CompletableFuture<MigrationTask> start(SlotSet slots, Transfer transfer) {
     if (member.serving() == null) {
       throw CommandError.of("ERR slot migration not allowed on replica.");
     }
-    Import next = new Import(slots, source(slots), withKeys);
+    Import next = new Import(slots, source(slots), transfer);
     return loop.exclusively(
             () -> {
               migrations.requireNone();
               editor.requireInitialShare();
+              editor.requireNotRetired();
               source(slots); // another import may just have taken them
-              if (withKeys && view.state().isAnyOpen(slots)) {
+              if (transfer == Transfer.ALL && view.state().isAnyOpen(slots)) {
                 throw NOT_STABLE;
               }
               current = next;
               migrations.beginImport(next.task);
-              if (withKeys) {
+              if (transfer != Transfer.NONE) {
                 migrations.archive(next.task);
               }
             })
@@ -183,11 +194,11 @@ public final class SlotImporter {
     final MigrationTask task;
     volatile String attempt = "";
     private final Leadership leadership = member.requireServing();
-    private final boolean withKeys;
+    private final Transfer transfer;
     private long flushes;
 
-    Import(SlotSet slots, GroupInfo source, boolean withKeys) {
-      this.withKeys = withKeys;
+    Import(SlotSet slots, GroupInfo source, Transfer transfer) {
+      this.transfer = transfer;
       task =
           new MigrationTask(
               clock,
@@ -213,7 +224,7 @@ public final class SlotImporter {
           .thenCompose(
               succeeded -> {
                 if (succeeded
-                    || !withKeys
+                    || transfer != Transfer.ALL
                     || task.retries == MAX_RETRIES
                     || !task.isActive()
                     || leadership.hasEnded()) {
@@ -265,14 +276,14 @@ public final class SlotImporter {
     /** The copied keys are deleted again, unless the slots are taken. */
     private void markAsGarbage() {
       flushes = keys.flushes();
-      if (withKeys) {
+      if (transfer == Transfer.ALL) {
         editor.update(state -> state.garbage = state.garbage.plus(task.slots));
       }
     }
 
     private void describe(WireWriter out) {
       out.text(attempt).text(view.state().group.id()).value(task.slots::write);
-      out.text(task.id()).text(view.self()).flag(withKeys);
+      out.text(task.id()).text(view.self()).text(transfer);
     }
 
     /** Yields whether more batches follow. */

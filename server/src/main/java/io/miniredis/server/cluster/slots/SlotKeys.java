@@ -74,8 +74,12 @@ public final class SlotKeys {
     return found;
   }
 
+  boolean hasAny(int slot) {
+    return !inSlot(slot, 1).isEmpty();
+  }
+
   void requireEmpty(int slot) {
-    if (!inSlot(slot, 1).isEmpty()) {
+    if (hasAny(slot)) {
       throw CommandError.of(
           "ERR Can't assign hashslot "
               + slot

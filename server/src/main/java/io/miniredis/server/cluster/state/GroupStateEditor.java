@@ -81,7 +81,11 @@ public final class GroupStateEditor {
     edit.accept(next);
     next.group = next.group.withUsers(next.users.version());
     memoryLimits.record(next);
-    next.metadata = gossip.metadata().merge(ClusterMetadata.of(next.group));
+    next.metadata =
+        gossip
+            .metadata()
+            .merge(ClusterMetadata.ofForgotten(next.metadata.forgotten()))
+            .merge(ClusterMetadata.of(next.group));
     CommitBarrier barrier = member.proposeState(next.write(new WireWriter()).toBytes());
     copy.set(next);
     barrier.await(
@@ -105,6 +109,13 @@ public final class GroupStateEditor {
       throw CommandError.of(
           "TRYAGAIN This shard has not claimed its first slots yet. It waits for the other shards"
               + " of cluster-nodes");
+    }
+  }
+
+  /** Refuses a change that would bring slots or keys to a removed shard. All shards are locked. */
+  public void requireNotRetired() {
+    if (copy.get().isRetired()) {
+      throw CommandError.of("ERR This shard was removed from the cluster. Stop its nodes");
     }
   }
 

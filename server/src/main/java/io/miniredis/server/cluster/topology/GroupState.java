@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.topology;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -113,6 +114,23 @@ public final class GroupState {
   public boolean isAnyOpen(SlotSet slots) {
     return Stream.concat(migrating.keySet().stream(), importing.keySet().stream())
         .anyMatch(slots::contains);
+  }
+
+  /** The slots that are moving to or from another group, or whose outcome only that one knows. */
+  public SlotSet slotsSharedWith(String other) {
+    BitSet open = new BitSet();
+    Stream.concat(migrating.entrySet().stream(), importing.entrySet().stream())
+        .filter(entry -> entry.getValue().equals(other))
+        .forEach(entry -> open.set(entry.getKey()));
+    return SlotSet.of(open)
+        .plus(handoff != null && handoff.target.equals(other) ? handoff.slots : SlotSet.EMPTY);
+  }
+
+  /**
+   * Whether this group has agreed to its removal from the cluster. It takes no slot or key then.
+   */
+  public boolean isRetired() {
+    return metadata.forgotten().contains(group.id());
   }
 
   public void addSlots(SlotSet slots, long epoch) {

@@ -21,6 +21,15 @@ public final class ClientClusterState {
     return barrier;
   }
 
+  /**
+   * Delays the replies until a commit. That of a deposed leader stays, and closes the connection.
+   */
+  public void awaitCommit(CommitBarrier next) {
+    if (barrier == null || barrier.isSealed()) {
+      barrier = next;
+    }
+  }
+
   public void barrier(@Nullable CommitBarrier barrier) {
     this.barrier = barrier;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.cluster.ClusterFixture;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.TestClient;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,8 @@ class ClusterCommandsTest {
     cluster.moveSlots(0, 16383, cluster.node(0));
     assertThat(nodes.client(0).pipeline(forget, forget, "CLUSTER SAVECONFIG")).containsOnly("+OK");
     assertThat(nodes.send(0, "CLUSTER INFO")).contains("cluster_state:ok", "cluster_known_nodes:1");
+    assertThat(nodes.send(1, "CLUSTER RESET")).isEqualTo("+OK");
+    assertThat(TestLogs.takeErrors()).singleElement().asString().contains("Alarm removed");
   }
 
   @Test
@@ -91,6 +94,9 @@ class ClusterCommandsTest {
     FLUSHSLOTS > DB must be empty to perform CLUSTER FLUSHSLOTS.
     FAILOVER > You should send CLUSTER FAILOVER to a replica
     FORGET x > Unknown node x
+    ABANDON x > Unknown node x
+    ABANDON x 1 > wrong number of arguments for 'cluster|abandon' command
+    RESET x > syntax error
     COUNT-FAILURE-REPORTS x > Unknown node x
     MEET a b > Invalid base port specified: b
     MEET 127.0.0.1 99999 > Invalid node address specified: 127.0.0.1:99999
@@ -118,10 +124,7 @@ class ClusterCommandsTest {
             nodes
                 .client(0)
                 .pipeline(
-                    "CLUSTER RESET",
-                    "CLUSTER REPLICATE x",
-                    "CLUSTER SET-CONFIG-EPOCH 1",
-                    "CLUSTER SYNCSLOTS x"))
+                    "CLUSTER REPLICATE x", "CLUSTER SET-CONFIG-EPOCH 1", "CLUSTER SYNCSLOTS x"))
         .allMatch(reply -> reply.contains("is not supported: "));
     assertThat(nodes.client(0).pipeline("MULTI", "CLUSTER BUMPEPOCH", "EXEC").getLast())
         .contains("inside a transaction");

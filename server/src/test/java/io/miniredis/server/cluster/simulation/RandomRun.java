@@ -78,6 +78,10 @@ final class RandomRun {
               run.config,
               run.files)
           .verify();
+      if (simulation.shape.hasSlots()) {
+        new ShardRetirement(simulation).verify();
+        simulation.throwFailure();
+      }
       return new Result(simulation.now(), simulation.trace.hash(), simulation.counts);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

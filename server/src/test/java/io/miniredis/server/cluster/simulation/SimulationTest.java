@@ -39,6 +39,7 @@ class SimulationTest {
         .containsKeys("replay: compared with the leader", "replay: compared with a follower")
         .containsKeys("flows: done", "flows: approved", "flows: retried from a step")
         .containsKeys("deleted users", "files: rollouts")
+        .containsKeys("operator: slot split", "operator: shard removed")
         .containsKeys("operator: FAILOVER", "operator: MEET", "operator: FORGET")
         .containsKeys("operator: VERIFY", "operator: MIGRATION");
   }
