@@ -8,13 +8,13 @@
 [ "$(umask)" != 0022 ] || umask 0077
 as_redis='setpriv --reuid 999 --regid 999 --clear-groups'
 case ${1-} in
-  '' | -* | *.conf | restore | check-backup | check-rdb | check-aof) set -- redis-server "$@" ;;
+  '' | -* | *.conf | restore | rebalance | drain | check-backup | check-rdb | check-aof) set -- redis-server "$@" ;;
   /entrypoint.sh) set -- redis-server "${@:2}" ;; # the command of Redis Stack's image
 esac
 case $1 in
   redis-server | valkey-server | mini-redis | redis-stack-server)
     case ${2-} in
-      check-backup | check-rdb | check-aof | redis-check-* | -h | --help | -v | --version) ;;
+      rebalance | drain | check-backup | check-rdb | check-aof | redis-check-* | -h | --help | -v | --version) ;;
       *)
         # Redis Stack's file, unless the command names another one.
         if [ -f /redis-stack.conf ] && [[ ${2--} == -* ]]; then

@@ -55,7 +55,7 @@ public final class Main {
       Runtime.getRuntime().halt(succeeded ? 0 : FAILURE);
     }
     try {
-      runBackupProgram(List.of(args));
+      runProgram(List.of(args));
       if (args.length > 0 && args[0].equals("test-server")) {
         TestServerProcess.serve(List.of(args).subList(1, args.length));
         return;
@@ -90,17 +90,19 @@ public final class Main {
     ServerProcess.serve(config, supervisor);
   }
 
-  /** Runs {@code restore} or {@code check-backup} and exits, if the first word names one. */
-  private static void runBackupProgram(List<String> words) {
-    if (words.isEmpty() || !words.get(0).matches("restore|check-backup")) {
+  /** Runs a program for backups or slots and exits, if the first word names one. */
+  private static void runProgram(List<String> words) {
+    if (words.isEmpty() || !words.get(0).matches("restore|check-backup|rebalance|drain")) {
       return;
     }
     List<String> args = words.subList(1, words.size());
     try {
       if (words.get(0).equals("restore")) {
         BackupRestore.run(args, System.getenv(), System.out::println);
-      } else {
+      } else if (words.get(0).equals("check-backup")) {
         BackupCheck.run(args, System.out::println);
+      } else {
+        Resharding.run(words, System.getenv(), System.out::println);
       }
     } catch (IOException e) {
       fail(FileErrors.describe(e));

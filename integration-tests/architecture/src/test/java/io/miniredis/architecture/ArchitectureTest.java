@@ -510,6 +510,7 @@ class ArchitectureTest {
               "ClusterLayout",
               "PortReservation",
               "ReplicationLag",
+              "Resharding",
               "ShutdownDrain",
               "UnixDatagrams");
     }

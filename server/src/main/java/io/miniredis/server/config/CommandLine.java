@@ -92,6 +92,8 @@ public record CommandLine(
            mini-redis check-backup BACKUP ...
            mini-redis check-rdb FILE
            mini-redis check-aof [--fix] FILE
+           mini-redis rebalance|drain HOST:PORT [--dry-run] [--timeout SECONDS] [--user NAME]
+                      [--tls --cacert FILE [--cert FILE --key FILE]]
            mini-redis --help | --version
 
       redis.conf         a configuration file, also one of a real Redis
@@ -104,6 +106,8 @@ public record CommandLine(
                          BACKUP may be a backup-dir (its newest one), or a member's directory raft.
                          --replace moves existing data aside; --data-only leaves users and settings out
       check-backup       verifies backups, and that those of a cluster have all slots (exit status 1)
+      rebalance          evens out the slots of that node's cluster; the password is in REDISCLI_AUTH
+      drain              moves all slots of that node's shard to the others. Both can be interrupted and repeated
       check-rdb FILE     describes a snapshot and where it is damaged (exit status 1)
       check-aof FILE     the same for an append-only file, or for all files of a manifest;
                          --fix truncates a damaged file, and keeps the rest in FILE.tail.1

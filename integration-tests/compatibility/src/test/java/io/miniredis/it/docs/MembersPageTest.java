@@ -74,8 +74,8 @@ class MembersPageTest {
     try (CountedWrites writes = writesTo(7000, 7001, 7003, 7010, 7011, 7012)) {
       writes.during(() -> shell.run(CLUSTER.block("Add a shard")));
       writes.during(() -> shell.run(CLUSTER.block("Move slots")));
-      assertThat(shell.run("redis-cli -u redis://$(leader_of 7010) CLUSTER NODES"))
-          .containsPattern("myself,master .* 0-8191\n");
+      assertThat(shell.run("redis-cli -p 7010 CLUSTER NODES"))
+          .containsPattern(":701\\d@.*master .* 0-8191\n");
 
       replaceAMember(writes);
       if (Boolean.getBoolean("members.all")) {

@@ -1,0 +1,117 @@
+package io.miniredis.standalone;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.outbound.RemoteServer;
+import io.miniredis.server.outbound.RespConnection;
+import io.miniredis.server.tls.TlsException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Sends commands to the nodes of a cluster, on one connection for each. For one thread. */
+final class AdminClient implements AutoCloseable {
+  private static final int TIMEOUT_MILLIS = 15_000;
+
+  private final List<String> login;
+  private final @Nullable Config tls;
+  private final Map<String, RespConnection> connections = new HashMap<>();
+
+  /**
+   * @param login the words of AUTH; empty to send none
+   * @param tls the settings for TLS; null for plain TCP
+   */
+  AdminClient(List<String> login, @Nullable Config tls) {
+    this.login = login;
+    this.tls = tls;
+  }
+
+  /**
+   * Returns the strings and numbers of a reply, with nested arrays flattened.
+   *
+   * @param node as {@code host:port}
+   * @param command words with blanks between them
+   * @throws IOException for a failed connection or an error reply
+   * @throws IllegalArgumentException if the credentials or the TLS files are wrong, which no retry
+   *     cures
+   */
+  List<String> call(String node, String command) throws IOException {
+    try {
+      RespConnection connection = connections.get(node);
+      return exchange(connection == null ? connect(node) : connection, List.of(command.split(" ")));
+    } catch (IOException e) {
+      RespConnection broken = connections.remove(node);
+      if (broken != null) {
+        broken.close();
+      }
+      throw new IOException(node + ": " + e.getMessage(), e);
+    } catch (TlsException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private RespConnection connect(String node) throws IOException, TlsException {
+    NodeAddress address = NodeAddress.parse(node + "@0");
+    InetAddress host = InetAddress.getAllByName(address.host())[0];
+    RespConnection connection =
+        new RespConnection(
+            new Socket(Proxy.NO_PROXY),
+            new RemoteServer(address.host(), address.port(), List.of(), tls, null),
+            host,
+            TIMEOUT_MILLIS);
+    connections.put(node, connection);
+    if (!login.isEmpty()) {
+      exchange(connection, login);
+    }
+    return connection;
+  }
+
+  private static List<String> exchange(RespConnection connection, List<String> words)
+      throws IOException {
+    connection.write(words.stream().map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new));
+    connection.flush();
+    List<String> values = new ArrayList<>();
+    for (long pending = 1; pending > 0; pending--) {
+      String line = connection.readLine();
+      if (line.matches("-(NOAUTH|WRONGPASS|NOPERM) .*")) {
+        throw new IllegalArgumentException(line.substring(1) + " (check REDISCLI_AUTH and --user)");
+      } else if (line.matches("\\*\\d{1,9}")) {
+        pending += Integer.parseInt(line.substring(1));
+      } else if (line.matches("\\$\\d{1,8}")) {
+        values.add(readBulk(connection, Integer.parseInt(line.substring(1))));
+      } else if (line.startsWith("+") || line.startsWith(":")) {
+        values.add(line.substring(1));
+      } else {
+        throw new IOException(
+            line.startsWith("-") ? line.substring(1) : "unexpected reply; does it need --tls?");
+      }
+    }
+    return values;
+  }
+
+  private static String readBulk(RespConnection connection, int length) throws IOException {
+    byte[] bytes = new byte[length + 2];
+    for (int done = 0; done < bytes.length; ) {
+      int count = connection.read(bytes, done, bytes.length - done);
+      if (count < 0) {
+        throw new EOFException("closed");
+      }
+      done += count;
+    }
+    return new String(bytes, 0, length, UTF_8);
+  }
+
+  @Override
+  public void close() {
+    connections.values().forEach(RespConnection::close);
+  }
+}
