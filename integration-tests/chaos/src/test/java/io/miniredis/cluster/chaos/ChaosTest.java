@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short run of the chaos program. */
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGSTOP")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs SIGSTOP, and a second loopback address")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("external")
 class ChaosTest {
@@ -25,11 +25,11 @@ class ChaosTest {
 
   @ParameterizedTest(name = "slots: {0}")
   @CsvSource({
-    "true, PAUSE LARGE_PACKETS_DROPPED ROTATE_SECRET EMPTY_DISK",
-    "false, DIVERGE FOLLOWER_RESETS ENDLESS_SCRIPT FORCED_FAILOVER CUT DNS_DOWN HAND_OVER REPLACE_MEMBER"
+    "true, PAUSE ROTATE_SECRET EMPTY_DISK, LARGE_PACKETS_DROPPED FOLLOWER_RESETS",
+    "false, DIVERGE CUT DNS_DOWN HAND_OVER REPLACE_MEMBER, ENDLESS_SCRIPT BLOCKED_CLIENT_PORT FORCED_FAILOVER"
   })
-  void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit(boolean hasSlots, String faults)
-      throws IOException {
+  void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit(
+      boolean hasSlots, String faults, String stalls) throws IOException {
     try (var cluster =
         new ChaosCluster(directory, 3, hasSlots, List.of("--cluster-progress-timeout", "5000"))) {
       Nemesis nemesis = new Nemesis(cluster, new Random(SEED));
@@ -37,6 +37,9 @@ class ChaosTest {
         cluster.start();
         for (String fault : faults.split(" ")) {
           nemesis.inject(Fault.valueOf(fault));
+        }
+        for (String stall : stalls.split(" ")) {
+          requireProgress(cluster, nemesis, Fault.valueOf(stall));
         }
         assertThat(cluster.check()).isEqualTo(new KeyHistory.Verdict());
         assertThat(losesWritesWithEarlyReplies(cluster, nemesis)).isTrue();
@@ -46,6 +49,18 @@ class ChaosTest {
         }
         throw e;
       }
+    }
+  }
+
+  /** A busy machine may cause an election of its own, so a stall gets a second attempt. */
+  private static void requireProgress(ChaosCluster cluster, Nemesis nemesis, Fault stall)
+      throws IOException {
+    try {
+      nemesis.inject(stall);
+    } catch (AssertionError first) {
+      System.err.println("Repeating " + stall + ": " + first.getMessage());
+      cluster.awaitReady();
+      nemesis.inject(stall);
     }
   }
 

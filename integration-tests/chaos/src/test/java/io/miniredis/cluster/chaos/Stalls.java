@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  * progress: writes resume within a bound, some light is red until then, and no follower changes the
  * term.
  */
+@SuppressWarnings("try") // a fault lasts as long as its block
 final class Stalls {
   static final List<Fault> KINDS =
       List.of(
@@ -36,6 +37,7 @@ final class Stalls {
   private static final Pattern ALERT =
       Pattern.compile("(?m)^miniredis_cluster_leader_unreachable_seconds .*[1-9]");
 
+  private static final String FAILED_RELAYS = "cluster_failed_relays";
   private static final String TERM = "cluster_raft_term";
 
   private final ChaosCluster cluster;
@@ -53,7 +55,14 @@ final class Stalls {
   void ofLeader(Fault fault) throws IOException {
     long timeout = timeoutMillis();
     try (Closeable repair = begin(fault, leader, timeout)) {
-      awaitSuccessor(timeout + MARGIN_MILLIS);
+      boolean relays = fault == Fault.BLOCKED_CLIENT_PORT && !cluster.hasSlots;
+      long failedRelays = follower.number(FAILED_RELAYS);
+      try (TestClient relayed = relays ? new TestClient(follower.leaderPort) : null) {
+        awaitSuccessor(timeout + MARGIN_MILLIS);
+      }
+      require(
+          !relays || follower.number(FAILED_RELAYS) > failedRelays,
+          "a failed relay is not counted");
       require(
           fault != Fault.FROZEN_LOOPS || leader.get("/live").isEmpty(),
           "a frozen member passes /live");

@@ -114,6 +114,27 @@ class ProgressTest {
   }
 
   @Test
+  void afterAFailedRelayAMemberIsUnreadyUntilItsProbePasses() {
+    play(
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          SimulatedNode follower = simulation.follower();
+          leader.call("CONFIG SET cluster-progress-timeout 60000");
+          simulation.network.blockedPorts.add(leader.address);
+          simulation.runFor(5000);
+          assertThat(follower.unreadiness()).isNull();
+
+          follower.server().cluster().reachability().relayFailed(leader.address);
+          simulation.runFor(20_000);
+          assertThat(follower.unreadiness()).contains("cannot connect to the master");
+
+          simulation.network.blockedPorts.clear();
+          simulation.runFor(2500);
+          assertThat(follower.unreadiness()).isNull();
+        });
+  }
+
+  @Test
   void theLeaderIsBlamedForItsStall() {
     play(
         simulation -> {
