@@ -15,6 +15,8 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
   private static final Pattern OF_LEADER =
       Pattern.compile(" (waits-for (isolation|memory)|no-worker [^ \\]]+)");
+  private static final Pattern ANY_LEASE =
+      Pattern.compile("(?<=waits-for lease blocked-by) [^ \\]]+");
   private static final Pattern LEASE =
       Pattern.compile("\\[id \\S+ state leased (?:[^\\[\\]]++|\\[[^\\[\\]]*+])*+]");
   private static final Pattern DELIVERY = Pattern.compile("\\['(\\S+)' (\\S+) \\S+ :\\d+ :(\\d+)]");
@@ -66,12 +68,16 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     return description;
   }
 
-  /** Durations are rounded to what a run does not last, and so leases lose their order. */
+  /**
+   * Durations are rounded to what a run does not last, and so leases lose their order. A group may
+   * name any of its leases as the one that it waits for.
+   */
   @Override
   public String normalize(String replies) {
+    String shared = OF_LEADER.matcher(replies).replaceAll("");
     String rounded =
         DURATION
-            .matcher(OF_LEADER.matcher(replies).replaceAll(""))
+            .matcher(ANY_LEASE.matcher(shared).replaceAll(""))
             .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
     return LEASE.matcher(rounded).replaceAll("")
         + LEASE.matcher(rounded).results().map(MatchResult::group).sorted().toList();
