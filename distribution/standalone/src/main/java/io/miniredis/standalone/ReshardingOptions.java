@@ -11,8 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line of {@code rebalance} and {@code drain}. Credentials have the names that
- * redis-cli gives them.
+ * The command line of {@link Resharding}. Credentials have the names that redis-cli gives them.
  *
  * @param timeout how long failures are retried while no slot moves
  * @param login the words of AUTH; empty to send none
