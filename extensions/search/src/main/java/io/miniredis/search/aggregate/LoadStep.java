@@ -57,6 +57,7 @@ record LoadStep(Map<String, String> paths, boolean all, boolean sortValue) imple
       throw SearchError.QUERY_BAD.of("LOAD cannot be applied after projectors or reducers");
     }
     paths.keySet().forEach(pipeline::declare);
+    pipeline.declareLoadsKeys();
     if (all) {
       pipeline.declareAllLoaded();
     }

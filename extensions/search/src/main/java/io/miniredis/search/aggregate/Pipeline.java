@@ -51,6 +51,7 @@ public final class Pipeline {
 
   private boolean grouped;
   private boolean allLoaded;
+  private boolean loadsKeys;
   private boolean needsMatchedTerms;
   private long total;
 
@@ -94,8 +95,9 @@ public final class Pipeline {
   /**
    * The result of one read. As in Redis, the totals count only the rows that the read had to visit.
    *
-   * @param totalAtFirstRow the total of RESP2, which is written before the further rows are
-   *     computed
+   * @param totalAtFirstRow the total of RESP2, which Redis writes before it computes the further
+   *     rows. If the rows need their keys, it has visited the whole page by then: its workers,
+   *     which are on by default since 8.8, load them in one batch
    */
   public record Page(
       List<Map<String, Object>> rows, long totalAtFirstRow, long total, boolean isLast) {}
@@ -193,7 +195,7 @@ public final class Pipeline {
     if (reader.hasTimedOut() && grouped && !isCursor) {
       return noGroups(reader);
     }
-    return new Page(rows, rows.isEmpty() ? total : totalAtFirstRow, total, isLast);
+    return new Page(rows, rows.isEmpty() || loadsKeys ? total : totalAtFirstRow, total, isLast);
   }
 
   private void begin(QueryContext reader) {
@@ -343,6 +345,10 @@ public final class Pipeline {
     if (!properties.add(property)) {
       throw SearchError.FIELD_DUP.of("Property `" + property + "` specified more than once");
     }
+  }
+
+  void declareLoadsKeys() {
+    loadsKeys = true;
   }
 
   void declareAllLoaded() {

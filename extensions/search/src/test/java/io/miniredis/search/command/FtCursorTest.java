@@ -18,7 +18,7 @@ class FtCursorTest extends SearchTestBase {
     String id = open("");
 
     assertThat(send("FT.CURSOR READ idx " + id)).isEqualTo("[[:1 [n 2]] :" + id + "]");
-    assertThat(send("FT.CURSOR READ idx " + id + " COUNT 5")).isEqualTo("[[:1 [n 3] [n 4]] :0]");
+    assertThat(send("FT.CURSOR READ idx " + id + " COUNT 5")).isEqualTo("[[:2 [n 3] [n 4]] :0]");
     assertThat(send("FT.CURSOR READ idx " + id)).isEqualTo("-Cursor not found, id: " + id);
   }
 
@@ -41,7 +41,7 @@ class FtCursorTest extends SearchTestBase {
     advance(Duration.ofSeconds(2));
 
     assertThat(send("FT.CURSOR READ idx " + page.replaceAll(".* :(\\d+)]$", "$1") + " COUNT 5"))
-        .isEqualTo("[[:1 [n 2] [n 4]] :0]");
+        .isEqualTo("[[:2 [n 2] [n 4]] :0]");
   }
 
   @Test
