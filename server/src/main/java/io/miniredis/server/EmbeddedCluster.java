@@ -29,6 +29,7 @@ import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.testserver.ClockAdvancer;
 import io.miniredis.server.testserver.journal.CommandJournal;
 import io.miniredis.server.testserver.net.FaultTracker;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
@@ -81,6 +82,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   final int size; // the number of nodes
   final AdjustableClock time;
   final @Nullable CommandJournal journal;
+  final ClientUsage usage;
   final FaultTracker faultTracker = new FaultTracker();
   final ClockAdvancer clockAdvancer;
   private volatile @Nullable ServerSnapshot baseline;
@@ -93,6 +95,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     network = hasSlots ? new LocalNetwork() : LocalNetwork.withMajorities();
     time = new AdjustableClock(options.common().environment.clock());
     journal = CommandJournal.of(options.common().config());
+    usage = new ClientUsage(options.common().config());
     clockAdvancer =
         new ClockAdvancer(
             () -> running().map(EmbeddedCluster::engine).toList(),
@@ -307,7 +310,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *     journal}
    */
   public Journal journal() {
-    return Journal.of(journal, engine(node(0)).commands());
+    return Journal.of(journal, engine(node(0)).commands(), usage);
   }
 
   /** Opens a check that the faults of all nodes fire: see {@link MiniRedis#checkFaults}. */
@@ -397,10 +400,18 @@ public final class EmbeddedCluster implements AutoCloseable {
   /** Ends the server of a node as a crash does. */
   void takeDown(EmbeddedNode node) {
     requireOpen();
+    expectClient();
     int index = indexOf(node);
     network.setConnected(List.of(addresses.get(index)), false);
     closeKeepingPorts(index);
     converge();
+  }
+
+  /** A client meets the outage of one node on any other, and also after the failover. */
+  private void expectClient() {
+    faultTracker.expectAtEnd(
+        "No client met the outage: none has ever connected to any node." + ClientUsage.ADVICE,
+        () -> !usage.isMissing());
   }
 
   /** Ends the server of a node, and frees its ports. */
@@ -462,6 +473,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     if (minority.length == 0) {
       throw new IllegalArgumentException("partition needs the nodes to cut off");
     }
+    expectClient();
     network.setConnected(
         Stream.of(minority).map(node -> addresses.get(indexOf(node))).toList(), false);
     converge();

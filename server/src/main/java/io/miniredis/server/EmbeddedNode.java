@@ -141,6 +141,11 @@ final class EmbeddedNode implements MiniRedis {
   }
 
   @Override
+  public void assertUsed() {
+    server.assertUsed();
+  }
+
+  @Override
   public Journal journal() {
     return cluster.journal().node(runIds::contains);
   }

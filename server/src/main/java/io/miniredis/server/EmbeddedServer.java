@@ -35,6 +35,7 @@ import io.miniredis.server.testserver.journal.CommandJournal;
 import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.testserver.net.FaultInjector;
 import io.miniredis.server.testserver.net.FaultTracker;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import io.miniredis.server.tls.SelfSignedCertificate;
 import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
@@ -63,6 +64,7 @@ final class EmbeddedServer implements MiniRedis {
   private final ShutdownSequence shutdownSequence;
   private final AdjustableClock time;
   private final ServerClock clock;
+  private final ClientUsage usage;
   private final FaultTracker faultTracker;
   private final FaultInjector faultInjector;
   private final @Nullable CommandJournal journal;
@@ -100,6 +102,7 @@ final class EmbeddedServer implements MiniRedis {
         cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
     time = cluster == null ? new AdjustableClock(builder.environment.clock()) : cluster.time;
     journal = cluster == null ? CommandJournal.of(config) : cluster.journal;
+    usage = cluster == null ? new ClientUsage(config) : cluster.usage;
     Control control = new Control(cluster == null);
     engine =
         new Engine(
@@ -125,7 +128,7 @@ final class EmbeddedServer implements MiniRedis {
       engine.commands().buildAll(); // a server for production lets no client wait for classes
     }
     InitialUsers.load(config, engine.users());
-    faultInjector = new FaultInjector(engine);
+    faultInjector = new FaultInjector(engine, usage);
     network = new NetworkServer(engine, config.get(Settings.TRANSPORT), faultInjector);
     shutdownSequence = new ShutdownSequence(parts, network);
     embeddedCommands =
@@ -222,7 +225,7 @@ final class EmbeddedServer implements MiniRedis {
       shutdownSequence.refuseFailover();
       persistence.prepare();
     } else {
-      persistence.stayInMemory();
+      persistence.startTemporary(builder.isSet(Settings.SAVE));
     }
     network.delayAccepting();
     network.listen(builder.freePort, builder.freeTlsPort);
@@ -402,19 +405,23 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   @Override
-  public synchronized void takeDown() {
+  public void takeDown() {
+    takeDown(faultTracker);
+  }
+
+  private synchronized void takeDown(FaultTracker tracker) {
     requireNoMember();
     if (!isDown()) {
       requireRunning();
-      network.suspend();
+      network.suspend(faultInjector.expectClientInOutage(tracker));
       serverReset.disconnectClients();
       engine.pausedCommands().begin(Long.MAX_VALUE, false);
     }
   }
 
   /** Begins an outage that ends by itself, after a real time. */
-  synchronized void takeDownFor(long millis, Data data) {
-    takeDown();
+  synchronized void takeDownFor(long millis, Data data, FaultTracker tracker) {
+    takeDown(tracker);
     afterOutage = data;
     long outage = outages;
     network.schedule(() -> engine.scheduler().background().execute(() -> end(outage)), millis);
@@ -452,6 +459,7 @@ final class EmbeddedServer implements MiniRedis {
           () -> {
             engine.pausedCommands().end();
             serverReset.restart(data);
+            faultInjector.outageEnded();
           });
       outages++;
       afterOutage = Data.KEEP;
@@ -524,8 +532,20 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   @Override
+  public void assertUsed() {
+    if (usage.isMissing()) {
+      throw new AssertionError(
+          "No client has ever connected to the test server." + ClientUsage.ADVICE);
+    }
+  }
+
+  ClientUsage usage() {
+    return usage;
+  }
+
+  @Override
   public Journal journal() {
-    Journal all = Journal.of(journal, engine.commands());
+    Journal all = Journal.of(journal, engine.commands(), usage);
     return engine.cluster() == null ? all : all.node(engine.identity().runId()::equals);
   }
 
@@ -606,7 +626,9 @@ final class EmbeddedServer implements MiniRedis {
 
     @Override
     public CommandListener commandListener(String runId, CommandTable commands) {
-      return journal == null ? CommandListener.NONE : new JournalRecorder(runId, commands, journal);
+      return journal == null
+          ? CommandListener.NONE
+          : new JournalRecorder(runId, commands, journal, usage);
     }
 
     @Override

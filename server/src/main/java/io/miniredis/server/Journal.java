@@ -1,10 +1,10 @@
 package io.miniredis.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.testserver.journal.CommandJournal;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A <i>pattern</i> is the beginning of a command: its name, and any number of its first
- * arguments, with blanks between them. Each word is a glob pattern as KEYS takes it. Names, and
- * words of capital letters alone such as {@code NX}, match in any case. All methods throw {@link
- * IllegalArgumentException} for a pattern that could never match: its first word names no command,
- * it has more arguments than that takes, or it spells out a password.
+ * arguments, quoted as for redis-cli. Each word matches itself, and is a glob pattern as KEYS takes
+ * it. A line of a failure report is a pattern for its command. Names, and words of capital letters
+ * alone such as {@code NX}, match in any case. All methods throw {@link IllegalArgumentException}
+ * for a pattern that could never match: its first word names no command, it has more arguments than
+ * that takes, or it spells out a password. They also do if the answer depends on a part of a long
+ * command that the journal has {@linkplain JournalEntry#arguments cut}.
  *
  * <p>The <i>handshake</i> with which a client sets up a connection (HELLO, AUTH, SELECT, CLIENT
  * SETNAME, SETINFO and the like) is visible only to a pattern that begins with the name of such a
@@ -44,16 +46,22 @@ public final class Journal {
 
   private final CommandJournal journal;
   private final CommandTable commands;
+  private final ClientUsage usage;
   private final String scope; // for messages
   private final Predicate<JournalEntry> filter;
   private final List<String> clientPatterns;
+  private final boolean needsKey;
 
   private Journal(
       CommandJournal journal,
       CommandTable commands,
+      ClientUsage usage,
       String scope,
       Predicate<JournalEntry> filter,
-      List<String> clientPatterns) {
+      List<String> clientPatterns,
+      boolean needsKey) {
+    this.usage = usage;
+    this.needsKey = needsKey;
     this.clientPatterns = clientPatterns;
     this.journal = journal;
     this.commands = commands;
@@ -61,12 +69,12 @@ public final class Journal {
     this.filter = filter;
   }
 
-  static Journal of(@Nullable CommandJournal journal, CommandTable commands) {
+  static Journal of(@Nullable CommandJournal journal, CommandTable commands, ClientUsage usage) {
     if (journal == null) {
       throw new IllegalStateException(
           "the journal is off: call journal() on the builder, or set journal-max-len");
     }
-    return new Journal(journal, commands, "", entry -> true, List.of());
+    return new Journal(journal, commands, usage, "", entry -> true, List.of(), false);
   }
 
   /** Returns the view of one node of a cluster. */
@@ -79,13 +87,27 @@ public final class Journal {
     return new Journal(
         journal,
         commands,
+        usage,
         scope + " from client " + namePattern,
-        filter.and(entry -> isClient(namePattern, entry.clientName())),
-        Stream.concat(clientPatterns.stream(), Stream.of(namePattern)).toList());
+        filter.and(entry -> CommandPattern.matchesClient(namePattern, entry.clientName())),
+        Stream.concat(clientPatterns.stream(), Stream.of(namePattern)).toList(),
+        needsKey);
   }
 
-  private static boolean isClient(String pattern, String name) {
-    return CommandPattern.matches(pattern, name.getBytes(UTF_8), false);
+  /**
+   * Returns a view of the commands that have a key, in any position, that matches a glob: {@code
+   * key("session:*").assertNever("*")}. Commands that name no key, such as FLUSHALL or SCAN, are
+   * not in it, and a pattern for one is refused.
+   */
+  public Journal key(String keyPattern) {
+    return new Journal(
+        journal,
+        commands,
+        usage,
+        scope + " on key " + keyPattern,
+        filter.and(entry -> CommandPattern.matchesKey(keyPattern, entry.recorded())),
+        clientPatterns,
+        true);
   }
 
   /**
@@ -96,19 +118,24 @@ public final class Journal {
   }
 
   private Journal only(String words, Predicate<JournalEntry> condition) {
-    return new Journal(journal, commands, scope + words, filter.and(condition), clientPatterns);
+    return new Journal(
+        journal, commands, usage, scope + words, filter.and(condition), clientPatterns, needsKey);
   }
 
-  /** The commands, the oldest first, without handshakes. */
+  /**
+   * The commands, the oldest first, without handshakes.
+   *
+   * @throws AssertionError if no client has ever had the name of this {@linkplain #client view}
+   */
   public List<JournalEntry> entries() {
+    requireKnownClients("Expected commands" + scope);
     return withoutHandshakes(entries(journal.contents()));
   }
 
-  /** The commands that match a pattern, the oldest first. */
+  /** The commands that match a pattern: see {@link #entries()}. */
   public List<JournalEntry> entries(String pattern) {
-    return entries(journal.contents()).stream()
-        .filter(new CommandPattern(pattern, commands))
-        .toList();
+    requireKnownClients("Expected commands" + scope);
+    return entries(journal.contents()).stream().filter(parse(pattern)).toList();
   }
 
   private List<JournalEntry> entries(CommandJournal.Contents contents) {
@@ -133,7 +160,8 @@ public final class Journal {
    * Asserts that no command matches a pattern.
    *
    * @throws AssertionError also if the journal has {@linkplain #dropped dropped} commands, or if no
-   *     client has ever had the name of this {@linkplain #client view}
+   *     client has ever {@linkplain MiniRedis#assertUsed connected}, or had the name of this
+   *     {@linkplain #client view}
    */
   public void assertNever(String pattern) {
     assertCount(0, pattern);
@@ -148,7 +176,7 @@ public final class Journal {
     if (expected < 0) {
       throw new IllegalArgumentException("the count must not be negative, was " + expected);
     }
-    CommandPattern wanted = new CommandPattern(pattern, commands);
+    CommandPattern wanted = parse(pattern);
     CommandJournal.Contents contents = journal.contents();
     List<JournalEntry> all = entries(contents);
     List<JournalEntry> found = all.stream().filter(wanted).toList();
@@ -160,6 +188,7 @@ public final class Journal {
     if (contents.dropped() > 0) {
       throw new AssertionError(claim + ", but cannot count it." + incompleteness(contents));
     }
+    requireUse(claim);
     requireKnownClients(claim);
     if (found.size() < expected) {
       List<JournalEntry> similar = all.stream().filter(wanted::matchesName).toList();
@@ -174,13 +203,29 @@ public final class Journal {
     }
   }
 
+  private CommandPattern parse(String text) {
+    CommandPattern pattern = new CommandPattern(text, commands);
+    if (needsKey && !pattern.allowsKeys()) {
+      throw new IllegalArgumentException(
+          "the pattern '" + text + "' names no command with keys, so it cannot match" + scope);
+    }
+    return pattern;
+  }
+
+  private void requireUse(String claim) {
+    if (usage.isMissing()) {
+      throw new AssertionError(
+          claim + ", but no client has ever connected to the test server." + ClientUsage.ADVICE);
+    }
+  }
+
   /** The view of a misspelled name is empty, so "never" would always hold. */
   private void requireKnownClients(String claim) {
     Set<String> names = journal.clientNames();
     for (String pattern : clientPatterns) {
       if (names != null
-          && !isClient(pattern, "")
-          && names.stream().noneMatch(name -> isClient(pattern, name))) {
+          && !CommandPattern.matchesClient(pattern, "")
+          && names.stream().noneMatch(name -> CommandPattern.matchesClient(pattern, name))) {
         throw new AssertionError(
             claim
                 + ", but no client has had such a name. The names so far (CLIENT SETNAME): "
@@ -197,8 +242,7 @@ public final class Journal {
    */
   public void assertOrder(String first, String... others) {
     List<String> texts = Stream.concat(Stream.of(first), Stream.of(others)).toList();
-    List<CommandPattern> patterns =
-        texts.stream().map(text -> new CommandPattern(text, commands)).toList();
+    List<CommandPattern> patterns = texts.stream().map(text -> parse(text)).toList();
     CommandJournal.Contents contents = journal.contents();
     List<JournalEntry> all = entries(contents);
     int found = 0;
@@ -206,6 +250,7 @@ public final class Journal {
       found += found < patterns.size() && patterns.get(found).test(entry) ? 1 : 0;
     }
     if (found < patterns.size()) {
+      requireUse("Expected '" + texts.get(found) + "'" + scope);
       List<JournalEntry> similar =
           all.stream().filter(e -> patterns.stream().anyMatch(p -> p.matchesName(e))).toList();
       throw new AssertionError(
@@ -244,6 +289,6 @@ public final class Journal {
   /** The last 20 commands, one on each line. */
   @Override
   public String toString() {
-    return "Last commands" + scope + ":" + lines(entries());
+    return "Last commands" + scope + ":" + lines(withoutHandshakes(entries(journal.contents())));
   }
 }

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.miniredis.server.testserver.journal.RecordedCommand;
 import io.miniredis.server.testserver.journal.ReplySummary;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,7 @@ public final class JournalEntry {
   @Override
   public String toString() {
     String words =
-        recorded.words().stream()
+        shownWords().stream()
             .map(word -> ReplySummary.word(word.getBytes(ISO_8859_1)))
             .collect(joining(" "));
     String reply = reply();
@@ -109,9 +110,24 @@ public final class JournalEntry {
         + (database() == 0 ? "" : ", db " + database())
         + (inScript() ? ", script" : inTransaction() ? ", multi" : "")
         + "] "
-        + shortened(words)
+        + words
         + " -> "
         + (reply == null ? "(no reply)" : shortened(reply));
+  }
+
+  /** The words of {@link #toString}, which end in three dots if the command is long. */
+  List<String> shownWords() {
+    List<String> shown = new ArrayList<>();
+    int room = MAX_SHOWN_CHARS;
+    for (String word : recorded.words()) {
+      if (word.length() > room) {
+        shown.add(word.substring(0, Math.max(0, room)) + "...");
+        break;
+      }
+      shown.add(word);
+      room -= word.length() + 1;
+    }
+    return shown;
   }
 
   static String shortened(String text) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * an interface so that such a call does not compile to the static method. Thread-safe.
  */
 public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, EmbeddedNode {
-  /** Starts a server on a free port of the loopback address. It keeps its data in memory only. */
+  /** Starts a server on a free port of the loopback address. Its data ends with it. */
   static MiniRedis start() {
     return builder().start();
   }
@@ -155,6 +155,9 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
    * nothing falls due. Its clock continues. It keeps its memory, its threads and the locks of its
    * files until {@link #stop}. Has no effect on a server that is down.
    *
+   * <p>An open {@linkplain #checkFaults check} fails unless a client meets the outage. If none is
+   * connected at its start, the ports then stay open to notice one, and reset each connection.
+   *
    * <p>For a node of a cluster or a replication group this is a crash, which also ends its faults.
    * If it was a master, a replica has taken over when this returns, provided that one can.
    *
@@ -247,6 +250,15 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
   FaultCheck checkFaults();
 
   /**
+   * Asserts that a client has connected since the start, to any node. The test's own {@link
+   * #execute} and TEST.* commands do not count. The JUnit integrations call this after a test
+   * class. It also works after the server has stopped.
+   *
+   * @throws AssertionError if none has, unless the server has the setting {@code allow-unused yes}
+   */
+  void assertUsed();
+
+  /**
    * The commands that clients have sent since the start or the last reset.
    *
    * @throws IllegalStateException if the server has no {@linkplain Builder#journal() journal}
@@ -310,9 +322,10 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
   /**
    * Configures and starts a server.
    *
-   * <p>Without {@code dir}, {@code dbfilename}, {@code save} or {@code appendonly yes} the server
-   * keeps its data in memory only: it loads nothing at the start and saves nothing at the end. With
-   * one of them, or with a whole configuration, it loads and saves as redis-server does.
+   * <p>With {@code dir}, {@code dbfilename} or a whole configuration, the server loads and saves
+   * its data as redis-server does. Otherwise the data ends with the server, as that of a container
+   * without a volume: SAVE, {@code appendonly yes} and the like write to a temporary directory,
+   * which is created on first need and deleted at the stop.
    */
   final class Builder extends ServerOptions<Builder> {
     boolean freePort = true;
@@ -502,8 +515,12 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
       return hasWholeConfig
           || isSet(Settings.DIR)
           || isSet(Settings.DBFILENAME)
-          || settings.get(Settings.APPENDONLY)
-          || isSet(Settings.SAVE) && !settings.get(Settings.SAVE).isEmpty();
+          || (ClusterBootstrap.isWanted(settings) && asksForFiles());
+    }
+
+    private boolean asksForFiles() {
+      return settings.get(Settings.APPENDONLY)
+          || (isSet(Settings.SAVE) && !settings.get(Settings.SAVE).isEmpty());
     }
 
     /**
@@ -518,8 +535,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
     public MiniRedis start() {
       if (keepsData() && !seeds.isEmpty()) {
         throw new ConfigException(
-            "load(...) is for servers that keep their data in memory; with dir, dbfilename, save or"
-                + " appendonly a server loads its own files");
+            "load(...) is for servers that keep their data in memory; with dir or dbfilename"
+                + " a server loads its own files");
       }
       if (!seeds.isEmpty() && !settings.get(Settings.REPLICAOF).isEmpty()) {
         throw new ConfigException(

@@ -37,6 +37,16 @@ final class ServerTestControls implements TestControls {
   }
 
   @Override
+  public void addControlConnection() {
+    server.usage().becameControl();
+  }
+
+  @Override
+  public void assertUsed() {
+    server.assertUsed();
+  }
+
+  @Override
   public void advanceClock(Duration duration) {
     clock().advance(duration);
   }
@@ -142,7 +152,8 @@ final class ServerTestControls implements TestControls {
   public void startOutage(long millis, boolean discard) {
     requireSingle("simulated outages");
     requireUp();
-    server.takeDownFor(millis, discard ? MiniRedis.Data.DISCARD : MiniRedis.Data.KEEP);
+    server.takeDownFor(
+        millis, discard ? MiniRedis.Data.DISCARD : MiniRedis.Data.KEEP, openCheck.get().tracker);
   }
 
   @Override
@@ -165,8 +176,8 @@ final class ServerTestControls implements TestControls {
   }
 
   @Override
-  public List<Entry> journal(@Nullable String client, @Nullable String pattern) {
-    Journal journal = journal(client);
+  public List<Entry> journal(View view, @Nullable String pattern) {
+    Journal journal = journal(view);
     return (pattern == null ? journal.entries() : journal.entries(pattern))
         .stream().map(ServerTestControls::entry).toList();
   }
@@ -183,31 +194,36 @@ final class ServerTestControls implements TestControls {
   }
 
   @Override
-  public void assertCount(@Nullable String client, int expected, String pattern) {
-    journal(client).assertCount(expected, pattern);
+  public void assertCount(View view, int expected, String pattern) {
+    journal(view).assertCount(expected, pattern);
   }
 
   @Override
-  public void assertOrder(@Nullable String client, List<String> patterns) {
-    journal(client).assertOrder(patterns.get(0), patterns.stream().skip(1).toArray(String[]::new));
+  public void assertOrder(View view, List<String> patterns) {
+    journal(view).assertOrder(patterns.get(0), patterns.stream().skip(1).toArray(String[]::new));
   }
 
   @Override
   public long droppedFromJournal() {
-    return journal(null).dropped();
+    return journal().dropped();
   }
 
   @Override
   public void clearJournal() {
-    journal(null).clear();
+    journal().clear();
   }
 
-  private Journal journal(@Nullable String client) {
+  private Journal journal(View view) {
+    Journal ofClient = view.client() == null ? journal() : journal().client(view.client());
+    return view.key() == null ? ofClient : ofClient.key(view.key());
+  }
+
+  private Journal journal() {
     if (!server.hasJournal()) {
       throw new IllegalStateException(
           "the journal is off: start the server with --journal-max-len " + Journal.DEFAULT_LENGTH);
     }
-    return client == null ? server.journal() : server.journal().client(client);
+    return server.journal();
   }
 
   @Override

@@ -268,8 +268,81 @@ class JournalTest {
   }
 
   @Test
+  void eachLineOfTheReportIsAPatternForItsCommand() {
+    for (String value :
+        List.of(
+            "Anna Smith",
+            "O'Brien",
+            "{\"a\": [1,2]}",
+            "[1]",
+            "a\\b\n\u00ff",
+            "",
+            "->",
+            "a -> b",
+            "x".repeat(300),
+            "x y".repeat(2000))) {
+      server.journal().clear();
+      shop.send("SET", "user:1", value);
+      shop.send("SET", "user:1", "other");
+      String line = lines().get(0);
+      server.journal().assertCount(1, line);
+      server.journal().assertCount(1, line.substring("[shop] ".length(), line.lastIndexOf(" -> ")));
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> server.journal().assertNever("SET k {\"a\":1}"))
+        .withMessageContaining("unbalanced quotes");
+  }
+
+  @Test
+  void whatWasCutDecidesNothing() {
+    String value = "{" + "v".repeat(5000) + "password}";
+    shop.send("SET", "k", value);
+    shop.send(("DEL" + " x".repeat(2000) + " session:1").split(" "));
+    Journal journal = server.journal();
+
+    for (String pattern :
+        List.of(
+            "SET * *password*",
+            "* k *}",
+            "SET k " + value,
+            "SET k *bytes*",
+            "DEL" + " x".repeat(1999))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> journal.assertNever(pattern))
+          .withMessageContaining("has cut");
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> journal.key("session:*").assertNever("*"))
+        .withMessageContaining("has cut");
+    List.of("SET k *", "SET k {v*", "SET k *vv*", "DEL x x")
+        .forEach(pattern -> journal.assertCount(1, pattern));
+    List.of("SET other *password*", "SET k {v", "SET k x*", "SET k *password* NX")
+        .forEach(journal::assertNever);
+  }
+
+  @Test
+  void aViewOfAKeyFindsItInAnyPosition() {
+    shop.pipeline(
+        "DEL a session:1",
+        "MSET b session:2 session:3 c",
+        "EVAL return(redis.call('GET','session:4')) 0",
+        "GET");
+    Journal sessions = server.journal().key("session:*");
+
+    assertThat(sessions.entries()).map(JournalEntry::command).containsExactly("DEL", "MSET", "GET");
+    server.journal().key("session:2").assertNever("*");
+    assertThatThrownBy(() -> sessions.assertNever("DEL"))
+        .hasMessageStartingWith("Expected 'DEL' on key session:* never, but found it once");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> sessions.client("shop").assertNever("FLUSHALL"))
+        .withMessageContaining("no command with keys");
+  }
+
+  @Test
   void aViewOfAClientThatNeverExistedProvesNothing() {
     server.reset();
+    assertThatThrownBy(() -> server.journal().client("shpo").entries())
+        .hasMessageContaining("no client has had such a name");
 
     server.journal().client("shop").assertNever("*");
     assertThatThrownBy(() -> server.journal().client("shpo").assertNever("KEYS"))

@@ -66,6 +66,7 @@ public final class Config {
   private volatile List<String> warnings = List.of();
   private volatile List<ConfigDirective> outsideFile = List.of();
   private volatile Map<Setting<?>, ConfigDirective> secretsFromFiles = Map.of();
+  private volatile @Nullable Path temporaryDirectory;
 
   /** All settings at their defaults, without a file. */
   public Config() {
@@ -99,7 +100,25 @@ public final class Config {
     String name = get(setting);
     return name.isEmpty() || new File(name).isAbsolute()
         ? name
-        : new File(get(Settings.DIR).toFile(), name).getPath();
+        : new File(workingDirectory().toFile(), name).getPath();
+  }
+
+  /** Where the user's relative paths start: {@code dir}, unless that is a temporary directory. */
+  public Path workingDirectory() {
+    return hasTemporaryDirectory() ? Settings.DIR.defaultValue() : get(Settings.DIR);
+  }
+
+  /** Sets {@code dir} to a directory that need not exist yet, before the server serves clients. */
+  public void useTemporaryDirectory(Path directory) {
+    temporaryDirectory = directory;
+    SettingValues next = values.copy();
+    next.put(Settings.DIR, directory);
+    replaceValues(next);
+  }
+
+  /** Whether {@code dir} is still the {@linkplain #useTemporaryDirectory temporary} one. */
+  public boolean hasTemporaryDirectory() {
+    return get(Settings.DIR).equals(temporaryDirectory);
   }
 
   /** The local address for a connection to another server; null if the system chooses it. */
@@ -320,6 +339,7 @@ public final class Config {
   public Config copy() {
     Config copy = new Config(file);
     copy.values = values;
+    copy.temporaryDirectory = temporaryDirectory;
     copy.renamedCommands = renamedCommands;
     copy.users = users;
     copy.warnings = warnings;

@@ -3,8 +3,11 @@ package io.miniredis.server.net;
 import io.miniredis.server.engine.client.Session;
 import io.netty.channel.Channel;
 
-/** Sees each new client connection before its first command, on its event loop. */
+/** Sees each new client connection before its first command. */
 public interface ConnectionInterceptor {
+  /** Any port has accepted a connection. Only this method may run outside its event loop. */
+  void accepted();
+
   /** May close a channel that was just accepted; returns whether it did. */
   boolean refuse(Channel channel);
 

@@ -134,7 +134,7 @@ public final class BackupScheduler {
   }
 
   private BackupDirectory directory() {
-    Path dir = engine.config().get(Settings.DIR).toAbsolutePath();
+    Path dir = engine.config().workingDirectory().toAbsolutePath();
     return new BackupDirectory(
         disk, dir.resolve(engine.config().get(Settings.BACKUP_DIR)).normalize());
   }

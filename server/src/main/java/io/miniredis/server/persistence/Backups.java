@@ -33,12 +33,18 @@ public final class Backups {
   private record Storage(Disk disk, PersistenceJobs jobs, AppendOnlyFile.Bases bases) {}
 
   private final Engine engine;
+  private final Runnable prepare;
   private final AtomicBoolean busy = new AtomicBoolean(); // starting or cleaning up
   private volatile @Nullable Storage storage;
   private volatile @Nullable Backup backup;
   private @Nullable Backup expired; // confined to the cron
 
-  Backups(Engine engine) {
+  /**
+   * @param prepare {@linkplain #enable enables} backups on first need, or throws a {@link
+   *     CommandError}
+   */
+  Backups(Engine engine, Runnable prepare) {
+    this.prepare = prepare;
     this.engine = engine;
   }
 
@@ -143,9 +149,10 @@ public final class Backups {
   }
 
   private Storage reserve() {
+    prepare.run();
     Storage to = storage;
     if (to == null) {
-      throw Persistence.noAppendOnlyFile(engine, "BACKUP");
+      throw Persistence.NOT_STARTED;
     }
     if (busy.compareAndSet(false, true)) {
       if (!status().isRunning()) {

@@ -1,8 +1,10 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.backport.Timeouts;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ReadGate;
@@ -29,8 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Persistence {
   private static final Logger LOG = LoggerFactory.getLogger(Persistence.class);
-  private static final String NO_PLACE =
-      "this server keeps its data in memory only, and no 'dir' says where to save it";
+
+  static final CommandError NOT_STARTED =
+      CommandError.of("ERR this server has not opened its data files yet");
   private static final String NO_COMMIT = "no majority has confirmed this leader";
   private static final long CONFIRMATION_SECONDS = 5;
 
@@ -53,7 +56,7 @@ public final class Persistence {
   private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
   private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
   private volatile boolean appends; // set after CONFIG SET has begun its rewrite, for the ticks
-  private volatile boolean inMemory;
+  private volatile @Nullable TemporaryDirectory temporary;
   private volatile boolean running;
   private volatile boolean savesAtEnd;
   private volatile boolean finalSaveStuck; // the final snapshot, because the disk is stuck
@@ -68,7 +71,7 @@ public final class Persistence {
   public Persistence(Engine engine, Disk disk, FunctionStore functionStore) {
     this.functionStore = functionStore;
     jobs = new PersistenceJobs(engine.scheduler());
-    backups = new Backups(engine);
+    backups = new Backups(engine, () -> requireAppendOnlyFile("BACKUP"));
     backupScheduler = new BackupScheduler(engine, this, disk);
     replacer = new DataReplacer(engine, functionStore, backups);
     this.engine = engine;
@@ -122,24 +125,80 @@ public final class Persistence {
   }
 
   /**
-   * Keeps the data in memory only, instead of {@link #prepare} and {@link #start}. Settings that
-   * would create files are rejected from now on. SAVE works only after {@code dir} or {@code
-   * dbfilename} is set: the working directory belongs to the embedding program.
+   * Starts a server that was given no directory, instead of {@link #prepare} and {@link #start}. It
+   * loads nothing. Commands and settings that need files get a {@link TemporaryDirectory}: the
+   * working directory belongs to the embedding program.
+   *
+   * @param hasSavePoints whether the user has set {@code save}; its default does not apply
    */
-  public void stayInMemory() {
-    inMemory = true;
-    engine.serverCron().alsoAtEachTick(this::saveIfScheduled);
-    engine.config().put(Settings.SAVE, List.of());
-    engine.config().onChange(Settings.SAVE, points -> refuseFiles(!points.isEmpty()));
-    engine.config().onChange(Settings.APPENDONLY, this::refuseFiles);
+  public void startTemporary(boolean hasSavePoints) {
+    Config config = engine.config();
+    useTemporaryDirectory(
+        () -> {
+          appendOnly = newAppendOnlyFile();
+          beginWriting();
+        });
+    if (!hasSavePoints) {
+      config.put(Settings.SAVE, List.of());
+    }
+    config.follow(Settings.SAVE, points -> createDirectoryIf(!points.isEmpty()));
+    config.follow(Settings.APPENDONLY, this::createDirectoryIf);
+    config.onChange(Settings.APPENDONLY, this::append);
+    if (appendOnly != null) {
+      LOG.warn(
+          "No 'dir' is set, so the data files are temporary, and deleted when the server stops."
+              + " To keep the data, set dir");
+    }
+    if (appendsAtStart && jobs.await(PersistenceJobs.Kind.REWRITE)) {
+      try {
+        rewriteNow();
+      } finally {
+        jobs.release();
+      }
+      appends = true;
+    }
   }
 
-  /** As {@link #stayInMemory}, for a cluster node: its group's log replaces the files. */
+  private void useTemporaryDirectory(Runnable onCreation) {
+    TemporaryDirectory directory = new TemporaryDirectory(engine.identity().runId(), onCreation);
+    engine.config().useTemporaryDirectory(directory.path());
+    temporary = directory;
+  }
+
+  private void createDirectoryIf(boolean isNeeded) {
+    String failure = isNeeded ? createDirectory() : null;
+    if (failure != null) {
+      throw new ConfigException(failure);
+    }
+  }
+
+  /**
+   * Creates the temporary directory, if the server has one; returns why that has failed, or null.
+   */
+  private @Nullable String createDirectory() {
+    TemporaryDirectory directory = temporary;
+    try {
+      if (directory != null) {
+        directory.create();
+      }
+      return null;
+    } catch (IOException e) {
+      return "no 'dir' is set, and a temporary directory cannot be created: "
+          + FileErrors.describe(e);
+    }
+  }
+
+  /** Starts a cluster node, whose group's log replaces the files. It saves only on request. */
   public void useGroupLog(boolean hasDirectory) {
     reportUnusedSettings(hasDirectory);
+    if (!hasDirectory) {
+      useTemporaryDirectory(() -> {});
+    }
+    engine.serverCron().alsoAtEachTick(this::saveIfScheduled);
     engine.config().put(Settings.APPENDONLY, false);
-    stayInMemory();
-    inMemory = !hasDirectory;
+    engine.config().put(Settings.SAVE, List.of());
+    engine.config().onChange(Settings.SAVE, points -> refuseFiles(!points.isEmpty()));
+    engine.config().onChange(Settings.APPENDONLY, Persistence::refuseFiles);
   }
 
   private void reportUnusedSettings(boolean hasDirectory) {
@@ -186,35 +245,39 @@ public final class Persistence {
     return engine.readGate().refusal() == null;
   }
 
-  /** The error for a command that writes append-only files, on a server that can have none. */
-  public CommandError noAppendOnlyFile(String command) {
-    return noAppendOnlyFile(engine, command);
-  }
-
-  static CommandError noAppendOnlyFile(Engine engine, String command) {
-    return CommandError.of(
-        engine.cluster() == null
-            ? "ERR this server keeps its data in memory only"
-            : "ERR "
-                + command
-                + " is not supported on a node of a cluster or a replication group, which keeps its data in the Raft log. For a backup, use BACKUP CREATE, or set backup-interval");
+  /**
+   * Prepares for a command that writes append-only files.
+   *
+   * @throws CommandError on a server that can have none
+   */
+  public void requireAppendOnlyFile(String command) {
+    if (engine.cluster() != null) {
+      throw CommandError.of(
+          "ERR "
+              + command
+              + " is not supported on a node of a cluster or a replication group, which keeps its data in the Raft log. For a backup, use BACKUP CREATE, or set backup-interval");
+    }
+    requireSaveTarget();
+    if (appendOnly == null) {
+      throw NOT_STARTED;
+    }
   }
 
   /**
-   * Checks that snapshots have a configured place.
+   * Prepares for a command that writes a snapshot.
    *
-   * @throws CommandError if the data is kept in memory only, and neither {@code dir} nor {@code
-   *     dbfilename} is set
+   * @throws CommandError if the temporary directory cannot be created
    */
   public void requireSaveTarget() {
-    if (lacksSaveTarget()) {
-      throw CommandError.of("ERR " + NO_PLACE);
+    String failure = createDirectory();
+    if (failure != null) {
+      throw CommandError.of("ERR " + failure);
     }
   }
 
   /** The directory for temporary files; null if the server has none of its own. */
   public @Nullable Path directoryIfAny() {
-    return lacksSaveTarget() ? null : locks.directory();
+    return engine.config().hasTemporaryDirectory() ? null : locks.directory();
   }
 
   /** The file system of the data. */
@@ -227,20 +290,14 @@ public final class Persistence {
     lastLoad = outcome;
   }
 
-  private boolean lacksSaveTarget() {
-    return inMemory && isDefault(Settings.DIR) && isDefault(Settings.DBFILENAME);
-  }
-
   private boolean isDefault(Setting<?> setting) {
     return engine.config().get(setting).equals(setting.defaultValue());
   }
 
-  private void refuseFiles(boolean wanted) {
+  private static void refuseFiles(boolean wanted) {
     if (wanted) {
       throw new ConfigException(
-          engine.cluster() == null
-              ? "this server keeps its data in memory only"
-              : "a node of a cluster or a replication group keeps its data in the Raft log");
+          "a node of a cluster or a replication group keeps its data in the Raft log");
     }
   }
 
@@ -256,8 +313,7 @@ public final class Persistence {
     if (!stage.compareAndSet(Stage.NEW, Stage.STARTING)) {
       return; // the server has ended
     }
-    AppendOnlyFile aof =
-        new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
+    AppendOnlyFile aof = newAppendOnlyFile();
     appendOnly = aof;
     engine.loading().begin(engine.clock().millis());
     try {
@@ -290,13 +346,10 @@ public final class Persistence {
       } else if ((!aof.isOn() || found.needsNewBase()) && stage.get() != Stage.ENDED) {
         rewriteNow();
       }
-      backups.enable(disk, jobs, bases());
+
       appends = engine.config().get(Settings.APPENDONLY);
       engine.config().onChange(Settings.APPENDONLY, this::append);
-      misconfGuard.followSettings();
-      savesAtEnd = true;
-      running = true;
-      engine.serverCron().alsoAtEachTick(this::tick);
+      beginWriting();
     } finally {
       if (!stage.compareAndSet(Stage.STARTING, Stage.STARTED)) {
         disableSaveAtEnd();
@@ -306,6 +359,18 @@ public final class Persistence {
     if (stage.get() == Stage.STARTED) {
       engine.loading().end();
     }
+  }
+
+  private AppendOnlyFile newAppendOnlyFile() {
+    return new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
+  }
+
+  private void beginWriting() {
+    backups.enable(disk, jobs, bases());
+    misconfGuard.followSettings();
+    savesAtEnd = true;
+    running = true;
+    engine.serverCron().alsoAtEachTick(this::tick);
   }
 
   private long syncedBytes() {
@@ -676,7 +741,9 @@ public final class Persistence {
 
   /** Whether the server saves when it ends, unless SHUTDOWN has an option for it. */
   public boolean savesAtEnd() {
-    return savesAtEnd && !engine.config().get(Settings.SAVE).isEmpty();
+    return savesAtEnd
+        && !engine.config().get(Settings.SAVE).isEmpty()
+        && !engine.config().hasTemporaryDirectory();
   }
 
   /**
@@ -722,12 +789,19 @@ public final class Persistence {
     if (stage.getAndSet(Stage.ENDED) == Stage.STARTING) {
       return true;
     }
-    if (appendOnly == null && !savesAtEnd()) {
-      locks.release();
-      return true; // nothing to write, so no thread is needed
+    TemporaryDirectory directory = temporary;
+    try {
+      if (appendOnly == null && !savesAtEnd() && (directory == null || !directory.exists())) {
+        locks.release();
+        return true; // nothing to write, so no thread is needed
+      }
+      return stallDetector.runWithTimeout(this::endNow, "The final save failed", patienceMillis)
+          == FinalSaveResult.DONE;
+    } finally {
+      if (directory != null) {
+        directory.close();
+      }
     }
-    return stallDetector.runWithTimeout(this::endNow, "The final save failed", patienceMillis)
-        == FinalSaveResult.DONE;
   }
 
   /** Ends as {@link #end(long)} does, with a timeout of a minute. */
@@ -774,8 +848,9 @@ public final class Persistence {
    * @return the result; a failure is logged
    */
   public FinalSaveResult saveAtEnd(long patienceMillis) {
-    if (lacksSaveTarget()) {
-      LOG.error("Cannot write the snapshot: {}", NO_PLACE);
+    String failure = createDirectory();
+    if (failure != null) {
+      LOG.error("Cannot write the snapshot: {}", failure);
       return FinalSaveResult.FAILED;
     }
     LOG.info("Saving the final RDB snapshot before exiting.");

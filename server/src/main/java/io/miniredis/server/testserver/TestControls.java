@@ -34,6 +34,20 @@ public interface TestControls {
       int database,
       String origin) {}
 
+  /**
+   * A part of the journal.
+   *
+   * @param client a glob for the clients' names; null for all
+   * @param key a glob for any key of a command; null for all commands
+   */
+  record View(@Nullable String client, @Nullable String key) {}
+
+  /** Notes that a connection has turned out to be the test's control, and not a client. */
+  void addControlConnection();
+
+  /** Throws an {@link AssertionError} if no client has ever connected. */
+  void assertUsed();
+
   /** Advances the clock, and returns when everything that was due has happened. */
   void advanceClock(Duration duration);
 
@@ -81,16 +95,15 @@ public interface TestControls {
   /**
    * The commands in the journal.
    *
-   * @param client a glob for the clients' names; null for all
    * @param pattern null for all but handshakes
    */
-  List<Entry> journal(@Nullable String client, @Nullable String pattern);
+  List<Entry> journal(View view, @Nullable String pattern);
 
   /** Throws an {@link AssertionError} unless so many commands match. */
-  void assertCount(@Nullable String client, int expected, String pattern);
+  void assertCount(View view, int expected, String pattern);
 
   /** Throws an {@link AssertionError} unless commands match in this order. */
-  void assertOrder(@Nullable String client, List<String> patterns);
+  void assertOrder(View view, List<String> patterns);
 
   /** The number of commands that did not fit the journal. */
   long droppedFromJournal();

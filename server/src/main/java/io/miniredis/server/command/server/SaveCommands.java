@@ -38,8 +38,8 @@ final class SaveCommands {
 
   /**
    * Writes a snapshot, and replies after the fsync. Other clients are served meanwhile. It waits
-   * for a rewrite of the append-only file. A server without persistence, or with a snapshot in
-   * progress, replies with an error.
+   * for a rewrite of the append-only file. A server with a snapshot in progress replies with an
+   * error.
    */
   void save(Call call) {
     persistence.requireSaveTarget();
@@ -60,8 +60,7 @@ final class SaveCommands {
 
   /**
    * Starts a snapshot in the background. In a transaction, and with SCHEDULE during a rewrite of
-   * the append-only file, the snapshot is scheduled for later. A server without persistence replies
-   * with an error.
+   * the append-only file, the snapshot is scheduled for later.
    */
   void saveInBackground(Call call) {
     boolean schedules = call.argc() == 2 && call.argIs(1, "SCHEDULE");
@@ -88,13 +87,11 @@ final class SaveCommands {
 
   /**
    * Starts a rewrite of the append-only file in the background. In a transaction, and while a
-   * snapshot is written, the rewrite is scheduled for later. A server without persistence replies
-   * with an error.
+   * snapshot is written, the rewrite is scheduled for later. A member of a group replies with an
+   * error.
    */
   void rewriteInBackground(Call call) {
-    if (persistence.appendOnly() == null) {
-      throw persistence.noAppendOnlyFile("BGREWRITEAOF");
-    }
+    persistence.requireAppendOnlyFile("BGREWRITEAOF");
     awaitCleanup(call);
     JobStart begun =
         call.isNested() ? persistence.rewriteLater() : persistence.rewriteInBackground();

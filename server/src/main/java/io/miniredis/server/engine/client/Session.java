@@ -61,6 +61,7 @@ public final class Session implements Subscriber {
   private volatile long pauseTicket;
   private @Nullable OffloadedTask<?> slowWork;
   private volatile boolean controlling;
+  private volatile boolean testControl;
   private volatile @Nullable BlockingState waiter;
   private @Nullable Transaction transaction; // made with the first WATCH or MULTI
   private @Nullable Subscriptions subscriptions;
@@ -531,6 +532,12 @@ public final class Session implements Subscriber {
   /** Marks the slow work that it is about to begin as that of a TEST.* command. */
   public void beginControlling() {
     controlling = true;
+    testControl = true;
+  }
+
+  /** Whether it has ever sent a TEST.* command. */
+  public boolean isTestControl() {
+    return testControl;
   }
 
   /** Whether it waits for a TEST.* command, which must not end its own connection. */

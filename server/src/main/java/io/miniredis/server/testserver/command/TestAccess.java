@@ -5,6 +5,7 @@ import io.miniredis.server.command.shared.ProtectedCommand;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -38,11 +39,18 @@ record TestAccess(Config config, Supplier<TestControls> testControls) {
 
   /** Runs work outside the event loop. What the Java API refuses becomes the command's error. */
   <T> T offload(Call call, Function<TestControls, T> work) {
-    call.session().beginControlling();
+    Session session = call.session();
+    boolean isNewControl =
+        !session.isTestControl() && session.id() != 0 && !session.clientConnection().isConsole();
+    session.beginControlling();
     return call.offload(
         () -> {
           try {
-            return work.apply(testControls.get());
+            TestControls controls = testControls.get();
+            if (isNewControl) {
+              controls.addControlConnection();
+            }
+            return work.apply(controls);
           } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
             throw error("ERR", e);
           } catch (AssertionError e) {

@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.testserver.TestControls;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** The subcommands of TEST.JOURNAL. Each checks {@code enable-test-commands} first. */
 final class TestJournal {
@@ -20,19 +23,16 @@ final class TestJournal {
   }
 
   static final CommandSpec TEST_JOURNAL_LIST =
-      TestAccess.spec("TEST.JOURNAL LIST", -2, "[MATCH pattern] [CLIENT name-pattern]")
+      TestAccess.spec(
+              "TEST.JOURNAL LIST", -2, "[MATCH pattern] [CLIENT name-pattern] [KEY key-pattern]")
           .docs("0.1.0", "O(N) for N entries", "Lists the commands that clients have sent.");
 
   /** Replies with a map for each command, the oldest first. */
   void list(Call call) {
     access.require(call);
-    OptionReader options = call.options(2);
-    String clientFirst = option(options, "CLIENT");
-    String pattern = option(options, "MATCH");
-    String client = clientFirst == null ? option(options, "CLIENT") : clientFirst;
-    options.requireEnd();
+    Map<String, String> options = named(call.options(2), "MATCH", "CLIENT", "KEY");
     List<TestControls.Entry> entries =
-        access.offload(call, controls -> controls.journal(client, pattern));
+        access.offload(call, controls -> controls.journal(view(options), options.get("MATCH")));
     call.reply().array(entries.size());
     for (TestControls.Entry entry : entries) {
       ReplyMap map = new ReplyMap(call.reply());
@@ -50,7 +50,10 @@ final class TestJournal {
   }
 
   static final CommandSpec TEST_JOURNAL_ASSERTCOUNT =
-      TestAccess.spec("TEST.JOURNAL ASSERTCOUNT", -4, "count pattern [CLIENT name-pattern]")
+      TestAccess.spec(
+              "TEST.JOURNAL ASSERTCOUNT",
+              -4,
+              "count pattern [CLIENT name-pattern] [KEY key-pattern]")
           .docs("0.1.0", "O(N) for N entries", "Asserts how many commands match a pattern.");
 
   void assertCount(Call call) {
@@ -58,16 +61,15 @@ final class TestJournal {
     OptionReader options = call.options(2);
     int count = (int) options.integer("count", 0, Integer.MAX_VALUE);
     String pattern = new String(options.nextBytes(), UTF_8);
-    String client = option(options, "CLIENT");
-    options.requireEnd();
-    access.run(call, controls -> controls.assertCount(client, count, pattern));
+    TestControls.View view = view(named(options, "CLIENT", "KEY"));
+    access.run(call, controls -> controls.assertCount(view, count, pattern));
   }
 
   static final CommandSpec TEST_JOURNAL_ASSERTORDER =
       TestAccess.spec(
               "TEST.JOURNAL ASSERTORDER",
               -4,
-              "numpatterns pattern [pattern ...] [CLIENT name-pattern]")
+              "numpatterns pattern [pattern ...] [CLIENT name-pattern] [KEY key-pattern]")
           .docs("0.1.0", "O(N) for N entries", "Asserts that commands were sent in an order.");
 
   void assertOrder(Call call) {
@@ -77,9 +79,8 @@ final class TestJournal {
     for (long left = options.integer("numpatterns", 1, call.argc() - 3); left > 0; left--) {
       patterns.add(new String(options.nextBytes(), UTF_8));
     }
-    String client = option(options, "CLIENT");
-    options.requireEnd();
-    access.run(call, controls -> controls.assertOrder(client, patterns));
+    TestControls.View view = view(named(options, "CLIENT", "KEY"));
+    access.run(call, controls -> controls.assertOrder(view, patterns));
   }
 
   static final CommandSpec TEST_JOURNAL_DROPPED =
@@ -104,8 +105,20 @@ final class TestJournal {
     access.run(call, TestControls::clearJournal);
   }
 
-  private static @Nullable String option(OptionReader options, String name) {
-    return options.accept(name) ? new String(options.bytes(name), UTF_8) : null;
+  /** Reads the remaining arguments as options with a value, in any order, each at most once. */
+  private static Map<String, String> named(OptionReader options, String... names) {
+    Map<String, String> values = new HashMap<>();
+    while (options.hasNext()) {
+      String name = Stream.of(names).filter(options::accept).findFirst().orElse(null);
+      if (name == null || values.put(name, new String(options.bytes(name), UTF_8)) != null) {
+        throw CommandError.SYNTAX;
+      }
+    }
+    return values;
+  }
+
+  private static TestControls.View view(Map<String, String> options) {
+    return new TestControls.View(options.get("CLIENT"), options.get("KEY"));
   }
 
   static byte[] utf8(String text) {

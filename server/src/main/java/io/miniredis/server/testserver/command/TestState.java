@@ -9,8 +9,9 @@ import io.miniredis.server.testserver.TestControls;
 import io.miniredis.server.testserver.TestControls.Connections;
 
 /**
- * TEST.RESET, TEST.REPORT and the subcommands of TEST.SNAPSHOT and TEST.OUTAGE. Each checks {@code
- * enable-test-commands} first, then its arguments, then whether this server can do it.
+ * TEST.RESET, TEST.ASSERTUSED, TEST.REPORT and the subcommands of TEST.SNAPSHOT and TEST.OUTAGE.
+ * Each checks {@code enable-test-commands} first, then its arguments, then whether this server can
+ * do it.
  */
 final class TestState {
   private static final long MAX_OUTAGE_MILLIS = 86_400_000;
@@ -36,6 +37,15 @@ final class TestState {
     Connections given = options.accept(Connections.values());
     options.requireEnd();
     access.run(call, controls -> controls.reset(given == null ? Connections.KEEP : given));
+  }
+
+  static final CommandSpec TEST_ASSERTUSED =
+      TestAccess.spec("TEST.ASSERTUSED", 1, "")
+          .docs("0.1.0", "O(1)", "Asserts that a client has connected to the server.");
+
+  void assertUsed(Call call) {
+    access.require(call);
+    access.run(call, TestControls::assertUsed);
   }
 
   static final CommandSpec TEST_REPORT =

@@ -25,6 +25,7 @@ public final class TestingCommands {
     TestJournal journal = new TestJournal(access);
     TestState state = new TestState(access);
     return List.of(
+        command(TestState.TEST_ASSERTUSED, state::assertUsed),
         container(
             CommandGroup.SERVER,
             "TEST.CLOCK",

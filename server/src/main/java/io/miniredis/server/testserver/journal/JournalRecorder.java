@@ -8,8 +8,10 @@ import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.Arguments;
+import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.testserver.journal.RecordedCommand.Origin;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -49,10 +51,13 @@ public final class JournalRecorder implements CommandListener {
   private final String runId;
   private final CommandTable commands;
   private final CommandJournal journal;
+  private final ClientUsage usage;
   private final JournalSecrets secrets = new JournalSecrets(this::specOf);
   private final Map<Session, ClientState> clients = new ConcurrentHashMap<>();
 
-  public JournalRecorder(String runId, CommandTable commands, CommandJournal journal) {
+  public JournalRecorder(
+      String runId, CommandTable commands, CommandJournal journal, ClientUsage usage) {
+    this.usage = usage;
     this.runId = runId;
     this.commands = commands;
     this.journal = journal;
@@ -80,6 +85,11 @@ public final class JournalRecorder implements CommandListener {
     CommandSpec spec = specOf(args);
     if (spec != null && spec.isTestCommand()) {
       return;
+    }
+    if (spec != null
+        && spec.group() != CommandGroup.CONNECTION
+        && spec.group() != CommandGroup.SERVER) {
+      usage.sentDataCommand();
     }
     boolean queueing = session.isInTransaction() && (spec == null || !spec.neverQueued);
     if (!session.isInTransaction()) {
@@ -195,9 +205,9 @@ public final class JournalRecorder implements CommandListener {
   private Pending add(Session session, Origin origin, Arguments args, boolean handshake) {
     CommandSpec spec = specOf(args);
     IntPredicate secret = secrets.ofArguments(args);
-    int nameWords = spec != null && spec.isSubcommand() ? 2 : 1;
+
     RecordedCommand command =
-        RecordedCommand.of(runId, session, origin, args, nameWords, handshake, secret);
+        RecordedCommand.of(runId, session, origin, args, spec, handshake, secret);
     return new Pending(
         journal.add(command),
         spec,

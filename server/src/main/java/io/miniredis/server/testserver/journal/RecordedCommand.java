@@ -2,11 +2,14 @@ package io.miniredis.server.testserver.journal;
 
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.Arguments;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param runId of the server that got it
  * @param words the name and the arguments, one byte per character; masked and shortened
+ * @param keptWords the number of words, without a last one that stands for the omitted arguments
+ * @param keyIndexes the positions of the keys among the words, up to the first omitted key
  * @param nameWords 2 for a subcommand, else 1
  * @param handshake whether it has set up the connection, and nothing went wrong
  * @param reply as {@link ReplySummary} writes it; null if there is none yet
@@ -25,6 +30,8 @@ public record RecordedCommand(
     int database,
     Origin origin,
     List<String> words,
+    int keptWords,
+    List<Integer> keyIndexes,
     int nameWords,
     boolean handshake,
     @Nullable String reply) {
@@ -42,6 +49,7 @@ public record RecordedCommand(
   private static final int MAX_WORD_BYTES = 4096;
   private static final int MAX_BYTES = 64 * 1024;
   private static final int OVERHEAD_PER_WORD = 48;
+  private static final int OVERHEAD_PER_KEY = 20;
   private static final int OVERHEAD = 160;
 
   /** Copies a command, without the arguments at secret indexes. */
@@ -50,14 +58,16 @@ public record RecordedCommand(
       Session session,
       Origin origin,
       Arguments args,
-      int nameWords,
+      @Nullable CommandSpec spec,
       boolean handshake,
       IntPredicate secret) {
     List<String> words = new ArrayList<>();
     long bytes = 0;
+    int kept = args.argc();
     for (int i = 0; i < args.argc(); i++) {
       if (bytes > MAX_BYTES) {
         words.add("... (" + (args.argc() - i) + " more arguments)");
+        kept = i;
         break;
       }
       words.add(secret.test(i) ? REDACTED : shortened(args.arg(i)));
@@ -70,9 +80,35 @@ public record RecordedCommand(
         session.database(),
         origin,
         List.copyOf(words),
-        nameWords,
+        kept,
+        keyIndexes(spec, args, kept),
+        spec != null && spec.isSubcommand() ? 2 : 1,
         handshake,
         null);
+  }
+
+  private static List<Integer> keyIndexes(@Nullable CommandSpec spec, Arguments args, int kept) {
+    if (spec == null || !spec.hasKeys()) {
+      return List.of();
+    }
+    KeyFinder keys = new KeyFinder();
+    keys.find(spec, args);
+    return IntStream.range(0, keys.count())
+        .mapToObj(i -> Math.min(keys.index(i), kept))
+        .distinct()
+        .toList();
+  }
+
+  /** Whether the journal lacks the end of the word at an index, or all of it. */
+  public boolean isCut(int index) {
+    return index < keptWords
+        ? words.get(index).length() > MAX_WORD_BYTES
+        : keptWords < words.size();
+  }
+
+  /** The beginning of a word that {@linkplain #isCut is cut}. */
+  public String keptPart(int index) {
+    return index < keptWords ? words.get(index).substring(0, MAX_WORD_BYTES) : "";
   }
 
   private static String shortened(Slice word) {
@@ -89,6 +125,8 @@ public record RecordedCommand(
         database,
         origin,
         words,
+        keptWords,
+        keyIndexes,
         nameWords,
         handshake && !failed,
         text);
@@ -99,6 +137,6 @@ public record RecordedCommand(
     for (String word : words) {
       bytes += OVERHEAD_PER_WORD + word.length();
     }
-    return bytes;
+    return bytes + (long) OVERHEAD_PER_KEY * keyIndexes.size();
   }
 }

@@ -105,7 +105,11 @@ public final class ReplySummary {
   /** Returns an argument or a key as redis-cli takes it: in quotes if it needs them. */
   public static String word(byte[] bytes) {
     String text = escaped(bytes, 0, bytes.length);
-    return text.isEmpty() || text.contains(" ") || text.contains("\\") ? '"' + text + '"' : text;
+    boolean needsQuotes =
+        text.isEmpty()
+            || text.equals("->")
+            || text.chars().anyMatch(c -> c == ' ' || c == '\\' || c == '\'');
+    return needsQuotes ? '"' + text + '"' : text;
   }
 
   /** Decodes UTF-8; quotes, control characters and other bytes get a backslash. */

@@ -40,6 +40,7 @@ class TestingCommandsTest {
           "TEST.JOURNAL CLEAR",
           "TEST.OUTAGE START 1",
           "TEST.OUTAGE STOP",
+          "TEST.ASSERTUSED",
           "TEST.REPORT",
           "TEST.RESET",
           "TEST.SNAPSHOT SAVE a",

@@ -255,6 +255,7 @@ class SettingsTest {
             "journal-max-bytes",
             "emulated-version",
             "emulated-stack",
+            "allow-unused",
             "random-seed",
             "enable-test-commands",
             "rdb-key-save-delay",
