@@ -95,6 +95,12 @@ record AnnotationDescriptor(Class<?> owner, Annotation annotation) {
         : EmbeddedReplicationGroup.class;
   }
 
+  /** Whether the owner has it from a superclass. */
+  boolean isInherited() {
+    return owner.getDeclaredAnnotation(annotation.annotationType()) == null
+        && ServerAnnotations.of(owner.getSuperclass()).contains(annotation);
+  }
+
   String name() {
     return "@" + annotation.annotationType().getSimpleName();
   }

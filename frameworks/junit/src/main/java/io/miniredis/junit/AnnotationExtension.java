@@ -99,6 +99,14 @@ final class AnnotationExtension extends LifecycleCallbacks
     return Optional.empty();
   }
 
+  /** As {@link Provider#requireUse}, for a deployment that outlives the class of the test. */
+  static void requireUseOfShared(ExtensionContext test, Deployment deployment) {
+    OfAnnotation nearest = declared(test).get(0);
+    if (!nearest.descriptor.isInherited()) {
+      UsageCheck.of(nearest.owner).require(nearest, deployment);
+    }
+  }
+
   /** The annotations that apply to a class or a test, the nearest first. */
   static List<AnnotationDescriptor> annotationsOf(ExtensionContext context) {
     return declared(context).stream().map(OfAnnotation::descriptor).toList();
@@ -201,6 +209,11 @@ final class AnnotationExtension extends LifecycleCallbacks
     }
 
     @Override
+    public void requireUse(ExtensionContext test) {
+      UsageCheck.of(owner).require(this, running(test).deployment());
+    }
+
+    @Override
     public void endTest(ExtensionContext test) {
       if (descriptor.scope() == Scope.CLASS) {
         running(test).recover();
@@ -221,6 +234,11 @@ final class AnnotationExtension extends LifecycleCallbacks
     @Override
     public RunningDeployment running(ExtensionContext context) {
       return ContextServerLookup.of(user);
+    }
+
+    @Override
+    public void requireUse(ExtensionContext test) {
+      requireUseOfShared(test, running(test).deployment());
     }
 
     @Override

@@ -149,6 +149,11 @@ public final class ApplicationServer {
     }
 
     @Override
+    public void requireUse(ExtensionContext test) {
+      AnnotationExtension.requireUseOfShared(test, running(test).deployment());
+    }
+
+    @Override
     public void endTest(ExtensionContext test) {
       ApplicationServer server = shared;
       if (server != null) {

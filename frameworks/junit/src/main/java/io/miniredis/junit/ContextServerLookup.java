@@ -1,11 +1,9 @@
 package io.miniredis.junit;
 
-import io.miniredis.spring.ImplicitServer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.BootstrapUtils;
@@ -39,16 +37,6 @@ final class ContextServerLookup {
               + " needs @DirtiesContext");
     }
     return running;
-  }
-
-  /** Whether the context of this test is loaded, and has started a server of its own. */
-  static boolean hasImplicitServer(ExtensionContext context) {
-    return isLoaded(context)
-        && BeanFactoryUtils.beansOfTypeIncludingAncestors(
-                SpringExtension.getApplicationContext(context), ImplicitServer.class, false, false)
-            .values()
-            .stream()
-            .anyMatch(ImplicitServer::hasStarted);
   }
 
   /** Whether Spring injects this parameter, for example with {@code @Autowired}. */

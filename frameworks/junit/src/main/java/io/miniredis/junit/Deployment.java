@@ -34,6 +34,9 @@ sealed interface Deployment {
 
   FaultCheck checkFaults();
 
+  /** See {@link MiniRedis#assertUsed}. */
+  void assertUsed();
+
   /** Whether a test has stopped it for good. */
   boolean hasEnded();
 
@@ -106,6 +109,11 @@ sealed interface Deployment {
     }
 
     @Override
+    public void assertUsed() {
+      instance.assertUsed();
+    }
+
+    @Override
     public boolean hasEnded() {
       return !instance.isRunning() && !instance.isDown();
     }
@@ -172,6 +180,11 @@ sealed interface Deployment {
     }
 
     @Override
+    public void assertUsed() {
+      instance.node(0).assertUsed();
+    }
+
+    @Override
     public boolean hasEnded() {
       return !instance.isRunning() && instance.nodes().stream().noneMatch(MiniRedis::isDown);
     }
@@ -235,6 +248,11 @@ sealed interface Deployment {
     @Override
     public FaultCheck checkFaults() {
       return instance.checkFaults();
+    }
+
+    @Override
+    public void assertUsed() {
+      instance.nodes().get(0).assertUsed();
     }
 
     @Override

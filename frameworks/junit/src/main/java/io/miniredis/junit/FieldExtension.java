@@ -1,9 +1,11 @@
 package io.miniredis.junit;
 
+import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
@@ -11,6 +13,9 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ModifierSupport;
 
 /**
  * An extension in a field, with its deployment. Several classes may use it, also concurrently. The
@@ -70,34 +75,6 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
     return List.of(provider);
   }
 
-  @Override
-  public void beforeEach(ExtensionContext context) {
-    super.beforeEach(context);
-    refuseSecondServer(context);
-  }
-
-  /** Checks again, because a lazy bean may have started the context's server during the test. */
-  @Override
-  public void afterEach(ExtensionContext context) {
-    super.afterEach(context);
-    if (context.getExecutionException().isEmpty()) {
-      refuseSecondServer(context);
-    }
-  }
-
-  private static void refuseSecondServer(ExtensionContext test) {
-    Class<?> testClass = test.getRequiredTestClass();
-    if (AnnotationDescriptor.hasSpringContext(testClass)
-        && ContextServerLookup.hasImplicitServer(test)) {
-      throw new ExtensionConfigurationException(
-          testClass.getName()
-              + ": the Spring application uses the server of mini-redis-spring-boot, not the server"
-              + " of this test's Mini-Redis extension. Use @MiniRedisTest instead of the extension,"
-              + " or set mini-redis.enabled=false and pass the extension's address with"
-              + " @DynamicPropertySource: see docs/guides/spring.md");
-    }
-  }
-
   /** An annotation has priority, since a field has its own methods. */
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -152,6 +129,36 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
     @Override
     public RunningDeployment running(ExtensionContext context) {
       return current();
+    }
+
+    /** A static field has a lease in its class. An instance field is a new one for each test. */
+    @Override
+    public void requireUse(ExtensionContext test) {
+      List<ExtensionContext> classes = Baselines.classesOf(test);
+      for (ExtensionContext owner : classes) {
+        if (owner.getStore(NAMESPACE).get(this) != null) {
+          if (!untilTheEnd
+              || hasField(
+                  owner, field -> field.getDeclaringClass() == owner.getRequiredTestClass())) {
+            UsageCheck.of(owner).require(this, current().deployment());
+          }
+          return;
+        }
+      }
+      ExtensionContext owner =
+          classes.stream()
+              .filter(each -> hasField(each, ModifierSupport::isNotStatic))
+              .findFirst()
+              .orElse(classes.get(classes.size() - 1));
+      UsageCheck.of(owner).require(type(), current().deployment());
+    }
+
+    private static boolean hasField(ExtensionContext testClass, Predicate<Field> condition) {
+      return AnnotationSupport.findAnnotatedFields(
+              testClass.getRequiredTestClass(), RegisterExtension.class)
+          .stream()
+          .filter(field -> FieldExtension.class.isAssignableFrom(field.getType()))
+          .anyMatch(condition);
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -53,7 +52,7 @@ final class MiniRedisContextCustomizer implements ContextCustomizer {
     if (beans instanceof DefaultSingletonBeanRegistry registry) {
       registry.registerDisposableBean(BEAN + "OfTest", running::close);
     }
-    context.addBeanFactoryPostProcessor(this::refuseSecondServer);
+
     Map<String, Object> properties = new LinkedHashMap<>();
     for (PropertyTemplate property : descriptor.springProperties()) {
       properties.put(property.name(), property.fill(deployment));
@@ -80,22 +79,6 @@ final class MiniRedisContextCustomizer implements ContextCustomizer {
     }
     return RedisPropertySource.ofServer(
         environment, () -> ServerAddress.of(deployment.address().uri()));
-  }
-
-  /** The application would use its own server, while the test resets and inspects another. */
-  private void refuseSecondServer(ConfigurableListableBeanFactory beans) {
-    for (String name : beans.getBeanNamesForType(descriptor.type(), true, false)) {
-      if (beans.containsBeanDefinition(name)) {
-        throw new IllegalStateException(
-            descriptor.name()
-                + " adds a server to the Spring context, but the bean '"
-                + name
-                + "' is a server too. Leave that bean out of the test (@Profile,"
-                + " @ConditionalOnMissingBean), or remove "
-                + descriptor.name()
-                + " and call reset() on it");
-      }
-    }
   }
 
   @Override

@@ -81,25 +81,28 @@ class BaselinesTest {
     }
   }
 
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   static class Plain extends WithoutSetUp {}
 
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   static class Prepared extends WithSetUp {}
 
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   @DirtiesContext(classMode = ClassMode.AFTER_EACH_TEST_METHOD)
   static class DirtyAfterEach extends WithSetUp {}
 
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   @DirtiesContext(classMode = ClassMode.BEFORE_EACH_TEST_METHOD)
   static class DirtyBeforeEach extends WithSetUp {}
 
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   @DirtiesContext(classMode = ClassMode.BEFORE_CLASS)
   static class DirtyBeforeClass extends WithSetUp {}
 
-  @MiniRedisTest // before Spring's extension, which replaces the context after ours has run
+  @MiniRedisTest(
+      config =
+          "allow-unused yes") // before Spring's extension, which replaces the context after ours
+                              // has run
   @SpringJUnitConfig(Application.class)
   @DirtiesContext(classMode = ClassMode.BEFORE_EACH_TEST_METHOD)
   static class DirtyAfterOurExtension {
@@ -110,7 +113,7 @@ class BaselinesTest {
   }
 
   @SpringJUnitConfig(Application.class)
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   @TestInstance(TestInstance.Lifecycle.PER_CLASS)
   static class OneInstance {
     private final MiniRedis server;
@@ -154,13 +157,13 @@ class BaselinesTest {
     }
   }
 
-  @MiniRedisCluster(masters = 2)
+  @MiniRedisCluster(masters = 2, config = "allow-unused yes")
   static class PlainCluster extends WithoutSetUp {}
 
-  @MiniRedisCluster(masters = 2)
+  @MiniRedisCluster(masters = 2, config = "allow-unused yes")
   static class PreparedCluster extends WithSetUp {}
 
-  @MiniRedisCluster(masters = 2)
+  @MiniRedisCluster(masters = 2, config = "allow-unused yes")
   @DirtiesContext(classMode = ClassMode.AFTER_EACH_TEST_METHOD)
   static class DirtyCluster extends WithSetUp {}
 
@@ -193,7 +196,7 @@ class BaselinesTest {
   }
 
   @SpringJUnitConfig(Application.class)
-  @MiniRedisTest(config = "hz 11")
+  @MiniRedisTest(config = {"hz 11", "allow-unused yes"})
   static class Retaking {
     @RepeatedTest(2)
     void findsTheLazyBean(MiniRedis server, ApplicationContext context) {
@@ -213,7 +216,8 @@ class BaselinesTest {
   @SpringJUnitConfig(OnASharedServer.Starter.class)
   abstract static class OnASharedServer {
     @RegisterExtension
-    static final MiniRedisExtension redis = MiniRedisExtension.builder().shared().build();
+    static final MiniRedisExtension redis =
+        MiniRedisExtension.builder().config("allow-unused yes").shared().build();
 
     @Configuration
     static class Starter {
@@ -244,7 +248,7 @@ class BaselinesTest {
         .isEmpty();
   }
 
-  @MiniRedisTest
+  @MiniRedisTest(config = "allow-unused yes")
   @TestMethodOrder(MethodOrderer.MethodName.class)
   static class WithoutSpring {
     @BeforeAll
@@ -278,7 +282,7 @@ class BaselinesTest {
     }
   }
 
-  @MiniRedisCluster(masters = 1, replicas = 1)
+  @MiniRedisCluster(masters = 1, replicas = 1, config = "allow-unused yes")
   static class ClusterWithoutSpring {
     @BeforeAll
     static void setUp(EmbeddedCluster cluster) {

@@ -79,21 +79,21 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = URL)
+  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
   static class AnnotatedServer extends OneInstance {
     AnnotatedServer(MiniRedis server, MiniRedisAddress address) {
       super(server, address);
     }
   }
 
-  @MiniRedisCluster(masters = 2, systemProperties = URL)
+  @MiniRedisCluster(masters = 2, systemProperties = URL, config = "allow-unused yes")
   static class AnnotatedCluster extends OneInstance {
     AnnotatedCluster(EmbeddedCluster cluster, MiniRedisAddress address) {
       super(cluster, address);
     }
   }
 
-  @MiniRedisReplicationGroup(nodes = 1, systemProperties = URL)
+  @MiniRedisReplicationGroup(nodes = 1, systemProperties = URL, config = "allow-unused yes")
   static class AnnotatedGroup extends OneInstance {
     AnnotatedGroup(EmbeddedReplicationGroup group, MiniRedisAddress address) {
       super(group, address);
@@ -103,7 +103,7 @@ class InstanceLifecycleTest {
   static class ServerInAField extends OneInstance {
     @RegisterExtension
     static final MiniRedisExtension redis =
-        MiniRedisExtension.builder().systemProperties(URL).build();
+        MiniRedisExtension.builder().config("allow-unused yes").systemProperties(URL).build();
 
     ServerInAField() {
       super(redis.server(), new MiniRedisAddress(redis.host(), redis.port(), redis.uri()));
@@ -113,7 +113,11 @@ class InstanceLifecycleTest {
   static class ClusterInAField extends OneInstance {
     @RegisterExtension
     static final MiniRedisClusterExtension redis =
-        MiniRedisClusterExtension.builder().masters(1).systemProperties(URL).build();
+        MiniRedisClusterExtension.builder()
+            .config("allow-unused yes")
+            .masters(1)
+            .systemProperties(URL)
+            .build();
 
     ClusterInAField(MiniRedisAddress address) {
       super(redis.cluster(), address);
@@ -124,6 +128,7 @@ class InstanceLifecycleTest {
     @RegisterExtension
     static final MiniRedisReplicationGroupExtension redis =
         MiniRedisReplicationGroupExtension.builder()
+            .config("allow-unused yes")
             .nodes(1)
             .systemProperty("instance.url", EmbeddedReplicationGroup::uri)
             .build();
@@ -135,7 +140,9 @@ class InstanceLifecycleTest {
 
   @TestInstance(Lifecycle.PER_CLASS)
   static class FieldOfTheOneInstance {
-    @RegisterExtension final MiniRedisExtension redis = new MiniRedisExtension();
+    @RegisterExtension
+    final MiniRedisExtension redis =
+        MiniRedisExtension.builder().config("allow-unused yes").build();
 
     @BeforeAll
     void setUp() {
@@ -148,7 +155,7 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = URL)
+  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
   static class NestedWithItsOwn {
     private final MiniRedis outer;
 
@@ -157,7 +164,7 @@ class InstanceLifecycleTest {
     }
 
     @Nested
-    @MiniRedisTest(systemProperties = URL)
+    @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
     @TestInstance(Lifecycle.PER_CLASS)
     class Inner {
       private final String url = System.getProperty("instance.url");
@@ -176,10 +183,12 @@ class InstanceLifecycleTest {
   }
 
   static class AnnotationWithinAField {
-    @RegisterExtension static final MiniRedisExtension redis = new MiniRedisExtension();
+    @RegisterExtension
+    static final MiniRedisExtension redis =
+        MiniRedisExtension.builder().config("allow-unused yes").build();
 
     @Nested
-    @MiniRedisTest(password = "secret")
+    @MiniRedisTest(password = "secret", config = "allow-unused yes")
     class Inner {
       @Test
       void hasItsOwnServer(MiniRedis server) {
@@ -189,7 +198,7 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = URL)
+  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
   static class InstanceForEachTest {
     static {
       URI url = URI.create(System.getProperty("instance.url"));
@@ -225,14 +234,18 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(scope = Scope.METHOD, systemProperties = URL)
+  @MiniRedisTest(scope = Scope.METHOD, systemProperties = URL, config = "allow-unused yes")
   static class ServerForEachTest extends DeploymentForEachTest {
     ServerForEachTest(MiniRedis server) {
       assertThat(sign(server, "constructor")).isEqualTo("constructor");
     }
   }
 
-  @MiniRedisCluster(masters = 1, scope = Scope.METHOD, systemProperties = URL)
+  @MiniRedisCluster(
+      masters = 1,
+      scope = Scope.METHOD,
+      systemProperties = URL,
+      config = "allow-unused yes")
   static class ClusterForEachTest extends DeploymentForEachTest {
     ClusterForEachTest(EmbeddedCluster cluster) {
       assertThat(sign(cluster, "constructor")).isEqualTo("constructor");
@@ -241,7 +254,9 @@ class InstanceLifecycleTest {
 
   @SpringJUnitConfig(FieldUnderSpring.Application.class)
   static class FieldUnderSpring {
-    @RegisterExtension static final MiniRedisExtension redis = new MiniRedisExtension();
+    @RegisterExtension
+    static final MiniRedisExtension redis =
+        MiniRedisExtension.builder().config("allow-unused yes").build();
 
     @Configuration
     static class Application {
@@ -294,7 +309,7 @@ class InstanceLifecycleTest {
     void neverRuns() {}
   }
 
-  @MiniRedisTest(systemProperties = URL)
+  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
   static class BrokenForEachTest extends Broken {
     BrokenForEachTest(MiniRedis server) {
       super(server);
@@ -308,7 +323,7 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisCluster(masters = 1, systemProperties = URL)
+  @MiniRedisCluster(masters = 1, systemProperties = URL, config = "allow-unused yes")
   @TestInstance(Lifecycle.PER_CLASS)
   static class BrokenOnACluster extends Broken {
     BrokenOnACluster(EmbeddedCluster cluster) {

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-@MiniRedisCluster(masters = 2, replicas = 1, systemProperties = "shop.nodes={nodes}")
+@MiniRedisCluster(
+    masters = 2,
+    replicas = 1,
+    systemProperties = "shop.nodes={nodes}",
+    config = "allow-unused yes")
 class MiniRedisClusterTest {
   private final EmbeddedCluster cluster;
 
@@ -33,7 +37,7 @@ class MiniRedisClusterTest {
   }
 
   @Nested
-  @MiniRedisCluster(masters = 1)
+  @MiniRedisCluster(masters = 1, config = "allow-unused yes")
   class WithAnnotation {
     @Test
     void hasItsOwn(EmbeddedCluster own) {

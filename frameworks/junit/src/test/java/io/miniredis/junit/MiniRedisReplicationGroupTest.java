@@ -11,7 +11,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 @MiniRedisReplicationGroup(
-    systemProperties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"})
+    systemProperties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"},
+    config = "allow-unused yes")
 class MiniRedisReplicationGroupTest {
   @BeforeAll
   static void fill(EmbeddedReplicationGroup group) {
@@ -38,7 +39,7 @@ class MiniRedisReplicationGroupTest {
   }
 
   @Nested
-  @MiniRedisCluster(masters = 1)
+  @MiniRedisCluster(masters = 1, config = "allow-unused yes")
   class WithACluster {
     @Test
     void hasItsOwnNodes(EmbeddedCluster cluster) {

@@ -42,7 +42,9 @@ class ServerLifecycleTest {
     return List.copyOf(PORTS);
   }
 
-  @MiniRedisTest(systemProperties = {"life.url={uri}", "life.host = {host}", "life.new=yes"})
+  @MiniRedisTest(
+      systemProperties = {"life.url={uri}", "life.host = {host}", "life.new=yes"},
+      config = "allow-unused yes")
   static class OfAClass {
     @Test
     void runs(MiniRedis server) {
@@ -74,7 +76,7 @@ class ServerLifecycleTest {
     }
   }
 
-  @MiniRedisTest(scope = Scope.METHOD)
+  @MiniRedisTest(scope = Scope.METHOD, config = "allow-unused yes")
   static class OfATest {
     @Test
     void runs(MiniRedis server) {
@@ -157,7 +159,7 @@ class ServerLifecycleTest {
     assertThat(portsOf(EndedByATest.class)).hasSize(1).noneMatch(ServerLifecycleTest::listens);
   }
 
-  @MiniRedisCluster(masters = 2)
+  @MiniRedisCluster(masters = 2, config = "allow-unused yes")
   static class ClusterEndedByATest {
     @RepeatedTest(2)
     void stopsIt(EmbeddedCluster cluster) {
@@ -166,7 +168,7 @@ class ServerLifecycleTest {
     }
   }
 
-  @MiniRedisReplicationGroup(nodes = 1)
+  @MiniRedisReplicationGroup(nodes = 1, config = "allow-unused yes")
   static class GroupEndedByATest {
     @RepeatedTest(2)
     void stopsIt(EmbeddedReplicationGroup group) {

@@ -181,7 +181,10 @@ class SpringContextTest {
   }
 
   @SpringJUnitConfig(Application.class)
-  @MiniRedisCluster(masters = 1, springProperties = "app.redis.url={uri}")
+  @MiniRedisCluster(
+      masters = 1,
+      springProperties = "app.redis.url={uri}",
+      config = "allow-unused yes")
   static class OnACluster {
     @Test
     void hasItsAddress(
@@ -211,11 +214,11 @@ class SpringContextTest {
   }
 
   @Test
-  void aSecondServerInTheContextIsRefused() {
+  void aSecondServerInTheContextLeavesOursUnused() {
     Event failure =
         TestLauncher.inTurn(WithAServerOfItsOwn.class).allEvents().failed().list().get(0);
     assertThat(failure.getRequiredPayload(TestExecutionResult.class).getThrowable().orElseThrow())
-        .hasStackTraceContaining("the bean 'miniRedis' is a server too");
+        .hasStackTraceContaining("No client has ever connected");
   }
 
   @Nested

@@ -12,7 +12,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /** The example of a baseline that is taken again. */
 @SpringJUnitConfig(LazyBeanTest.Shipping.class)
-@MiniRedisTest
+@MiniRedisTest(config = "allow-unused yes")
 class LazyBeanTest {
   @Lazy
   static class Shipping {

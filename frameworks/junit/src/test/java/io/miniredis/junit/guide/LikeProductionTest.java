@@ -32,7 +32,9 @@ class LikeProductionTest {
     @Test
     void theWinnerIsTheSameInEveryRun(MiniRedis server) {
       server.execute("SADD", "tickets", "anna", "ben", "carla");
-      assertThat(server.execute("SPOP", "tickets").text()).isEqualTo("anna");
+      try (RedisClient client = RedisClient.create(server.uri())) {
+        assertThat(client.connect().sync().spop("tickets")).isEqualTo("anna");
+      }
     }
   }
 

@@ -2,6 +2,8 @@ package io.miniredis.junit.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.sync.RedisCommands;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.MiniRedis;
 import java.time.Duration;
@@ -17,8 +19,11 @@ class OfferTest {
 
   @RepeatedTest(2)
   void theOfferExpires(MiniRedis server) {
-    assertThat(server.execute("GET", "offer").text()).isEqualTo("apples");
-    server.clock().advance(Duration.ofMinutes(10));
-    assertThat(server.execute("GET", "offer").isNil()).isTrue();
+    try (RedisClient client = RedisClient.create(server.uri())) {
+      RedisCommands<String, String> redis = client.connect().sync();
+      assertThat(redis.get("offer")).isEqualTo("apples");
+      server.clock().advance(Duration.ofMinutes(10));
+      assertThat(redis.get("offer")).isNull();
+    }
   }
 }

@@ -43,5 +43,7 @@ class CompanionFieldTest {
   private val uri = redis.uri()
 
   @Test
-  fun `a property initializer has the address`() = assertEquals(redis.server().uri(), uri)
+  fun `a property initializer has the address`() {
+    RedisClient.create(uri).use { assertEquals("PONG", it.connect().sync().ping()) }
+  }
 }

@@ -2,7 +2,6 @@ package io.miniredis.spring.boot;
 
 import io.miniredis.junit.ApplicationServer;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.spring.ImplicitServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,7 +22,7 @@ import org.springframework.util.ClassUtils;
  * The server of a Spring context, and the temporary copies of its data files. It starts at its
  * first use. A context that an annotated test starts by hand uses the server of that test instead.
  */
-final class ContextServer implements ImplicitServer {
+final class ContextServer {
   private static final Logger LOG = LoggerFactory.getLogger(ContextServer.class);
 
   private final ConfigurableEnvironment environment;
@@ -96,11 +95,6 @@ final class ContextServer implements ImplicitServer {
   /** The server; null if it has not started. */
   synchronized @Nullable MiniRedis started() {
     return server;
-  }
-
-  @Override
-  public boolean hasStarted() {
-    return started() != null;
   }
 
   synchronized void takeBaseline() {

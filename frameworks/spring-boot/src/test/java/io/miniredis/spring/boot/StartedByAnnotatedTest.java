@@ -72,7 +72,7 @@ class StartedByAnnotatedTest {
   }
 
   @Nested
-  @MiniRedisCluster(masters = 1)
+  @MiniRedisCluster(masters = 1, config = "allow-unused yes")
   class WithACluster {
     @Test
     void theApplicationIsRefused() {

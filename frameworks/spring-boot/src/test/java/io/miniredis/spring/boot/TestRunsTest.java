@@ -150,15 +150,12 @@ class TestRunsTest {
   }
 
   @Test
-  void anExtensionWhoseServerTheApplicationDoesNotUseFailsTheTest() {
-    // The context's server starts during the first test, and before the second.
-    for (int i = 0; i < 2; i++) {
-      assertThat(run(WithAField.class).getFailures())
-          .singleElement()
-          .extracting(failure -> failure.getException().getMessage())
-          .asString()
-          .contains("Use @MiniRedisTest instead of the extension");
-    }
+  void anExtensionWhoseServerTheApplicationDoesNotUseFailsTheClass() {
+    assertThat(run(WithAField.class).getFailures())
+        .singleElement()
+        .extracting(failure -> failure.getException().getMessage())
+        .asString()
+        .contains("No client has ever connected");
   }
 
   @SpringBootTest(classes = Empty.class, properties = "mini-redis.enabled=false")
@@ -173,7 +170,11 @@ class TestRunsTest {
 
     @Test
     void usesRedis(@Autowired Environment environment) {
-      assertThat(environment.getProperty("spring.data.redis.port")).isEqualTo("" + redis.port());
+      try (TestClient client =
+          new TestClient(environment.getRequiredProperty("spring.data.redis.port", int.class))) {
+        client.send("SET", "k", "v");
+      }
+      redis.server().journal().assertCount(1, "SET");
     }
   }
 

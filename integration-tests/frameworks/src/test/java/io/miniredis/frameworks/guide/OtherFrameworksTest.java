@@ -3,20 +3,11 @@ package io.miniredis.frameworks.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.runner.JUnitCore;
-import org.junit.runner.Result;
 import org.testng.TestListenerAdapter;
 import org.testng.TestNG;
 
-/** Runs the examples of docs/guides/junit4-testng.md. */
+/** Runs the example for TestNG of docs/guides/junit4-testng.md. */
 class OtherFrameworksTest {
-  @Test
-  void junit4RunsItsExample() {
-    Result result = JUnitCore.runClasses(CartWithJUnit4.class);
-
-    assertThat(result.getFailures()).isEmpty();
-    assertThat(result.getRunCount()).isEqualTo(2);
-  }
 
   @Test
   void testNgRunsItsExample() {

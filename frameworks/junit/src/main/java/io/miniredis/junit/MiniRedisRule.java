@@ -1,0 +1,154 @@
+package io.miniredis.junit;
+
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.faults.FaultCheck;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.Ignore;
+import org.junit.Test;
+import org.junit.rules.TestRule;
+import org.junit.runner.Description;
+import org.junit.runners.model.FrameworkMethod;
+import org.junit.runners.model.Statement;
+import org.junit.runners.model.TestClass;
+
+/**
+ * Starts and stops a test's server in JUnit 4.
+ *
+ * <pre>{@code
+ * @ClassRule @Rule public static final MiniRedisRule redis = new MiniRedisRule();
+ * }</pre>
+ *
+ * <p>With both annotations, the server runs for the class, and is reset before each test to its
+ * state after {@code @BeforeClass}. With {@code @ClassRule} alone, the tests share their data, as
+ * they do in a container. With {@code @Rule} alone, each test has a new server.
+ *
+ * <p>A fault that never fires fails the test, or without {@code @Rule} the class. A class rule also
+ * fails the class if {@linkplain MiniRedis#assertUsed no client has connected}, unless only some of
+ * its tests were selected. The tests that share a rule must not run concurrently.
+ */
+public final class MiniRedisRule implements TestRule {
+  private final MiniRedis.Builder builder;
+  private volatile @Nullable Deployment deployment;
+  private boolean hasUnfinishedTest;
+
+  /** Creates a rule for a server on a free port, with a journal. */
+  public MiniRedisRule() {
+    this(MiniRedis.builder().journal());
+  }
+
+  /**
+   * Creates a rule for a server with the options of a builder. Call its {@code journal()} for a
+   * journal.
+   */
+  public MiniRedisRule(MiniRedis.Builder builder) {
+    this.builder = builder;
+  }
+
+  /**
+   * The running server.
+   *
+   * @throws IllegalStateException if the rule has not started, or has ended
+   */
+  public MiniRedis server() {
+    return (MiniRedis) running().instance();
+  }
+
+  /** The URI for clients: {@code redis://127.0.0.1:41234}, with the password if there is one. */
+  public String uri() {
+    return running().address().uri();
+  }
+
+  /** The IP address in {@link #uri}. */
+  public String host() {
+    return running().address().host();
+  }
+
+  /** The TCP port in {@link #uri}. */
+  public int port() {
+    return running().address().port();
+  }
+
+  private Deployment running() {
+    Deployment running = deployment;
+    if (running == null) {
+      throw new IllegalStateException(
+          "Mini-Redis is not running. The field needs @ClassRule or @Rule, and starts after the"
+              + " field initializers");
+    }
+    return running;
+  }
+
+  /** Called by JUnit. */
+  @Override
+  public Statement apply(Statement tests, Description description) {
+    return new Statement() {
+      @Override
+      public void evaluate() throws Throwable {
+        if (deployment == null) {
+          runOnNewServer(tests, description);
+        } else if (description.isTest()) {
+          reset();
+          run(tests);
+        } else {
+          run(tests); // a class within a suite that has the same rule
+        }
+      }
+    };
+  }
+
+  private void runOnNewServer(Statement tests, Description description) throws Throwable {
+    Deployment started = new Deployment.Server(builder.start(), builder);
+    deployment = started;
+    hasUnfinishedTest = false;
+    try {
+      run(tests);
+      if (description.isSuite() && !hasUnfinishedTest && hasAllTests(description)) {
+        started.assertUsed();
+      }
+    } finally {
+      deployment = null;
+      started.close();
+    }
+  }
+
+  private void reset() {
+    Deployment running = running();
+    running.bringUp();
+    running.resetTo(running.baseline().orElseGet(running::snapshot));
+  }
+
+  private void run(Statement tests) throws Throwable {
+    FaultCheck check = running().checkFaults();
+    try (check) {
+      tests.evaluate();
+    } catch (Throwable failure) {
+      hasUnfinishedTest = true;
+      failure.addSuppressed(new AssertionError(running().report()));
+      throw failure;
+    }
+  }
+
+  /** A description lacks the tests that a filter has removed. */
+  private static boolean hasAllTests(Description suite) {
+    Set<String> selected = methodsOf(suite).collect(Collectors.toSet());
+    Class<?> testClass = suite.getTestClass();
+    List<FrameworkMethod> all = new TestClass(testClass).getAnnotatedMethods(Test.class);
+    return !all.isEmpty()
+        && all.stream()
+            .allMatch(
+                test ->
+                    test.getAnnotation(Ignore.class) != null || selected.contains(test.getName()));
+  }
+
+  /** The names of the test methods, without their parameters. */
+  private static Stream<String> methodsOf(Description description) {
+    return description.isTest()
+        ? Stream.ofNullable(description.getMethodName())
+            .map(name -> name.replaceFirst("(?s)[\\[(].*", ""))
+        : description.getChildren().stream().flatMap(MiniRedisRule::methodsOf);
+  }
+}
