@@ -62,7 +62,9 @@ class ArchiveTest {
   }
 
   private static String as(String user, String script) {
-    return Launcher.of("docker", "exec", "--user", user, container, "sh", "-ec", script).run();
+    return Launcher.of("docker", "exec", "--user", user, container, "sh", "-ec", script)
+        .timeout(Duration.ofMinutes(4))
+        .run();
   }
 
   private String start() {
@@ -95,6 +97,19 @@ class ArchiveTest {
     assertThat(redisCli("get", "greeting")).isEqualTo("hello");
     assertThat(as("nobody", HOME + "/runtime/bin/jcmd " + pid() + " VM.flags"))
         .contains("-XX:MaxTenuringThreshold=0");
+  }
+
+  /** Each server exits with the shell that has read its address. */
+  @Test
+  void oneOfSeveralTestServersCreatesTheUsersCacheForAll() {
+    String start =
+        "start() { bash -c 'read -r uri < <(exec mini-redis test-server) && echo $uri'; }; ";
+
+    assertThat(as("nobody", start + "start & start; wait"))
+        .containsOnlyOnce("preparing the start-up cache")
+        .containsPattern("(?s)redis://.*redis://");
+    assertThat(as("nobody", start + "export MINI_REDIS_JAVA_OPTS='-Xshare:on'; start"))
+        .startsWith("redis://");
   }
 
   @Test
