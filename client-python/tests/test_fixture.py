@@ -17,7 +17,7 @@ ORDER = random.Random(int(os.environ.get("SEED", 1))).sample(range(200), 200)
 @pytest.mark.parametrize("number", ORDER)
 def test_each_test_finds_an_empty_server_with_real_time_and_no_faults(mini_redis, number):
     client = mini_redis.client()
-    mini_redis.journal.assert_never("*")
+    assert mini_redis.journal.entries() == []
     assert client.dbsize() == 0
     assert "test_clock" not in client.info("server")
     client.set("session", number, pxat=int(time.time() * 1000) + 3_600_000)
@@ -35,9 +35,25 @@ def test_each_test_finds_an_empty_server_with_real_time_and_no_faults(mini_redis
 
 
 def test_an_outage_refuses_connections(mini_redis):
+    mini_redis.client().ping()
     with mini_redis.outage(), pytest.raises(ConnectionRefusedError):
         socket.create_connection((mini_redis.host, mini_redis.port))
     assert mini_redis.client().ping()
+
+
+def test_an_outage_needs_no_with_block(mini_redis):
+    outage = mini_redis.outage()
+    with pytest.raises(ConnectionError), socket.socket() as connection:
+        connection.connect((mini_redis.host, mini_redis.port))
+        connection.recv(1)
+    outage.close()
+    assert mini_redis.client().ping()
+
+
+def test_a_selection_without_an_effect_fails_the_check(mini_redis):
+    mini_redis.faults.on("GET", times=1)
+    with pytest.raises(AssertionError, match="'GET TIMES 1' set no fault"):
+        mini_redis.faults.check()
 
 
 def test_only_a_fault_that_never_fired_fails_the_check(mini_redis):
@@ -59,6 +75,8 @@ def test_the_journal(mini_redis):
     mini_redis.client(client_name="shop").set("käse", 1)
     [entry] = mini_redis.journal.client("shop").entries("SET k*")
     assert (entry.command, entry.arguments, entry.reply) == ("SET", ["käse", "1"], "OK")
+    mini_redis.journal.client("shop").key("kä*").assert_count(1, "*")
+    mini_redis.journal.key("1").client("shop").assert_never("*")
     with pytest.raises(AssertionError, match="found no 'GET' after 'SET'.*\n  \\[shop\\] SET"):
         mini_redis.journal.assert_order("SET", "GET")
 
@@ -77,7 +95,7 @@ def test_a_server_that_a_test_has_shut_down_is_replaced(mini_redis):
 def test_a_missing_program_says_how_to_install_it(monkeypatch, variable):
     monkeypatch.setenv("PATH", "")
     monkeypatch.setenv("MINI_REDIS_EXECUTABLE", variable or "")
-    with pytest.raises(FileNotFoundError, match=f"{variable or 'PATH'}.*install.md"):
+    with pytest.raises(FileNotFoundError, match=f"{variable or 'PATH'}.*python.md"):
         MiniRedis()
 
 

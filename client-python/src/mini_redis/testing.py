@@ -1,12 +1,12 @@
 """A server for tests, as a child process, with its clock, faults and journal."""
 
-import contextlib
+import importlib
+import importlib.util
 import os
 import shutil
 import subprocess
 import tempfile
 import threading
-from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any, Self
@@ -16,26 +16,42 @@ import redis
 
 from ._protocol import fields, millis, text
 
-__all__ = ["Clock", "Fault", "FaultScope", "Faults", "Journal", "JournalEntry", "MiniRedis"]
+__all__ = [
+    "Clock",
+    "Fault",
+    "FaultScope",
+    "Faults",
+    "Journal",
+    "JournalEntry",
+    "MiniRedis",
+    "Outage",
+]
 
 _VARIABLE = "MINI_REDIS_EXECUTABLE"
 
 
-def _executable() -> str:
+def _test_server(*arguments: str) -> list[str]:
+    """The command line of the named program, else of the server's package, else of the PATH."""
     named = os.environ.get(_VARIABLE)
+    unsupported = None
+    if not named and importlib.util.find_spec("mini_redis_server"):
+        package = importlib.import_module("mini_redis_server")
+        try:
+            return list(package.command("test-server", *arguments))
+        except FileNotFoundError as error:
+            unsupported = error
     found = shutil.which(named or "mini-redis")
     if found is None:
         problem = (
             f"{_VARIABLE} is {named}, which is no program"
             if named
-            else "mini-redis is not on the PATH"
+            else "The server is neither installed as a package nor on the PATH"
         )
-        raise FileNotFoundError(
-            f"{problem}. Unpack an archive of Mini-Redis, or clone its repository, and then add its"
-            f" directory bin to the PATH, or set {_VARIABLE} to its bin/mini-redis. See"
-            " docs/getting-started/install.md"
+        raise unsupported or FileNotFoundError(
+            f"{problem}. Install the package mini-redis-server, or set {_VARIABLE} to"
+            " bin/mini-redis of an archive or a clone. See docs/guides/python.md"
         )
-    return found
+    return [found, "test-server", *arguments]
 
 
 class MiniRedis:
@@ -49,13 +65,14 @@ class MiniRedis:
         self._lock = threading.Lock()
         self._clients: list[redis.Redis] = []
         self._baseline = False
+        self._was_replaced = False
         self.clock = Clock(self)
         self.faults = Faults(self)
         self.journal = Journal(self, ())
         self._start()
 
     def _start(self, *more: str) -> None:
-        command = [_executable(), "test-server", *self._arguments, *more]
+        command = _test_server(*self._arguments, *more)
         with tempfile.TemporaryFile("a+") as log:
             self._process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, text=True
@@ -101,12 +118,14 @@ class MiniRedis:
         A server that a test has shut down or locked is replaced, on the same port if possible.
         """
         self._disconnect_clients()
+        self.faults._without_effect.clear()
         try:
             self._send("TEST.RESET")
         except redis.RedisError as error:
             if self._baseline:
                 raise RuntimeError("the test server is unusable, and its baseline lost") from error
             self.close()
+            self._was_replaced = True
             try:
                 self._start("--port", str(self.port))
             except RuntimeError:
@@ -118,14 +137,16 @@ class MiniRedis:
         self._send("TEST.SNAPSHOT", "BASELINE", "baseline")
         self._baseline = True
 
-    @contextlib.contextmanager
-    def outage(self, *, discard: bool = False) -> Iterator[None]:
-        """Closes all connections, and refuses new ones in the block. `discard` loses the data."""
+    def outage(self, *, discard: bool = False) -> "Outage":
+        """Closes all connections now, and refuses new ones. `discard` loses the data."""
         self._send("TEST.OUTAGE", "START", 86_400_000, "SKIPME", *(["DISCARD"] if discard else []))
-        try:
-            yield
-        finally:
-            self._send("TEST.OUTAGE", "STOP")
+        return Outage(self)
+
+    def assert_used(self) -> None:
+        """Raises AssertionError if no client has ever connected."""
+        __tracebackhide__ = True
+        if not self._was_replaced:  # which takes a client
+            self._send("TEST.ASSERTUSED")
 
     def report(self) -> str:
         """The keys and the last commands, for a person who looks at a failed test."""
@@ -147,6 +168,22 @@ class MiniRedis:
                 self._process.wait(10)
             except subprocess.TimeoutExpired:
                 self._process.kill()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+class Outage:
+    """An outage. It ends with `close`, with its `with` block, or with the next reset."""
+
+    def __init__(self, server: MiniRedis) -> None:
+        self._server = server
+
+    def close(self) -> None:
+        self._server._send("TEST.OUTAGE", "STOP")
 
     def __enter__(self) -> Self:
         return self
@@ -210,6 +247,7 @@ class FaultScope:
 
     def inject(self, *action: str | int) -> Fault:
         """Any action of TEST.FAULT ADD, such as "LOADING", or "CUTREPLY", 3."""
+        self._server.faults._without_effect.discard(self._words)
         return Fault(self._server, self._server._send("TEST.FAULT", "ADD", *self._words, *action))
 
     def error(self, message: str) -> Fault:
@@ -238,6 +276,7 @@ class Faults:
 
     def __init__(self, server: MiniRedis) -> None:
         self._server = server
+        self._without_effect: set[tuple[Any, ...]] = set()
 
     def on(
         self,
@@ -264,16 +303,25 @@ class Faults:
         words = [word for pair in conditions.items() if pair[1] is not None for word in pair]
         if optional:
             words.append("OPTIONAL")
-        return FaultScope(self._server, (",".join(commands), *words))
+        selection = (",".join(commands), *words)
+        if not optional:
+            self._without_effect.add(selection)
+        return FaultScope(self._server, selection)
 
     def cut_connections(self, client: str = "*") -> int:
         """Closes the connections of clients with such a name, and returns their number."""
         return int(self._server._send("TEST.FAULT", "CUT", "CLIENT", client))
 
     def check(self) -> None:
-        """Raises AssertionError if a fault since the last check or reset never fired."""
+        """Raises AssertionError if no client met a fault or outage since the last check or reset."""
         __tracebackhide__ = True
+        idle, self._without_effect = self._without_effect, set()
         self._server._send("TEST.FAULT", "ASSERTFIRED")
+        if idle:
+            raise AssertionError(
+                f"The selection '{' '.join(map(str, idle.pop()))}' set no fault. End the same chain"
+                " of calls with an effect, such as error(...)."
+            )
 
 
 @dataclass(frozen=True)
@@ -296,7 +344,11 @@ class Journal:
 
     def client(self, name: str) -> "Journal":
         """The commands of the clients whose name matches a glob."""
-        return Journal(self._server, ("CLIENT", name))
+        return Journal(self._server, (*self._scope, "CLIENT", name))
+
+    def key(self, pattern: str) -> "Journal":
+        """The commands with a key, in any position, that matches a glob."""
+        return Journal(self._server, (*self._scope, "KEY", pattern))
 
     def entries(self, pattern: str | None = None) -> list[JournalEntry]:
         match = () if pattern is None else ("MATCH", pattern)
