@@ -79,6 +79,16 @@ jobs:
           tar -xzf "amd64/files/mini-redis-$version.tar.gz" --strip-components 1 -C distribution/standalone/target
           archive=$(distribution/standalone/archive "$version" files)
           distribution/rehearsal/check-archive "$archive" "$version"
+          python distribution/build-packages "$version" packages "$archive"
+          rm packages/*-any.whl "packages/mini-redis-server-$version.tgz" # the release takes those of amd64
+          mv packages/* files
+      - name: Start the server from the packages for pip and npm
+        run: |
+          python -m venv venv && source venv/*/activate
+          python -m pip install files/*.whl amd64/files/mini_redis_client-*.whl
+          python -c 'from mini_redis.testing import MiniRedis; s = MiniRedis(); s.client().ping(); s.close()'
+          npm install --no-save ./files/*.tgz "./amd64/files/mini-redis-server-${GITHUB_REF_NAME#v}.tgz"
+          node -e "require('mini-redis-server').start().then((server) => server.stop())"
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: ${{ matrix.system }}
@@ -107,7 +117,7 @@ jobs:
         run: |
           cmp amd64/files/mini-redis.jar arm64/files/mini-redis.jar
           mkdir files
-          cp amd64/files/mini[-_]redis* arm64/files/*-linux-* macos/* windows/* files
+          cp amd64/files/mini[-_]redis* arm64/files/*linux[-_]* macos/* windows/* files
           (cd files && sha256sum mini[-_]redis* >SHA256SUMS)
       - name: Sign the checksums
         env:

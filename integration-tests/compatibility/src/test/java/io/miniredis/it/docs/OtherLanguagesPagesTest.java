@@ -8,9 +8,12 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.NodeProject;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,35 +28,67 @@ class OtherLanguagesPagesTest {
 
   @Test
   void theRecipeForPytest() throws IOException {
-    writeFiles("pytest", "python");
+    writeFiles("python", "pytest", "python");
 
     assertThat(newestPython("-m", "pytest").directory(project).run()).contains("3 passed");
   }
 
   @Test
+  void theRecipeForJest() throws IOException {
+    writeFiles("nodejs", "Jest", "js");
+    assertThat(node("node_modules/jest/bin/jest.js", "--no-cache", "--testTimeout=60000"))
+        .contains("1 passed");
+  }
+
+  @Test
   void theRecipeForVitest() throws IOException {
-    writeFiles("Vitest", "js");
-    Path packages = NodeProject.of("vitest", 18).packages().toAbsolutePath();
-    Files.createSymbolicLink(project.resolve("node_modules"), packages);
+    writeFiles("nodejs", "Vitest", "js");
+    assertThat(
+            node(
+                "node_modules/vitest/vitest.mjs",
+                "run",
+                "--no-cache",
+                "--testTimeout=60000",
+                "--hookTimeout=60000"))
+        .contains("1 passed");
+  }
 
-    String output =
-        Launcher.of("node", packages.resolve("vitest/vitest.mjs"), "run", "--no-cache")
-            .arguments("--testTimeout=60000", "--hookTimeout=60000")
-            .environment(
-                Map.of(
-                    "MINI_REDIS_EXECUTABLE",
-                    PythonPackage.launcher(project).toString(),
-                    "NO_COLOR",
-                    "1"))
-            .directory(project)
-            .run();
+  @Test
+  void theTestsOfTheNodePackage() throws IOException {
+    Files.copy(DocPage.ROOT.resolve("distribution/npm/test/api.mjs"), project.resolve("api.mjs"));
+    assertThat(node("api.mjs")).contains("fail 0");
+  }
 
-    assertThat(output).contains("2 passed");
+  /** Runs a script in the project, which has our built package and the test runners. */
+  private String node(Object... arguments) throws IOException {
+    Path runners = NodeProject.of("test-runners", 18).packages().toAbsolutePath();
+    Path modules = project.resolve("node_modules");
+    Launcher.of(
+            Programs.require("python3"),
+            DocPage.ROOT.resolve("distribution/build-packages"),
+            "1.2.3",
+            modules)
+        .run();
+    Launcher.of("tar", "-xzf", "mini-redis-server-1.2.3.tgz").directory(modules).run();
+    Files.move(modules.resolve("package"), modules.resolve("mini-redis-server"));
+    for (String name : List.of("ioredis", "jest", "vitest")) {
+      Files.createSymbolicLink(modules.resolve(name), runners.resolve(name));
+    }
+    return Launcher.of("node", arguments)
+        .environment(
+            Map.of(
+                "MINI_REDIS_EXECUTABLE",
+                PythonPackage.launcher(project).toString(),
+                "NO_COLOR",
+                "1"))
+        .directory(project)
+        .timeout(Duration.ofMinutes(4))
+        .run();
   }
 
   /** The first line of each block is a comment with the name of its file. */
-  private void writeFiles(String heading, String language) throws IOException {
-    for (String code : DocPage.of("guides/other-languages.md").blocks(heading, language)) {
+  private void writeFiles(String page, String heading, String language) throws IOException {
+    for (String code : DocPage.of("guides/" + page + ".md").blocks(heading, language)) {
       String name = code.substring(code.indexOf(' ') + 1, code.indexOf('\n'));
       Files.writeString(project.resolve(name), code);
     }

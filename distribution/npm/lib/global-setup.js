@@ -1,0 +1,4 @@
+'use strict';
+const { startWorkerServers } = require('./index.js');
+
+module.exports = () => startWorkerServers();

@@ -1,0 +1,45 @@
+"""The Mini-Redis server with its own Java runtime."""
+
+import os
+import platform
+import subprocess
+import sys
+from pathlib import Path
+
+__all__ = ["command", "main"]
+
+_HOME = Path(__file__).parent / "server"
+
+
+def command(*arguments: str) -> list[str]:
+    """The command line that runs the server with the arguments of `mini-redis`.
+
+    Raises FileNotFoundError on a platform for which there is no wheel with the server.
+    """
+    if not _HOME.is_dir():
+        raise FileNotFoundError(
+            f"mini-redis-server has no server for {platform.platform()}. It supports Linux with"
+            " glibc (not Alpine) on x86-64 and ARM64, macOS on ARM64, and Windows on x86-64."
+            " Elsewhere, install Java 21 and the archive without a runtime, and set"
+            " MINI_REDIS_EXECUTABLE to its bin/mini-redis. See docs/guides/python.md"
+        )
+    if os.name != "nt":
+        return [str(_HOME / "bin/mini-redis"), *arguments]
+    # Through mini-redis.cmd, the server would outlive the termination of its process.
+    flags = [f"-XX:VMOptionsFile={_HOME / 'bin/windows.options'}"]
+    if arguments[:1] == ("test-server",):
+        flags.append("-XX:TieredStopAtLevel=1")
+    flags += os.environ.get("MINI_REDIS_JAVA_OPTS", "").split()
+    java, jar = _HOME / "runtime/bin/java.exe", _HOME / "mini-redis.jar"
+    return [str(java), *flags, "-jar", str(jar), *arguments]
+
+
+def main() -> None:
+    """The program `mini-redis`."""
+    try:
+        line = command(*sys.argv[1:])
+    except FileNotFoundError as error:
+        sys.exit(str(error))
+    if os.name == "nt":
+        sys.exit(subprocess.call(line))
+    os.execv(line[0], line)
