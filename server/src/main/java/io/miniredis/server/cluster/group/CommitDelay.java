@@ -15,10 +15,13 @@ import java.util.concurrent.TimeUnit;
 final class CommitDelay {
   private static final int MIN_CLIENTS = 8;
   private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final int MAX_BACKOFF_ROUNDS = 64;
+  private static final int MAX_TIMEOUTS = 4; // in a row; a busy machine causes single ones
+  private static final int MIN_BACKOFF_ROUNDS = 8;
+  private static final int MAX_BACKOFF_ROUNDS = 1024;
 
   private int expected; // 0 without a delay
   private long deadlineNanos;
+  private int timeouts;
   private int backoffRounds;
   private int skippedRounds;
 
@@ -48,10 +51,13 @@ final class CommitDelay {
       return false;
     }
     if (now - deadlineNanos >= 0) {
-      skippedRounds = backoffRounds;
-      backoffRounds = Math.min(2 * backoffRounds + 1, MAX_BACKOFF_ROUNDS);
+      if (++timeouts >= MAX_TIMEOUTS) {
+        backoffRounds = Math.min(2 * backoffRounds + MIN_BACKOFF_ROUNDS, MAX_BACKOFF_ROUNDS);
+        skippedRounds = backoffRounds;
+      }
     } else if (clients >= expected) {
-      backoffRounds = backoffRounds * 3 / 4;
+      timeouts = 0;
+      backoffRounds = backoffRounds * 7 / 8;
     } else {
       return true;
     }

@@ -41,6 +41,32 @@ class CommitDelayTest {
       assertThat(delay.holds(25, 2 * COMMIT)).isFalse();
     }
 
-    assertThat(delays).isBetween(15, 25);
+    assertThat(delays).isBetween(10, 15);
+  }
+
+  @Test
+  void anOccasionalTimeoutCausesNoBackoff() {
+    for (int round = 0; round < 100; round++) {
+      assertThat(delay.begin(50, COMMIT, 0)).isPositive();
+      assertThat(delay.holds(50, round % 3 == 0 ? 2 * COMMIT : 1)).isFalse();
+    }
+  }
+
+  @Test
+  void writesThatArriveAtAFixedRateAreRarelyDelayed() {
+    int perCommit = 20;
+    int released = perCommit;
+    int delays = 0;
+    for (int round = 0; round < 10_000; round++) {
+      delay.begin(released + perCommit, COMMIT, 0);
+      int more = 0;
+      while (delay.holds(perCommit + more, more * COMMIT / perCommit)) {
+        more++;
+      }
+      released = perCommit + more;
+      delays += more > 0 ? 1 : 0;
+    }
+
+    assertThat(delays).isLessThan(200);
   }
 }
