@@ -62,31 +62,23 @@ final class RaftRequestHandler {
   /** Takes a request whose bytes are valid only during the call. It copies one that must wait. */
   CompletableFuture<byte[]> handle(ByteBuffer bytes) {
     Message request = RaftCodec.view(bytes);
-    if (request instanceof AppendEntriesRequest entries && !mustWait(entries)) {
-      Response response = new Response();
-      respond(request, response); // SOFAJRaft copies the entries before it returns
-      return response.bytes;
-    }
-    return handle(RaftCodec.view(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip()));
-  }
-
-  CompletableFuture<byte[]> handle(Message request) {
     Response response = new Response();
     if (!(request instanceof AppendEntriesRequest entries)) {
-      workers.execute(() -> respond(request, response));
-    } else if (mustWait(entries)) {
-      defer(entries, response);
+      Message copy = copyOf(bytes);
+      workers.execute(() -> respond(copy, response));
+    } else if (options.mayWaitForDisk(entries.getTerm()) || deferred.get() > 0) {
+      defer(copyOf(bytes), response);
     } else {
-      respond(request, response);
+      respond(request, response); // SOFAJRaft copies the entries before it returns
     }
     return response.bytes;
   }
 
-  private boolean mustWait(AppendEntriesRequest request) {
-    return options.mayWaitForDisk(request.getTerm()) || deferred.get() > 0;
+  private static Message copyOf(ByteBuffer bytes) {
+    return RaftCodec.view(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
   }
 
-  private void defer(AppendEntriesRequest request, Response response) {
+  private void defer(Message request, Response response) {
     if (deferred.get() >= MAX_DEFERRED) {
       response.bytes.completeExceptionally(new IOException("this node waits for its disk"));
       return;

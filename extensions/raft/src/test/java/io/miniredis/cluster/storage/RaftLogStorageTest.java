@@ -84,6 +84,26 @@ class RaftLogStorageTest {
         .contains("0000000000000000001.log ends with entry 1, but entry 2 was on the disk");
   }
 
+  @Test
+  void entriesAreReadAsTheyWereWrittenWhereverTheWriteBufferEnds() {
+    List<LogEntry> batch = new ArrayList<>();
+    for (int length : new int[] {1, (256 << 10) - 70, 128, 600_000, 127}) {
+      byte[] data = new byte[3 + length];
+      random.nextBytes(data);
+      LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+      entry.setId(new LogId(batch.size() + 1, Long.MAX_VALUE));
+      entry.setData(ByteBuffer.wrap(data, 3, length));
+      batch.add(entry);
+    }
+    log.appendEntries(batch);
+    log.shutdown();
+
+    log = new RaftLogStorage(disk, directory, member, errors::add);
+    log.init(new LogStorageOptions());
+
+    assertThat(batch).allMatch(entry -> entry.equals(log.getEntry(entry.getId().getIndex())));
+  }
+
   private void append(int bytes) {
     LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
     entry.setId(new LogId(log.getLastLogIndex() + 1, member.getTerm()));
