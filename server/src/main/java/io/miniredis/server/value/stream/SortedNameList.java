@@ -28,13 +28,12 @@ public final class SortedNameList<T extends SortedNameList.Named> implements Ite
     }
   }
 
-  static final int HEAP_BYTES = 3 * 24;
+  static final int HEAP_BYTES = 2 * 24;
 
   /** The heap size of the first array. */
   static final int FIRST_ARRAY = 16 + 4 * 10;
 
   private final List<T> sorted = new ArrayList<>();
-  private final List<T> view = Collections.unmodifiableList(sorted);
 
   int size() {
     return sorted.size();
@@ -60,7 +59,7 @@ public final class SortedNameList<T extends SortedNameList.Named> implements Ite
 
   /** A live view of all elements. */
   List<T> list() {
-    return view;
+    return Collections.unmodifiableList(sorted);
   }
 
   /** The index of a name, or the complement of its insertion index. */

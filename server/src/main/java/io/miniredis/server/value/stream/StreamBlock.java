@@ -27,6 +27,7 @@ final class StreamBlock extends SortedRun {
   static final int VIEW_BYTES = 160;
 
   private static final int HEAP_BYTES = 64 + 16;
+  private static final int MAX_DOUBLED = 4096; // the default of stream-node-max-bytes
   private static final int ENTRY_HEAD = 3; // flags and id
   private static final int FIRST_ENTRY_BYTES = 12; // its head, and the number of its elements
 
@@ -232,7 +233,10 @@ final class StreamBlock extends SortedRun {
     int needed = Math.addExact(used, more);
     // A snapshot does not use the room after the entries, but a copy does.
     if (needed > bytes.length || copyOnWriteMark == CopyOnWriteMark.PERMANENT) {
-      bytes = Arrays.copyOf(bytes, Math.max(needed, used + (used >> 1)));
+      // Room for as many entries again, and one more: 1, 3, 7. The collector copies each array too.
+      int spare = live > 0 && needed < MAX_DOUBLED ? Math.min(used, MAX_DOUBLED - needed) : 0;
+      bytes =
+          Arrays.copyOf(bytes, spare > 0 ? needed + spare : Math.max(needed, used + (used >> 1)));
       copyOnWriteMark = null;
     }
   }

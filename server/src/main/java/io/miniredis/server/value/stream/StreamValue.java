@@ -28,9 +28,7 @@ public final class StreamValue extends Value {
   /** The maximum size of all fields and values of an entry, in bytes. */
   public static final int MAX_ENTRY = 1 << 30;
 
-  private static final int HEAP_BYTES = 64 + SortedNameList.HEAP_BYTES + 24 + 2 * 32;
-  // a stream with this many blocks allocates full blocks at once
-  private static final int ROOMY_BLOCKS = 4;
+  private static final int HEAP_BYTES = 80 + SortedNameList.HEAP_BYTES + 24 + 32;
 
   private final ValueLimits limits;
   final SortedRuns<StreamBlock> blocks = new SortedRuns<>();
@@ -38,7 +36,9 @@ public final class StreamValue extends Value {
   private final HeapCounter account = new HeapCounter();
   private long size;
   private long entriesAdded;
-  private StreamId lastId = StreamId.MIN;
+  private long
+      lastMs; // no object: the collector would have to copy one for each XADD to an old key
+  private long lastSeq;
   private StreamId firstId = StreamId.MIN;
   private StreamId maxDeletedId = StreamId.MIN;
   private @Nullable StreamReferences references;
@@ -90,7 +90,7 @@ public final class StreamValue extends Value {
     }
     c.size = size;
     c.entriesAdded = entriesAdded;
-    c.lastId = lastId;
+    c.lastId(lastId());
     c.firstId = firstId;
     c.maxDeletedId = maxDeletedId;
     for (StreamGroup group : groups) {
@@ -140,7 +140,7 @@ public final class StreamValue extends Value {
 
   /** The greatest id that an entry ever had, or that was set. */
   public StreamId lastId() {
-    return lastId;
+    return new StreamId(lastMs, lastSeq);
   }
 
   /** The id of the first entry, or 0-0 if there is none. */
@@ -160,7 +160,8 @@ public final class StreamValue extends Value {
 
   /** Sets the last id. No entry may have a greater one. */
   public void lastId(StreamId id) {
-    lastId = id;
+    lastMs = id.ms();
+    lastSeq = id.seq();
   }
 
   public void entriesAdded(long n) {
@@ -208,8 +209,8 @@ public final class StreamValue extends Value {
         account.bytes -= block.heapBytes();
         block.shrink();
         account.bytes += block.heapBytes();
-        boolean isRoomy = blocks.size() >= ROOMY_BLOCKS && block.used < Slice.LARGE;
-        capacity = isRoomy ? block.used + (block.used >> 4) : 0;
+        capacity =
+            block.used < Slice.LARGE ? block.used + (block.used >> 4) : 0; // it will fill too
       }
       block = StreamBlock.forEntry(id, entry, capacity);
       blocks.append(block);
@@ -220,7 +221,7 @@ public final class StreamValue extends Value {
     account.bytes += block.heapBytes();
     size++;
     entriesAdded += entriesAdded == Long.MAX_VALUE ? 0 : 1;
-    lastId = id;
+    lastId(id);
     if (size == 1) {
       firstId = id;
     }
@@ -245,7 +246,7 @@ public final class StreamValue extends Value {
     blocks.append(block);
     account.bytes += block.heapBytes();
     firstId = size == 0 ? c.id() : firstId;
-    lastId = block.lastId();
+    lastId(block.lastId());
     size += block.live;
     entriesAdded += block.live;
   }
@@ -391,16 +392,16 @@ public final class StreamValue extends Value {
     if (entriesAdded == 0) {
       return 0;
     }
-    if (size == 0 && !id.isAfter(lastId)) {
+    if (size == 0 && !id.isAfter(lastId())) {
       return entriesAdded;
     }
     if (!id.isZero() && id.isBefore(maxDeletedId)) {
       return StreamGroup.UNKNOWN;
     }
-    if (id.equals(lastId)) {
+    if (id.equals(lastId())) {
       return entriesAdded;
     }
-    if (id.isAfter(lastId)) {
+    if (id.isAfter(lastId())) {
       return StreamGroup.UNKNOWN;
     }
     if (maxDeletedId.isZero() || maxDeletedId.isBefore(firstId)) {
