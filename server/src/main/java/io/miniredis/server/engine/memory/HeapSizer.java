@@ -19,6 +19,10 @@ import java.util.concurrent.CompletableFuture;
  * garbage such as closed connections, so each cycle would grow the heap further. Garbage therefore
  * counts as free room. Frequent marking is the lesser evil, as long as there are few objects to
  * mark.
+ *
+ * <p>While objects are only added, marking finds nothing, yet G1 would mark them all again whenever
+ * they have grown by a third. Such a heap gets much more room, which costs no memory until it is
+ * used. That ends with a collection before garbage can fill it.
  */
 public final class HeapSizer {
   /** The system property that turns it on; {@code bin/mini-redis} sets it. */
@@ -35,6 +39,9 @@ public final class HeapSizer {
   private static final long DECAY_BYTES = 1 << 20; // per update
   private static final int MIN_FREE_PERCENT = 10; // however much garbage there is
   private static final int SLACK_PERCENT = 15;
+  private static final int GROWING_FREE_PERCENT = 80;
+  private static final int GROWING_UPDATES = 3; // in a row
+  private static final long GROWTH_BYTES = 256 << 10; // per update
 
   /** The controls of the garbage collector. They return at once. */
   interface Collector {
@@ -52,6 +59,9 @@ public final class HeapSizer {
   private int minFreePercent = USUAL_FREE_PERCENT;
   private int roomyUpdates; // the updates for which the share may still exceed the usual one
   private long occupied; // its recent maximum, since it changes faster than updates come
+  private long lastObjects;
+  private int growingUpdates;
+  private boolean isGrowing;
   private long peak; // since the last collection
 
   public HeapSizer() {
@@ -74,6 +84,12 @@ public final class HeapSizer {
     int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : USUAL_FREE_PERCENT;
     long objects = Math.max(used - flat, MIN_OBJECT_BYTES);
     int percent = MoreMath.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, most);
+    boolean wasGrowing = isGrowing;
+    isGrowing = growsWithoutGarbage(used, used - flat);
+    percent =
+        isGrowing
+            ? Math.max(percent, (int) (GROWING_FREE_PERCENT * (used - flat) / used))
+            : percent;
     occupied = Math.max(collector.occupied(), occupied - DECAY_BYTES);
     int min = roomyUpdates > 0 ? percent : shareBesideGarbage(used, percent);
     if (percent != freePercent || min != minFreePercent) {
@@ -82,10 +98,20 @@ public final class HeapSizer {
       collector.keepFree(min, min + SLACK_PERCENT * min / percent);
     }
     peak = Math.max(peak, used);
-    if (peak - used >= Math.max(SMALL_BYTES, peak / 5)) {
+    if (peak - used >= Math.max(SMALL_BYTES, peak / 5) || (wasGrowing && !isGrowing)) {
       peak = used;
       collector.collect();
     }
+  }
+
+  private boolean growsWithoutGarbage(long used, long objects) {
+    growingUpdates = objects - lastObjects >= GROWTH_BYTES ? growingUpdates + 1 : 0;
+    lastObjects = objects;
+    long garbage = collector.occupied() - used - OWN_BYTES;
+    return objects >= MIN_OBJECT_BYTES
+        && (isGrowing
+            ? garbage < objects / 2
+            : growingUpdates >= GROWING_UPDATES && garbage < objects / 8);
   }
 
   /** The share that gives the heap the size that it would have without garbage. */

@@ -60,6 +60,23 @@ class HeapSizerTest implements HeapSizer.Collector {
   }
 
   @Test
+  void growingObjectsGetMuchRoomUntilGarbageWouldFillIt() {
+    for (long megabytes = 1000; megabytes <= 1030; megabytes += 10) {
+      occupied = megabytes * MB;
+      sizer.update(occupied, 0);
+    }
+    occupied = 1400 * MB;
+    sizer.update(1030 * MB, 0);
+    assertThat(actions).containsExactly("80 to 95 % free");
+
+    occupied = 1600 * MB;
+    for (long megabytes = 1030; megabytes <= 1080; megabytes += 10) {
+      sizer.update(megabytes * MB, 0);
+    }
+    assertThat(actions).containsExactly("80 to 95 % free", "40 to 55 % free", "collect");
+  }
+
+  @Test
   void deletingAFifthStartsOneCollection() {
     sizer.update(1000 * MB, 0);
     sizer.update(801 * MB, 0);
