@@ -3,6 +3,7 @@ package io.miniredis.protocol;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recycles the arrays that large commands and replies need for a moment. Allocating and collecting
@@ -13,7 +14,10 @@ import java.util.List;
  */
 public final class ArrayPool {
   static final int MIN_LENGTH = 16 * 1024;
-  static final int MAX_LENGTH = 1 << 20;
+
+  /** The length of the largest array that is pooled. */
+  public static final int MAX_LENGTH = 8 << 20;
+
   static final int MAX_ARRAYS = 256;
 
   private static final class Entry extends WeakReference<byte[]> {
@@ -32,16 +36,22 @@ public final class ArrayPool {
 
   /** Returns an array of this length, or up to a quarter longer. Its content is undefined. */
   public byte[] acquire(int length) {
+    byte[] array = poll(length, length / 4);
+    return array == null ? new byte[length] : array;
+  }
+
+  /** Returns a pooled array that is at most {@code maxSurplus} bytes longer, or null. */
+  public byte @Nullable [] poll(int length, int maxSurplus) {
     for (int i = isPooled(length) ? free.size() - 1 : -1; i >= 0; i--) {
       int surplus = free.get(i).length - length;
-      if (surplus >= 0 && surplus <= length / 4) {
+      if (surplus >= 0 && surplus <= maxSurplus) {
         byte[] array = free.remove(i).get();
         if (array != null) {
           return array;
         }
       }
     }
-    return new byte[length];
+    return null;
   }
 
   /** Takes an array that nothing reads or writes any more. */

@@ -131,8 +131,8 @@ public final class ReplyWriter {
   }
 
   /**
-   * Writes a stored string or element as a bulk string. If memory is short, bytes of {@link
-   * #BORROWED_LENGTH} and more are not copied, so they must never change within their array.
+   * Writes a stored string or element as a bulk string. Bytes of {@link #BORROWED_LENGTH} and more
+   * may be sent without a copy, so they must never change within their array.
    */
   public void element(byte[] a, int off, int len) {
     if (len < BORROWED_LENGTH) {

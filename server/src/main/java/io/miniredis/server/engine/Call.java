@@ -1,11 +1,13 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.protocol.ArrayPool;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.keyspace.DetachedKey;
 import io.miniredis.server.engine.keyspace.KeyEntry;
@@ -66,6 +68,7 @@ public final class Call extends Arguments {
   private final Map<Class<?>, Object> tools = new HashMap<>();
   private final Slice[] valueViews = {new Slice(), new Slice(), new Slice(), new Slice()};
   private int nextView;
+  private final ArrayPool replacedArrays = new ArrayPool(); // of large strings
   private final byte[] digits = new byte[20];
 
   private int created; // argument whose key this call has created, while its value may be empty
@@ -644,20 +647,45 @@ public final class Call extends Arguments {
     if (before < 0) {
       made(arg);
     }
-    int address =
-        keys.keyspace(arg)
-            .putString(
-                before,
-                keys.key(arg),
-                keys.hash(arg),
-                value,
-                offset,
-                length,
-                expiry,
-                flags,
-                keys.accessBits(arg));
-    keys.locatedAt(arg, address);
+    DatabaseShard keyspace = keys.keyspace(arg);
+    Value replaced = keyspace.records.objectValue(before);
+    if (length >= Slice.LARGE
+        && length <= ArrayPool.MAX_LENGTH
+        && before >= 0
+        && !parts.memory().isTight()) {
+      StringValue string = StringValue.copyOf(value, offset, length, replacedArrays);
+      keyspace.putValue(
+          before, keys.key(arg), keys.hash(arg), string, expiry, keys.accessBits(arg));
+      keys.forgetAddress();
+    } else {
+      int address =
+          keyspace.putString(
+              before,
+              keys.key(arg),
+              keys.hash(arg),
+              value,
+              offset,
+              length,
+              expiry,
+              flags,
+              keys.accessBits(arg));
+      keys.locatedAt(arg, address);
+    }
     packed = arg;
+    if (replaced instanceof StringValue old) {
+      recycle(old, keyspace);
+    }
+  }
+
+  /**
+   * Keeps the array of a replaced string for the next large one. Allocating and collecting that
+   * would cost more than all the rest of the command. Only a reply or a snapshot can still read it,
+   * as for {@link #findOrCreateGrowing}.
+   */
+  private void recycle(StringValue replaced, DatabaseShard keyspace) {
+    if (!keyspace.hasSnapshot() && !parts.memory().isBorrowed(replaced.array())) {
+      replaced.recycle(replacedArrays);
+    }
   }
 
   /**

@@ -26,9 +26,6 @@ public final class DatabaseShard {
 
   private static final int DEFRAGMENTED_PER_STEP = 1024;
 
-  /** A string of this length has an array of its own, which EXPIRE and RENAME do not copy. */
-  private static final int UNPACKED_LENGTH = 1 << 20;
-
   public final KeyRecords records;
   public final KeyTable table;
   private final KeyExpiryHeap expiries;
@@ -75,6 +72,11 @@ public final class DatabaseShard {
   /** Whether a snapshot has yet to read keys of this database. */
   boolean isBeingSaved() {
     return snapshot != null;
+  }
+
+  /** Whether a snapshot or a digest may still read values that have left this shard. */
+  public boolean hasSnapshot() {
+    return shard.snapshot != null;
   }
 
   /** Saves a key for the running snapshot. To be called before a command changes it. */
@@ -217,7 +219,7 @@ public final class DatabaseShard {
       long expiry,
       int flags,
       int access) {
-    if (length >= UNPACKED_LENGTH) {
+    if (length >= Slice.LARGE) { // an array of its own, which EXPIRE and RENAME do not copy
       Value string = new StringValue(view.wrap(value, offset, length), 0);
       view.clear();
       putValue(old, key, hash, string, expiry, access);

@@ -286,7 +286,7 @@ public final class KeyRecords {
     int from = keyOffset(r, at) + keyLength(r, at);
     boolean fits =
         end(address, r) - from == length
-            ? length < Slice.LARGE && entry(address) == null
+            ? entry(address) == null
             : address < OBJECTS && arena.resize(address, from - at + length);
     if (fits) {
       System.arraycopy(text, offset, r, from, length);

@@ -77,6 +77,7 @@ public final class MemoryBudget {
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
   volatile long maxmemory;
+  private volatile boolean limitsClients;
   private volatile MaxmemoryPolicy policy = MaxmemoryPolicy.NOEVICTION;
   private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
   private final List<LongSupplier> workingParts = new CopyOnWriteArrayList<>();
@@ -123,6 +124,7 @@ public final class MemoryBudget {
   public void follow(Config config) {
     config.follow(Settings.MAXMEMORY, this::setMaxmemory);
     config.follow(Settings.MAXMEMORY_POLICY, next -> policy = next);
+    config.follow(Settings.MAXMEMORY_CLIENTS, limit -> limitsClients = limit != 0);
   }
 
   private void setMaxmemory(long bytes) {
@@ -448,6 +450,11 @@ public final class MemoryBudget {
   /** The bytes below {@link #hardLimit} that are neither used nor reserved; negative above it. */
   public long room() {
     return limits.hard() - stored() - heldByOthers(0);
+  }
+
+  /** Whether {@code maxmemory-clients} is set, for which only copied replies count. */
+  boolean limitsClients() {
+    return limitsClients;
   }
 
   /** Whether the heap may lack room for a copy of a large part of the data. */

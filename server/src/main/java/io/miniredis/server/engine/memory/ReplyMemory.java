@@ -10,11 +10,12 @@ import java.util.List;
 
 /**
  * Keeps the replies of one {@link ReplyWriter} within the hard limit. It reserves memory as they
- * grow, and lets them borrow large elements when the room is short.
+ * grow, and lets them borrow large elements when the room is short, or when a copy would take long.
  */
 public final class ReplyMemory implements ReplySizeLimit {
   private static final int COPIES_FOR_SCRIPT = 3; // in chunks, in one array, and as Lua values
   private static final long MAX_FOR_SCRIPT = 256 << 20;
+  private static final int COSTLY_COPY = 512 << 10;
   private static final int UNCOUNTED_BYTES = 1024; // of a reply on its way to a connection
 
   private final MemoryBudget budget;
@@ -91,7 +92,9 @@ public final class ReplyMemory implements ReplySizeLimit {
     boolean copyFits =
         budget.roomAbove(kept) >= length + MemoryBudget.LARGE && size + length <= maxSize;
     boolean repeatsElements = size + length > budget.hardLimit();
-    if (copyFits || repeatsElements) {
+    boolean savesTime =
+        mayRefuse && length >= COSTLY_COPY && length >= array.length / 2 && !budget.limitsClients();
+    if ((copyFits && !savesTime) || repeatsElements) {
       return false;
     }
     // A write may have removed the element, and a command that has reserved it may have made it.

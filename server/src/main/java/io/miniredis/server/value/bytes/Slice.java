@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Slice {
   /**
-   * The length from which stored bytes are immutable: a key, a packed string, or an element of any
-   * type. A change makes a new array and leaves the old one alone, so a view of such bytes stays
-   * valid without a lock, as a reply needs it. Only a string that grows in place is exempt.
+   * The length from which stored bytes are immutable: a key, or an element of any type. A change
+   * makes a new array and leaves the old one alone, so a view of such bytes stays valid without a
+   * lock, as a reply needs it. Only a string is exempt: its array changes, or passes to another
+   * key, unless a reply or a snapshot has registered its use.
    */
   public static final int LARGE = ReplyWriter.BORROWED_LENGTH;
 

@@ -1,5 +1,6 @@
 package io.miniredis.server.value.string;
 
+import io.miniredis.protocol.ArrayPool;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A mutable string: the value of a key after APPEND, SETRANGE and the like. (The value of SET is in
- * the key's record instead.)
+ * the key's record instead, unless it is {@linkplain Slice#LARGE large}.)
  *
  * <p>It grows to twice the required size, or by 1 MiB more than required if that is less, so
  * appending has a constant amortized cost per byte. Gaps are filled with 0.
@@ -24,6 +25,7 @@ public final class StringValue extends Value {
 
   private static final int HEAP_BYTES = 24 + 16;
   private static final int MAX_EXTRA = 1 << 20;
+  private static final int ARRAY_HEADER = 24; // at most
   private static final byte[] NOTHING = {};
 
   private byte[] bytes = NOTHING;
@@ -44,6 +46,40 @@ public final class StringValue extends Value {
     StringValue value = new StringValue();
     value.replace(bytes);
     return value;
+  }
+
+  /**
+   * Copies bytes into an array of a pool. It may be an eighth longer, and keeps nothing of its
+   * past.
+   */
+  public static StringValue copyOf(byte[] source, int offset, int length, ArrayPool pool) {
+    int capacity = sizeClass(length);
+    byte[] recycled = pool.poll(length, capacity - length);
+    StringValue value = owning(recycled == null ? new byte[capacity] : recycled);
+    System.arraycopy(source, offset, value.bytes, 0, length);
+    Arrays.fill(value.bytes, length, value.bytes.length, (byte) 0); // SETRANGE would reveal it
+    value.length = length;
+    return value;
+  }
+
+  /**
+   * Rounds up to one of eight sizes for each power of two, so that strings of similar lengths can
+   * use each other's arrays.
+   */
+  private static int sizeClass(int length) {
+    int step = Integer.highestOneBit(length) / 8;
+    return ((length + ARRAY_HEADER + step - 1) & -step) - ARRAY_HEADER;
+  }
+
+  /**
+   * Empties a string that has lost its key, and gives its array to a pool unless a snapshot reads
+   * it.
+   */
+  public void recycle(ArrayPool pool) {
+    if (sharing == null || sharing.isOver()) {
+      pool.release(bytes);
+      replace(NOTHING);
+    }
   }
 
   @Override

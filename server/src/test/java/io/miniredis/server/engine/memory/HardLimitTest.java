@@ -143,6 +143,7 @@ class HardLimitTest {
   @CsvSource({
     "SET k LARGE, GET k, SETRANGE k 5000000 changed",
     "SET k LARGE, GET k, DEL k",
+    "SET k LARGE, GET k, SET k SMALLSMALLSMALLSMALLSMALLSMALLSMALL",
     "HSET k f LARGE, HGET k f, HSET k f changed",
     "RPUSH k LARGE, LINDEX k 0, FLUSHALL"
   })
