@@ -1,5 +1,5 @@
 """Many clients in one thread, each with one request at a time: for loads that redis-benchmark cannot send."""
-import contextlib, random, select, time
+import contextlib, itertools, random, select, time
 
 from . import Failure
 from .resp import TIMEOUT_SECONDS, Connection, ErrorReply
@@ -50,6 +50,19 @@ class RespClient(Client):
             self.missing -= 1
 
 
+class StepClient(RespClient):
+    """Sends the requests of steps(number) one after the other, with ever new numbers. Each has its own count of lines."""
+
+    def __init__(self, port, steps, lines):
+        requests = (request for number in itertools.count(1) for request in steps(number))
+        super().__init__(port, lambda: [next(requests)])
+        self.counts = itertools.cycle(lines)
+
+    def begin(self):
+        self.lines = next(self.counts)
+        super().begin()
+
+
 def random_bytes(length):
     """Bytes that do not compress, and that RespClient cannot take for the end of a line or for an error."""
     return memoryview(random.randbytes(length).replace(b"\n", b"n").replace(b"-", b"m"))
@@ -72,8 +85,11 @@ def connected(count, connect):
         yield clients
 
 
-def closed_loop(clients, seconds=float("inf"), requests=float("inf")):
-    """Each client sends its next request when it has a reply, up to either limit. Returns the milliseconds of each."""
+def closed_loop(clients, seconds=float("inf"), requests=float("inf"), nudge=None):
+    """Each client sends its next request when it has a reply, up to either limit. Returns the milliseconds of each.
+
+    nudge() is called whenever the server has been silent for 10 ms.
+    """
     def begin(client):
         client.began = time.perf_counter()
         client.begin()
@@ -94,8 +110,12 @@ def closed_loop(clients, seconds=float("inf"), requests=float("inf")):
             begin(client)
             send(client)
         while active:
-            if not (ready := poll.poll(TIMEOUT_SECONDS)):
-                raise Failure("the server does not reply")
+            silent_since = time.perf_counter()
+            while not (ready := poll.poll(0.01)):
+                if time.perf_counter() > silent_since + TIMEOUT_SECONDS:
+                    raise Failure("the server does not reply")
+                if nudge:
+                    nudge()
             for number, events in ready:
                 client = by_number[number]
                 if events != select.EPOLLOUT and client.receive():

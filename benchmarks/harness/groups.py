@@ -1,9 +1,9 @@
 """Three members on this machine that acknowledge a write when two have fsynced it: of Mini-Redis, etcd or Redis."""
-import concurrent.futures, contextlib, itertools, pathlib, re, shutil, tempfile
+import concurrent.futures, contextlib, itertools, pathlib, shutil, tempfile, time, uuid
 
 from . import ETCD, REDIS, Failure
 from .builds import output, programs
-from .clients import RespClient, with_value
+from .clients import RespClient, StepClient, with_value
 from .etcd import EtcdClient, EtcdMember
 from .resp import Connection, ErrorReply, command
 from .servers import Server, node_ports, until
@@ -11,6 +11,8 @@ from .servers import Server, node_ports, until
 
 class Group:
     """`with` starts the members, and waits for a leader. A key() or value() returns the next one, as bytes."""
+
+    nudge = None  # see closed_loop
 
     def __init__(self, name, program):
         self.name, self.program = name, program
@@ -49,6 +51,15 @@ class Group:
         """The seconds of all members, without JIT compilation."""
         return sum(member.warm_cpu() for member in self.members)
 
+    def settle(self):
+        """Waits for the work that a load has left, such as a snapshot, so that its CPU time counts."""
+        def is_quiet():
+            cpu = self.cpu()
+            time.sleep(0.05)
+            return self.cpu() - cpu < 0.01
+
+        until(f"{self.name} to be idle", is_quiet)
+
     def follower(self):
         leader = self.leader()
         return next(member for member in self.members if member is not leader)
@@ -86,6 +97,34 @@ class ReplicationGroup(Group):
     def reader(self, port, key):
         return RespClient(port, lambda: [command("GET", key())], lines=2)
 
+    def worker(self, port, payload):
+        def steps(number):
+            job = f"job:{number}"
+            return [command("Q.PUT", queue, payload, "ID", job), command("Q.GET", queue), command("Q.DONE", queue, job)]
+
+        queue = uuid.uuid4().hex
+        with Connection(port) as client:
+            return StepClient(port, steps, [client.exchange(step).count(b"\n") for step in steps(0)])
+
+    def postpone_snapshots(self):
+        call(self.leader(), "CONFIG", "SET", "cluster-snapshot-log-size", "1000gb")
+
+    def snapshot(self):
+        """No command starts one, so it must have been postponed, and be due."""
+        def saved():
+            return leader.log.read_text().count("Saved a snapshot")
+
+        leader = self.leader()
+        before = saved()
+        call(leader, "CONFIG", "SET", "cluster-snapshot-log-size", "64mb")
+        until("the snapshot", lambda: saved() > before)
+
+    def replace(self, member):
+        leader = self.leader()
+        wipe(member)
+        member.__enter__()
+        until("the member", lambda: call(leader, "WAIT", 2, 1000) == 2)
+
 
 class RedisGroup(Group):
     WAIT = command("WAITAOF", 1, 1, 0)
@@ -101,6 +140,24 @@ class RedisGroup(Group):
 
     def writer(self, port, key, value):
         return RespClient(port, lambda: [*with_value(value(), b"SET", key()), self.WAIT], lines=4)
+
+    def worker(self, port, payload):
+        def steps(number):
+            return [command("XADD", queue, number, "payload", payload) + self.WAIT,
+                    command("XREADGROUP", "GROUP", "workers", "worker", "COUNT", 1, "STREAMS", queue, ">") + self.WAIT,
+                    command("XACK", queue, "workers", number) + command("XDEL", queue, number) + self.WAIT]
+
+        queue = uuid.uuid4().hex
+        self.members[0].client.call("XGROUP", "CREATE", queue, "workers", 0, "MKSTREAM")
+        return StepClient(port, steps, [5, 16, 5])
+
+    def nudge(self):
+        """A replica reports an fsync when the master next asks, or after a second. This makes the master ask."""
+        self.members[0].client.exchange(command("SET", "nudge", "") + command("WAITAOF", 1, 1, 1))
+
+    def settle(self):
+        until("a rewrite", lambda: all(info(member, "aof_rewrite_in_progress") == "0" for member in self.members))
+        super().settle()
 
     def snapshot(self):
         master = self.leader()

@@ -1,6 +1,6 @@
 """Measures the published benchmarks, and rewrites their tables and charts in docs/ and README.md.
 
-All of them take about 50 minutes on 2 idle cores, once everything is built. Each is saved to
+All of them take about 65 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
 The build of --before runs in cpu-per-op and embedded-startup, and a server with --before-settings in all
 benchmarks that have a server process. Their figures are printed, but never published.
@@ -12,7 +12,7 @@ from .figures import Figures
 
 # The most important ones come first, in case the time runs out.
 PUBLISHED = ("workloads", "applications", "cpu-per-op", "embedded-startup", "memory", "queue", "latency", "startup",
-             "large-collections", "hostile-clients")
+             "group", "group-recovery", "large-values", "scaling", "large-collections", "hostile-clients")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
 CHARTS = ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)

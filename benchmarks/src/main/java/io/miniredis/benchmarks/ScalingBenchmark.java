@@ -50,6 +50,7 @@ import org.openjdk.jmh.infra.ThreadParams;
 @SuppressWarnings("NullAway.Init") // JMH sets the fields
 public class ScalingBenchmark {
   private static final int KEYS = 1 << 20; // of all threads together
+  private static final String SCRIPT = "return redis.call('SET', KEYS[1], ARGV[1])";
   private static final int PIPELINE = 16;
   private static final int READS_PER_TURN = 32;
   private static final int COMMANDS_PER_TURN = PIPELINE * READS_PER_TURN;
@@ -58,7 +59,8 @@ public class ScalingBenchmark {
   public enum Load {
     GET,
     SET,
-    SET_WITH_AOF
+    SET_WITH_AOF,
+    SCRIPT
   }
 
   /** The engine of all threads. */
@@ -158,7 +160,13 @@ public class ScalingBenchmark {
       for (int i = 0; i < all.length; i++) {
         StringBuilder text = new StringBuilder();
         for (int n = 0; n < PIPELINE; n++) {
-          text.append(load == Load.GET ? "*2\r\n$3\r\nGET\r\n" : "*3\r\n$3\r\nSET\r\n");
+          text.append(
+              switch (load) {
+                case GET -> "*2\r\n$3\r\nGET\r\n";
+                case SET, SET_WITH_AOF -> "*3\r\n$3\r\nSET\r\n";
+                case SCRIPT ->
+                    "*5\r\n$4\r\nEVAL\r\n$" + SCRIPT.length() + "\r\n" + SCRIPT + "\r\n$1\r\n1\r\n";
+              });
           text.append("$16\r\n").append(Long.toHexString(random.nextLong() | Long.MIN_VALUE));
           text.append(load == Load.GET ? "\r\n" : "\r\n$16\r\n0123456789abcdef\r\n");
         }
