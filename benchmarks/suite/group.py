@@ -18,9 +18,9 @@ from harness.groups import groups
 from harness.servers import allow_connections
 
 OPTIONS = {
-    "seconds": (1.0, 0.05, "the length of a round; idle ones take three times as long"),
+    "seconds": (0.8, 0.05, "the length of a round; idle ones take three times as long"),
     "rounds": (3, 1, "rounds"),
-    "warm-up": (25_000, 50, "writes of one client that warm up a JVM"),
+    "warm-up": (20_000, 50, "writes of one client that warm up a JVM"),
     "only": ("", "", "a regular expression for the rows to measure"),
 }
 WRITES = {"100 bytes": (100, (1, 50, 500)), "10 KB": (10_000, (1, 50, 500)), "1 MB": (1_000_000, (1, 50))}

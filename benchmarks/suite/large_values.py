@@ -17,11 +17,11 @@ from harness.servers import running
 
 OPTIONS = {
     "seconds": (0.4, 0.02, "the length of a round"),
-    "requests": (300_000, 1000, "requests of a round of growth"),
-    "rounds": (3, 1, "rounds, after one that is ignored"),
+    "requests": (200_000, 1000, "requests of a round of growth"),
+    "rounds": (3, 1, "rounds, after a warm-up"),
     "only": ("", "", "a regular expression for the rows to measure"),
 }
-CLIENTS, DATA_BYTES = 20, 100_000_000
+CLIENTS, DATA_BYTES, WARM_UPS = 20, 100_000_000, 4
 SIZES = {"64 KiB": 65_536, "100 KB": 100_000, "1 MB": 1_000_000, "4 MB": 4_000_000}
 LIST, JOB = "`RPUSH` and `LPOP`", "`Q.PUT`, `Q.GET` and `Q.DONE`"
 FIELDS = [word for number in range(5) for word in (f"field{number}", "x" * 100)]
@@ -71,8 +71,10 @@ def prepared(server, keys, create, request):
 
 
 def measure_load(row, connects, options, figures):
-    for number in range(-1, options.rounds):
+    for number in range(-WARM_UPS, options.rounds):
         for server, connect in connects.items():
+            if number < -1 and server.name == REDIS:
+                continue
             with connected(CLIENTS, connect) as clients:
                 cpu = server.warm_cpu()
                 count = len(closed_loop(clients, options.seconds))
