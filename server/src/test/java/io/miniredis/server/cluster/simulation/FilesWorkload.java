@@ -59,9 +59,13 @@ final class FilesWorkload {
     config.allow("legacy legacy");
   }
 
-  /** Whether members may change: the files of a new one would roll back what others have saved. */
+  /**
+   * Whether members may change: the files of a new one would roll back what others have saved. In a
+   * rollout that deletes a user, a change could give the old files the majority again.
+   */
   boolean allowsNewMembers() {
-    return habit != Habit.SAVES;
+    return habit == Habit.RESTARTS
+        || (habit == Habit.LOADS && simulation.nodes.stream().noneMatch(this::isOutdated));
   }
 
   /** Begins one step of the habit. */

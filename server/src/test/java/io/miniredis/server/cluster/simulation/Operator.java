@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -20,17 +21,17 @@ final class Operator {
   private final Simulation simulation;
   private final DataWorkload data;
   private final List<Consumer<SimulatedGroup>> commands = new ArrayList<>();
+  private final BooleanSupplier mayChangeMembers;
   private boolean isChangingMembers;
   private boolean isDone;
 
   /** Each operator has a favorite command, so that some seeds repeat it in quick succession. */
-  Operator(Simulation simulation, DataWorkload data, boolean changesMembers) {
+  Operator(Simulation simulation, DataWorkload data, BooleanSupplier mayChangeMembers) {
     this.simulation = simulation;
     this.data = data;
     commands.addAll(List.of(this::failOver, this::verify));
-    if (changesMembers) {
-      commands.addAll(Collections.nCopies(3, this::changeMembers));
-    }
+    this.mayChangeMembers = mayChangeMembers;
+    commands.addAll(Collections.nCopies(3, this::changeMembers));
     if (simulation.shape.hasSlots()) {
       commands.addAll(List.of(this::moveKeys, this::moveKeys, this::moveHome));
     }
@@ -144,7 +145,7 @@ final class Operator {
    * no member.
    */
   private void change(SimulatedNode subject, boolean adds, SimulatedNode through) {
-    if (isChangingMembers) {
+    if (isChangingMembers || !mayChangeMembers.getAsBoolean()) {
       return;
     }
     isChangingMembers = true;

@@ -48,7 +48,7 @@ final class RandomRun {
     replay = new ReplayWorkload(simulation, data);
     faults = new Faults(simulation);
     files = new FilesWorkload(simulation, config, faults, directory);
-    operator = new Operator(simulation, data, files.allowsNewMembers());
+    operator = new Operator(simulation, data, files::allowsNewMembers);
     if (simulation.oneIn(3)) { // so much that no flow is ever held back
       simulation.nodes.forEach(node -> node.heapBytes = 256 << 20);
     }
