@@ -108,7 +108,11 @@ class ArchiveTest {
     assertThat(as("nobody", start + "start & start; wait"))
         .containsOnlyOnce("preparing the start-up cache")
         .containsPattern("(?s)redis://.*redis://");
-    assertThat(as("nobody", start + "export MINI_REDIS_JAVA_OPTS='-Xshare:on'; start"))
+    assertThat(
+            as(
+                "nobody",
+                start
+                    + "export MINI_REDIS_JAVA_OPTS='-XX:+IgnoreUnrecognizedVMOptions -XX:AOTMode=on'; start"))
         .startsWith("redis://");
   }
 
