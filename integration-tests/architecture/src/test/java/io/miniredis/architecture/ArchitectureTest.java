@@ -288,9 +288,9 @@ class ArchitectureTest {
             "gather", "gossip",
             "state", "bootstrap gossip",
             "health", "state bootstrap gossip",
-            "membership", "state gossip",
+            "membership", "slots state gossip",
             "config", "state gossip",
-            "slots", "config membership state gossip")
+            "slots", "config state gossip")
         .forEach(
             (name, others) ->
                 mayUseIn(
