@@ -653,7 +653,7 @@ public final class Call extends Arguments {
         && length <= ArrayPool.MAX_LENGTH
         && before >= 0
         && !parts.memory().isTight()) {
-      StringValue string = StringValue.copyOf(value, offset, length, replacedArrays);
+      StringValue string = StringValue.copyOf(value, offset, length, arrayFor(length));
       keyspace.putValue(
           before, keys.key(arg), keys.hash(arg), string, expiry, keys.accessBits(arg));
       keys.forgetAddress();
@@ -684,8 +684,15 @@ public final class Call extends Arguments {
    */
   private void recycle(StringValue replaced, DatabaseShard keyspace) {
     if (!keyspace.hasSnapshot() && !parts.memory().isBorrowed(replaced.array())) {
-      replaced.recycle(replacedArrays);
+      replaced.recycle(replacedArrays::release);
     }
+  }
+
+  /** An array for a large string. It may be an eighth longer, and its content is undefined. */
+  private byte[] arrayFor(int length) {
+    int capacity = StringValue.sizeClass(length);
+    byte[] recycled = replacedArrays.poll(length, capacity - length);
+    return recycled == null ? new byte[capacity] : recycled;
   }
 
   /**

@@ -1,12 +1,12 @@
 package io.miniredis.server.value.string;
 
-import io.miniredis.protocol.ArrayPool;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,14 +48,9 @@ public final class StringValue extends Value {
     return value;
   }
 
-  /**
-   * Copies bytes into an array of a pool. It may be an eighth longer, and keeps nothing of its
-   * past.
-   */
-  public static StringValue copyOf(byte[] source, int offset, int length, ArrayPool pool) {
-    int capacity = sizeClass(length);
-    byte[] recycled = pool.poll(length, capacity - length);
-    StringValue value = owning(recycled == null ? new byte[capacity] : recycled);
+  /** Copies bytes into a used array, which the string then owns. Nothing of its past remains. */
+  public static StringValue copyOf(byte[] source, int offset, int length, byte[] into) {
+    StringValue value = owning(into);
     System.arraycopy(source, offset, value.bytes, 0, length);
     Arrays.fill(value.bytes, length, value.bytes.length, (byte) 0); // SETRANGE would reveal it
     value.length = length;
@@ -66,7 +61,7 @@ public final class StringValue extends Value {
    * Rounds up to one of eight sizes for each power of two, so that strings of similar lengths can
    * use each other's arrays.
    */
-  private static int sizeClass(int length) {
+  public static int sizeClass(int length) {
     int step = Integer.highestOneBit(length) / 8;
     return ((length + ARRAY_HEADER + step - 1) & -step) - ARRAY_HEADER;
   }
@@ -75,9 +70,9 @@ public final class StringValue extends Value {
    * Empties a string that has lost its key, and gives its array to a pool unless a snapshot reads
    * it.
    */
-  public void recycle(ArrayPool pool) {
+  public void recycle(Consumer<byte[]> pool) {
     if (sharing == null || sharing.isOver()) {
-      pool.release(bytes);
+      pool.accept(bytes);
       replace(NOTHING);
     }
   }
