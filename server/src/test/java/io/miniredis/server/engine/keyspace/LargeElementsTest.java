@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The bytes of a {@linkplain Slice#LARGE large} element never change in their array, whatever the
  * settings of the encodings are. In the commands, $A is that element and $B another of its length.
+ * Strings do change in place; {@code LargeStringsTest} shows that no reader sees it.
  */
 @Tag("slow")
 class LargeElementsTest {
@@ -48,9 +49,6 @@ class LargeElementsTest {
       delimiter = '|',
       textBlock =
           """
-          SET k $A                   | SET k $B
-          SET k $A EX 100            | SET k $B KEEPTTL
-          SET k $A                   | SETRANGE k 0 b
           HSET k f $A                | HSET k f $B
           HSET k x y f $A            | HDEL k x
           HSET k x y $A v            | HSET k x longer $A w

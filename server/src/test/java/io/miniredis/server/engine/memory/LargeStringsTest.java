@@ -119,7 +119,9 @@ class LargeStringsTest {
     DataDigest before = digest(() -> {});
 
     assertThat(digest(() -> overwrite(client, length))).isEqualTo(before);
-    assertThat(digest(() -> {})).isNotEqualTo(before);
+    DataDigest after = digest(() -> {});
+    assertThat(after).isNotEqualTo(before);
+    assertThat(digest(() -> client.send("SETRANGE", "k", "0", "b"))).isEqualTo(after);
   }
 
   private DataDigest digest(Runnable meanwhile) throws IOException {
