@@ -288,7 +288,7 @@ class ArchitectureTest {
             "gather", "gossip",
             "state", "bootstrap gossip",
             "health", "state bootstrap gossip",
-            "membership", "slots state gossip",
+            "membership", "slots health state gossip",
             "config", "state gossip",
             "slots", "config state gossip")
         .forEach(

@@ -195,6 +195,9 @@ final class ComparedServer implements AutoCloseable {
       admin.callAll(List.of(List.of("PUBLISH", "sync", ""), List.of("WAIT", "1", "0")));
       replica.variables.putAll(variables);
       List<RawConnection.Answer> answers = replica.run(step);
+      if (step instanceof Step.Waits) {
+        replica.awaitBlockedOnKeys();
+      }
       variables.putAll(replica.variables);
       return answers;
     }
@@ -239,6 +242,15 @@ final class ComparedServer implements AutoCloseable {
       case Step.Cut cut -> require(rawConnection.drainsToItsEnd(), "the connection is still open");
       case Step.Silent silent -> require(rawConnection.silent(), "a reply is there");
     };
+  }
+
+  /** A read that waits for its member to catch up shows as blocked too, before it has run. */
+  private void awaitBlockedOnKeys() throws IOException {
+    long deadline = System.nanoTime() + MAX_WAIT_NANOS;
+    do {
+      admin.call("DBSIZE");
+    } while (admin.call("INFO", "clients").reply().string().contains("total_blocking_keys:0")
+        && System.nanoTime() - deadline < 0);
   }
 
   /** Waits until CLIENT LIST shows this client in the expected state. */

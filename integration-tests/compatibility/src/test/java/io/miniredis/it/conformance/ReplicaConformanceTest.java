@@ -39,8 +39,31 @@ class ReplicaConformanceTest {
   /** The clock of Redis cannot be frozen. */
   private static final int TIMED_ATTEMPTS = 3;
 
+  private static final String CACHE = "PFCOUNT on a member does not cache its result in the value";
+  private static final String DUPLICATES = "only the leader counts iids-duplicates";
+  private static final String DIVERGES = "the replica of Redis differs from its master";
+
   /** The reasons for the cases that do not run here, by file and name. */
-  private static final Map<String, String> EXCEPTIONS = Map.of();
+  private static final Map<String, String> EXCEPTIONS =
+      Map.ofEntries(
+          Map.entry("hyperloglog/pfadd: the same bytes while sparse", CACHE),
+          Map.entry("hyperloglog/pfadd: turns dense beyond hll-sparse-max-bytes", CACHE),
+          Map.entry("hyperloglog/pfadd: a long sequence", CACHE),
+          Map.entry("hyperloglog/pfadd: keeps the expiry and a copied string", CACHE),
+          Map.entry("hyperloglog/pfcount: estimates", CACHE),
+          Map.entry("hyperloglog/pfcount: keeps the estimate with it", CACHE),
+          Map.entry("hyperloglog/pfmerge: merges", CACHE),
+          Map.entry("hyperloglog/pfmerge: many registers", CACHE),
+          Map.entry("stream/xadd: IDMP adds a message once", DUPLICATES),
+          Map.entry("stream/xcfgset: a stream begins with the settings", DUPLICATES),
+          Map.entry("stream/xidmprecord: takes a message down", DUPLICATES),
+          Map.entry("bitmap/bitfield: overflow that fails", DIVERGES),
+          Map.entry(
+              "stream/xtrim: ACKED keeps entries that a group has not acknowledged", DIVERGES),
+          Map.entry("stream/xtrim: DELREF removes trimmed entries from the groups", DIVERGES),
+          Map.entry(
+              "function/fcall_ro: the number of keys comes first",
+              "READONLY closes the connection"));
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final Set<String> reads = new HashSet<>();
@@ -104,6 +127,7 @@ class ReplicaConformanceTest {
     List<Case> cases =
         CaseFiles.all().values().stream().flatMap(List::stream).filter(this::applies).toList();
     assertThat(cases).extracting(Case::file).contains("stream/xread", "string/get");
+    assertThat(cases).map(ReplicaConformanceTest::name).containsAll(EXCEPTIONS.keySet());
     return Sample.of(cases.stream().filter(test -> !EXCEPTIONS.containsKey(name(test))))
         .map(test -> dynamicTest(name(test), () -> check(test)));
   }
