@@ -99,10 +99,8 @@ class BaselinesTest {
   @DirtiesContext(classMode = ClassMode.BEFORE_CLASS)
   static class DirtyBeforeClass extends WithSetUp {}
 
-  @MiniRedisTest(
-      config =
-          "allow-unused yes") // before Spring's extension, which replaces the context after ours
-                              // has run
+  // Before Spring's extension, which replaces the context after ours has run.
+  @MiniRedisTest(config = "allow-unused yes")
   @SpringJUnitConfig(Application.class)
   @DirtiesContext(classMode = ClassMode.BEFORE_EACH_TEST_METHOD)
   static class DirtyAfterOurExtension {

@@ -14,10 +14,7 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import java.util.Collection;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -41,8 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class ProgressWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressWatchdog.class);
 
-  private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
   /** An engine that has not responded for this long makes no candidate. */
   private static final long UNRESPONSIVE_MILLIS = 1000;
 
@@ -52,36 +47,6 @@ public final class ProgressWatchdog {
   private static final int ELECTIONS_SKIPPED = 5;
   private static final int MAX_BACKOFF = 8;
 
-  /** An event loop, which has at most one probe at a time. */
-  private final class ProbedLoop {
-    final Stall stall = new Stall(ticker);
-    final Stall lag = new Stall(ticker);
-    private final Executor executor;
-    private final LongSupplier commands;
-    private volatile boolean isProbed;
-    private long probedNanos = ticker.nanos();
-
-    ProbedLoop(Executor executor, LongSupplier commands) {
-      this.executor = executor;
-      this.commands = commands;
-    }
-
-    void tick() {
-      boolean waits = isProbed;
-      stall.update(waits, waits ? commands.getAsLong() : 0);
-      lag.update(waits, 0);
-      if (!waits && ticker.nanos() - probedNanos >= PROBE_NANOS) {
-        isProbed = true;
-        probedNanos = ticker.nanos();
-        try {
-          executor.execute(() -> isProbed = false);
-        } catch (RejectedExecutionException e) {
-          LOG.trace("An event loop has ended, and so counts as stalled", e);
-        }
-      }
-    }
-  }
-
   private final GroupMember member;
   private final GroupLog log;
   private final Heartbeats heartbeats;
@@ -89,7 +54,7 @@ public final class ProgressWatchdog {
   private final BusyScript busy;
   private final Config config;
   private final Ticker ticker;
-  private final List<ProbedLoop> loops = new CopyOnWriteArrayList<>();
+  private final EventLoopProbes loops;
   private final Stall script;
   private final Stall commits;
   private final Stall unexplainedCommits;
@@ -117,6 +82,7 @@ public final class ProgressWatchdog {
     this.busy = busy;
     this.config = config;
     this.ticker = ticker;
+    loops = new EventLoopProbes(ticker);
     script = new Stall(ticker);
     commits = new Stall(ticker);
     unexplainedCommits = new Stall(ticker);
@@ -131,7 +97,7 @@ public final class ProgressWatchdog {
    * @param commands the number of commands that it has finished
    */
   public void watch(Executor eventLoop, LongSupplier commands) {
-    loops.add(new ProbedLoop(eventLoop, commands));
+    loops.add(eventLoop, commands);
   }
 
   /**
@@ -179,12 +145,7 @@ public final class ProgressWatchdog {
     long running = busy.current();
     script.update(running != 0, running);
     overdueScript = script.millis() >= timeout ? running : -1;
-    long longest = script.millis();
-    for (ProbedLoop loop : loops) {
-      loop.tick();
-      longest = Math.max(longest, loop.stall.millis());
-    }
-    engineMillis = longest;
+    engineMillis = Math.max(script.millis(), loops.tick());
 
     GroupRole role = member.status().role();
     Leadership own = role instanceof GroupRole.Leading leading ? leading.leadership() : null;
@@ -260,7 +221,7 @@ public final class ProgressWatchdog {
 
   /** Whether an event loop keeps a new connection waiting, even if it makes progress. */
   boolean isLagging() {
-    return loops.stream().anyMatch(loop -> loop.lag.millis() >= UNRESPONSIVE_MILLIS);
+    return loops.isAnyLate(UNRESPONSIVE_MILLIS);
   }
 
   /** Whether the role may be out of date, since it changes only between commands. */

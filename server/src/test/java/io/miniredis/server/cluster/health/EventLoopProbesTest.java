@@ -1,0 +1,47 @@
+package io.miniredis.server.cluster.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class EventLoopProbesTest {
+  private static final Executor LATE = task -> {};
+
+  private long millis;
+  private final EventLoopProbes probes =
+      new EventLoopProbes(() -> TimeUnit.MILLISECONDS.toNanos(millis));
+
+  private long longestStallInAMinute(int tickMillis) {
+    long longest = 0;
+    for (; millis < 60_000; millis += tickMillis) {
+      longest = Math.max(longest, probes.tick());
+    }
+    return longest;
+  }
+
+  @Test
+  void aFrozenLoopStallsWhateverThePunctualOnesFinish() {
+    probes.add(LATE, () -> 0);
+    probes.add(Runnable::run, () -> millis);
+
+    assertThat(longestStallInAMinute(100)).isGreaterThan(59_000);
+  }
+
+  @Test
+  void aLoopThatWaitsForAPipelineOfSlowCommandsDoesNot() {
+    probes.add(LATE, () -> 0);
+    probes.add(LATE, () -> millis / 1500);
+
+    assertThat(longestStallInAMinute(100)).isLessThanOrEqualTo(1500);
+    assertThat(probes.isAnyLate(59_000)).isTrue();
+  }
+
+  @Test
+  void aPauseOfTheProcessHardlyCounts() {
+    probes.add(LATE, () -> 0);
+
+    assertThat(longestStallInAMinute(15_000)).isLessThan(1000);
+  }
+}
