@@ -19,7 +19,7 @@ final class DataWorkload {
   private static final Pattern REFUSAL =
       Pattern.compile(
           "-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED|OOM|NOTLEASED"
-              + "|NORESULT|JOBDEAD|JOBCANCELLED|NOJOB|TIMEDOUT) .*");
+              + "|NORESULT|JOBDEAD|JOBCANCELLED|NOJOB|TIMEDOUT|MISCONF The disks) .*");
   private static final int MAX_REDIRECTIONS = 2;
   private static final int BALLAST_KEYS = 2000;
   private static final String LARGE = "x".repeat(300_000); // more than one entry of the log
