@@ -112,6 +112,11 @@
 {{- end }}
 {{- $volumes = append $volumes .name }}
 {{- end }}
+{{- range .Values.extraVolumeMounts }}
+{{- if has (clean (toString .mountPath)) (list "/data" "/tmp" "/etc/mini-redis/auth") }}
+{{- fail (printf "the server already has a volume at %s: choose another mountPath" .mountPath) }}
+{{- end }}
+{{- end }}
 {{- $names := list }}
 {{- $server := dict "name" "mini-redis" "volumeMounts" .Values.extraVolumeMounts }}
 {{- range concat (list $server) .Values.initContainers .Values.extraContainers }}

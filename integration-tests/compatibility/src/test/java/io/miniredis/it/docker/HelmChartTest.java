@@ -75,6 +75,7 @@ class HelmChartTest {
           auth.keys.sentinelPassword=s                        | without sentinel.enabled
           config.hz=5,extraEnv[0].name=MINI_REDIS_HZ          | appears twice
           extraVolumes[0].name=data                           | already has a volume
+          extraVolumeMounts[0].mountPath=/data                | has a volume at /data
           extraVolumeMounts[0].name=other                     | has no volume other
           commonLabels.helm\\.sh/chart=x                      | sets the label
           """)
