@@ -1,7 +1,6 @@
 package io.miniredis.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SurrogateEscape;
@@ -50,9 +49,9 @@ final class CommandPattern implements Predicate<JournalEntry> {
     for (int end = line.indexOf(" -> ");
         words == null && end >= 0;
         end = line.indexOf(" -> ", end + 1)) {
-      words = ArgumentSplitter.split(line.substring(0, end).getBytes(UTF_8));
+      words = ArgumentSplitter.split(SurrogateEscape.encode(line.substring(0, end)));
     }
-    words = words == null ? ArgumentSplitter.split(line.getBytes(UTF_8)) : words;
+    words = words == null ? ArgumentSplitter.split(SurrogateEscape.encode(line)) : words;
     if (words == null) {
       throw new IllegalArgumentException(
           "the pattern '"

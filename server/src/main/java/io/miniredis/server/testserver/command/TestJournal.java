@@ -3,6 +3,7 @@ package io.miniredis.server.testserver.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -60,7 +61,7 @@ final class TestJournal {
     access.require(call);
     OptionReader options = call.options(2);
     int count = (int) options.integer("count", 0, Integer.MAX_VALUE);
-    String pattern = new String(options.nextBytes(), UTF_8);
+    String pattern = SurrogateEscape.decode(options.nextBytes());
     TestControls.View view = view(named(options, "CLIENT", "KEY"));
     access.run(call, controls -> controls.assertCount(view, count, pattern));
   }
@@ -77,7 +78,7 @@ final class TestJournal {
     OptionReader options = call.options(2);
     List<String> patterns = new ArrayList<>();
     for (long left = options.integer("numpatterns", 1, call.argc() - 3); left > 0; left--) {
-      patterns.add(new String(options.nextBytes(), UTF_8));
+      patterns.add(SurrogateEscape.decode(options.nextBytes()));
     }
     TestControls.View view = view(named(options, "CLIENT", "KEY"));
     access.run(call, controls -> controls.assertOrder(view, patterns));
@@ -110,7 +111,7 @@ final class TestJournal {
     Map<String, String> values = new HashMap<>();
     while (options.hasNext()) {
       String name = Stream.of(names).filter(options::accept).findFirst().orElse(null);
-      if (name == null || values.put(name, new String(options.bytes(name), UTF_8)) != null) {
+      if (name == null || values.put(name, SurrogateEscape.decode(options.bytes(name))) != null) {
         throw CommandError.SYNTAX;
       }
     }

@@ -387,4 +387,18 @@ class TestingCommandsTest {
     assertThat(server.faults().active()).isEmpty();
     assertThat(server.engine().clock().millis()).isEqualTo(TestServer.START);
   }
+
+  @Test
+  void theJournalFindsKeysThatAreNotText() {
+    try (MiniRedis own =
+            MiniRedis.builder().config("enable-test-commands", "yes").journal().start();
+        TestClient application = new TestClient(own.port());
+        TestClient test = new TestClient(own.port())) {
+      application.send("SET", "\377\0", "1");
+
+      assertThat(test.send("TEST.JOURNAL", "ASSERTCOUNT", "1", "*", "KEY", "\377\0"))
+          .isEqualTo("+OK");
+      assertThat(test.send("TEST.JOURNAL", "ASSERTCOUNT", "1", "SET \377*")).isEqualTo("+OK");
+    }
+  }
 }
