@@ -19,8 +19,8 @@ class ArrayPoolTest {
     "100000, 79999, false",
     "100000, 100001, false",
     "16384, 16384, false",
-    "1048576, 1048576, true",
-    "1048577, 1048577, false"
+    "8388608, 8388608, true",
+    "8388609, 8388609, false"
   })
   void aLargeArrayServesALengthThatItExceedsByAQuarterAtMost(
       int released, int wanted, boolean isReused) {

@@ -74,8 +74,10 @@ class DiskSpaceTest {
   void overwritesGoOnSinceTheLogIsCompactedEarly() {
     onSmallDisks(
         simulation -> {
+          simulation.expectError("Alarm disk-full"); // of a follower whose snapshot is slow
           overwrite(simulation, DISK_BYTES, VALUE_BYTES);
           overwrite(simulation, DISK_BYTES / 2, 400_000);
+          awaitWrites(simulation);
 
           assertThatAllSnapshotsFitted(simulation);
           assertThat(simulation.leader().server().log().diskSpace().free()).isPositive();

@@ -18,7 +18,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private static final Pattern ANY_LEASE =
       Pattern.compile("(?<=waits-for lease blocked-by) [^ \\]]+");
   private static final Pattern LEASE =
-      Pattern.compile("\\[id \\S+ state leased (?:[^\\[\\]]++|\\[[^\\[\\]]*+])*+]");
+      Pattern.compile("\\[id \\S+ state leased " + nested(4) + "]");
   private static final Pattern DELIVERY = Pattern.compile("\\['(\\S+)' (\\S+) \\S+ :\\d+ :(\\d+)]");
   private static final List<String> STATES =
       List.of("READY", "DELAYED", "LEASED", "SUSPENDED", "DEAD");
@@ -61,6 +61,11 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     description.add("Q.PEEK " + main + " STATE LEASED 0 " + MANY);
     description.addAll(List.of("Q.JOB " + main + " a", "Q.STEPS " + main + " a"));
     description.addAll(List.of("Q.INFO " + main + " GROUP g", "Q.REPEATS " + main));
+  }
+
+  /** Matches text whose brackets are balanced, up to a depth. */
+  private static String nested(int depth) {
+    return depth == 0 ? "[^\\[\\]]*+" : "(?:[^\\[\\]]++|\\[" + nested(depth - 1) + "])*+";
   }
 
   @Override

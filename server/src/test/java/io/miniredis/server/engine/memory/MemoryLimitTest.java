@@ -127,6 +127,7 @@ class MemoryLimitTest {
     Await.until("the input is gone", () -> used(client) < before + 100_000);
 
     TestClient deaf = server.clientWithSmallBuffer();
+    client.send("CONFIG", "SET", "maxmemory-clients", "1gb"); // replies are copies then
     deaf.write("GET", "large");
     Await.until("the reply is counted", () -> used(client) > before + 1_000_000);
     assertThat(deaf.read()).hasSize(LARGE);
@@ -136,6 +137,15 @@ class MemoryLimitTest {
     Await.until("the reply is counted", () -> used(client) > before + 1_000_000);
     deaf.reset();
     Await.until("it is gone with the client", () -> used(client) < before + 100_000);
+
+    client.send("CONFIG", "SET", "maxmemory-clients", "0");
+    TestClient borrower = server.clientWithSmallBuffer();
+    borrower.write("GET", "large");
+    Await.until("the reply has begun", borrower::hasInput);
+    client.send("DEL", "large");
+    assertThat(used(client))
+        .as("with a deleted value that is being sent")
+        .isGreaterThan(before - 100_000);
   }
 
   @Test
