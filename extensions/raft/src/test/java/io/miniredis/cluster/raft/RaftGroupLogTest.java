@@ -261,20 +261,24 @@ class RaftGroupLogTest {
 
   @Test
   void aClosedConnectionStartsAnElectionBeforeTheTimeout() throws IOException {
-    b.config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 600_000);
-    a.config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 600_000);
-    group = List.of(a, b);
+    group.forEach(member -> member.config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 600_000));
     a.start(List.of(a));
-    b.start(group);
-    until("the newcomer is ready", () -> reachesMember(a, b));
-    changeMembers();
+    for (List<TestMember> next : List.of(List.of(a, b), List.of(a, b, c))) {
+      group = next;
+      TestMember newcomer = next.get(next.size() - 1);
+      newcomer.start(group);
+      until("the newcomer is ready", () -> reachesMember(a, newcomer));
+      changeMembers();
+    }
     commit(group, "one");
-    until("the follower is connected", () -> reachesMember(b, a));
-    long term = b.statistic("term");
+    until("the followers are connected", () -> reachesMember(b, a) && reachesMember(c, a));
+    long term = a.statistic("term");
 
     a.bus.close();
 
-    until("the follower is a candidate", () -> b.statistic("term") > term);
+    until(
+        "a follower is a candidate",
+        () -> b.statistic("term") > term && c.statistic("term") > term);
   }
 
   @Test

@@ -142,10 +142,12 @@ class MemoryLimitTest {
     TestClient borrower = server.clientWithSmallBuffer();
     borrower.write("GET", "large");
     Await.until("the reply has begun", borrower::hasInput);
+    long room = server.engine().memory().room();
     client.send("DEL", "large");
-    assertThat(used(client))
-        .as("with a deleted value that is being sent")
-        .isGreaterThan(before - 100_000);
+    used(client);
+    assertThat(server.engine().memory().room())
+        .as("beside a deleted value that is being sent")
+        .isLessThan(room + LARGE / 2);
   }
 
   @Test
