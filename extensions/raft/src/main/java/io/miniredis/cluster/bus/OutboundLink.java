@@ -103,10 +103,13 @@ final class OutboundLink extends Link {
   /** An acceptor tells a stranger nothing, so the moment of the end is the only hint. */
   private void closedByPeer() {
     if (closed == null && trust != null && !authenticated && !hasFailed()) {
-      bus.warnings.warn(
-          "The cluster bus of "
-              + node
-              + " has refused this node: compare cluster-secret on both, and see its log");
+      Long first = bus.refusedNanos.putIfAbsent(node, System.nanoTime());
+      if (first != null && created - first > 0) { // a node that exits closes only once
+        bus.warnings.warn(
+            "The cluster bus of "
+                + node
+                + " has refused this node: compare cluster-secret on both, and see its log");
+      }
       close("it has refused this node: compare cluster-secret on both");
     }
     close("the connection was closed");
@@ -155,6 +158,7 @@ final class OutboundLink extends Link {
     }
     requireNonNull(trust).receive(payload);
     bus.security.add(trust, connection);
+    bus.refusedNanos.remove(node);
     if (otherNode == null) {
       bus.resolver.reached(node, requireNonNull(address), group);
     }

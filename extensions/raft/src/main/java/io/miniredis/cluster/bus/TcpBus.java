@@ -74,6 +74,10 @@ public final class TcpBus implements ClusterBus {
   final BusSecurity security;
   final ThrottledLog warnings = new ThrottledLog();
   final AtomicLong refused = new AtomicLong();
+
+  /** Since when each node has been closing this one's handshakes. For the bus thread. */
+  final Map<NodeAddress, Long> refusedNanos = new HashMap<>();
+
   final NodeAddress self;
   final ChannelGroup channels;
   final NodeResolver resolver = new NodeResolver(Scheduler.system(), this::lookupEnded);
