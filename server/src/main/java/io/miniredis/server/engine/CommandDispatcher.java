@@ -21,6 +21,7 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryWaits;
+import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.MonitorClients;
@@ -286,6 +287,9 @@ public final class CommandDispatcher {
     }
     CommandSpec spec = row.spec;
     session.lastCommand(spec);
+    if (busy.isOn() && owesResult(session, spec)) {
+      return rejectAsBusy(session, row);
+    }
     String refusal = checks.refusal(session, row, call);
     if (refusal != null) {
       return refusals.reject(session, row, refusal);
@@ -432,7 +436,18 @@ public final class CommandDispatcher {
   }
 
   private Outcome rejectAsBusy(Session session, CommandTable.Row row) {
+    if (owesResult(session, row.spec)) {
+      busy.onIdle(LongScriptScheduler.hold(session));
+      return Outcome.HELD;
+    }
     return refusals.reject(session, row, busy.reply());
+  }
+
+  /**
+   * Its group may have committed the command, so the reply waits for the script: BUSY denies it.
+   */
+  private boolean owesResult(Session session, CommandSpec spec) {
+    return session.slowWork() != null && checks.gate() != null && !spec.is(CommandFlag.ALLOW_BUSY);
   }
 
   /** Replies to a command that its connection has skipped, because it did not fit the heap. */

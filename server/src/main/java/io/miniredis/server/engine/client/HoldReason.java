@@ -16,7 +16,10 @@ public enum HoldReason {
   CHANGE_LOG,
   /** A write lacks working memory, for itself or for the copies that a snapshot would make. */
   MEMORY,
-  /** A script runs only from a task of the event loop, where it can let other clients in. */
+  /**
+   * A script runs only from a task of the event loop, where it can let other clients in. Or a
+   * result waits for the end of a script.
+   */
   SCRIPT,
   /** Another thread does the slow part of the command, as an {@link OffloadedTask}. */
   OFFLOADED_WORK

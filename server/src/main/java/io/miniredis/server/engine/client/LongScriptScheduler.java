@@ -61,6 +61,12 @@ public final class LongScriptScheduler {
     return true;
   }
 
+  /** Holds a command back for another client's script. Returns the action that resumes it. */
+  public static Runnable hold(Session session) {
+    session.holdReason(HoldReason.SCRIPT);
+    return session.clientConnection()::resume;
+  }
+
   /** Whether a command runs scripts, itself or in its transaction. */
   public static boolean mayRunLong(CommandSpec spec, Session session) {
     return spec.runsScripts

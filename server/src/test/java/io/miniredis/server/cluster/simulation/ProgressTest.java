@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.cluster.simulation.Faults.Kind;
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import io.miniredis.server.engine.keyspace.BusyScript;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -207,6 +208,26 @@ class ProgressTest {
 
           assertThat(successor.call("CLUSTER FAILOVER FORCE")).isEqualTo("+OK");
           assertThat(successor.call("SET key value")).isEqualTo("+OK");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ACL SETUSER app on >secret", "CONFIG SET timeout 600", "CLUSTER VERIFY"})
+  void aCommandThatTheGroupHasRunIsNotAnsweredWithBusy(String command) {
+    play(
+        simulation -> {
+          SimulatedNode follower = simulation.follower();
+          BusyScript script = follower.server().engine().busy();
+          simulation.leader().pause();
+          List<String> replies = follower.connect().begin(command);
+          simulation.runFor(100);
+          script.markBusy(null);
+          simulation.leader().resume();
+          simulation.runFor(1000);
+          script.end();
+
+          simulation.runUntil("it is answered", () -> !replies.isEmpty());
+          assertThat(replies).containsExactly("+OK");
         });
   }
 }
