@@ -214,5 +214,8 @@ public final class StringValue extends Value {
     System.arraycopy(bytes, tail, bytes, at + n, oldLength - tail);
     System.arraycopy(a, 0, bytes, at, n);
     length = oldLength + n - removed;
+    if (length < oldLength) {
+      Arrays.fill(bytes, length, oldLength, (byte) 0); // SETRANGE would reveal it
+    }
   }
 }

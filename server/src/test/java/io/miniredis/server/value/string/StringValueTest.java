@@ -38,6 +38,14 @@ class StringValueTest {
   }
 
   @Test
+  void fillsGapsWithZerosAfterItHasShrunk() {
+    value.append(Slice.of("abcdef"));
+    value.splice(1, 3, new byte[] {'-'}, 1);
+    value.setRange(6, Slice.of("x"));
+    assertThat(text()).isEqualTo("a-ef\0\0x");
+  }
+
+  @Test
   void growsToTwiceTheSizeUpToAMebibyteMore() {
     value.append(Slice.of("x".repeat(1000)));
     assertThat(value.bytes()).as("a new string").isEqualTo(40 + 1000);
