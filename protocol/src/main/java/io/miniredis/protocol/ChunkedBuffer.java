@@ -201,6 +201,9 @@ final class ChunkedBuffer {
         borrowedBytes -= isBorrowed(fullCount) ? lengths[fullCount] : 0;
         full[fullCount] = LittleEndian.EMPTY;
       }
+      if (fullCount == 0) {
+        forgetRoom(); // nothing may be left to send, and so nobody may clear the buffer
+      }
     }
     overflowed &= chunk == kept;
     at = (int) mark;

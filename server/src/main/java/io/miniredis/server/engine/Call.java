@@ -650,7 +650,7 @@ public final class Call extends Arguments {
     DatabaseShard keyspace = keys.keyspace(arg);
     Value replaced = keyspace.records.objectValue(before);
     if (length >= Slice.LARGE
-        && length <= ArrayPool.MAX_LENGTH
+        && length < ArrayPool.MAX_LENGTH
         && before >= 0
         && !parts.memory().isTight()) {
       StringValue string = StringValue.copyOf(value, offset, length, arrayFor(length));

@@ -5,9 +5,9 @@ import io.miniredis.server.value.HeapSize;
 import java.util.IdentityHashMap;
 
 /**
- * The stored arrays from which replies are being sent, because a copy did not fit. Such an array
- * costs nothing while its key has it, and is working memory after its key has dropped it. The keys
- * are not followed one by one: after a change of any large value, all borrowed arrays count.
+ * The stored arrays from which replies are being sent without a copy. Such an array costs nothing
+ * while its key has it, and is working memory after its key has dropped it. The keys are not
+ * followed one by one: after a change of any large value, all borrowed arrays count.
  */
 final class BorrowedArrays {
   private static final long CHANGED = -1;
@@ -46,6 +46,10 @@ final class BorrowedArrays {
     synchronized (this) {
       return borrowers.containsKey(array);
     }
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   /** The bytes that may be alive for replies alone. */

@@ -92,8 +92,7 @@ public final class ReplyMemory implements ReplySizeLimit {
     boolean copyFits =
         budget.roomAbove(kept) >= length + MemoryBudget.LARGE && size + length <= maxSize;
     boolean repeatsElements = size + length > budget.hardLimit();
-    boolean savesTime =
-        mayRefuse && length >= COSTLY_COPY && length >= array.length / 2 && !budget.limitsClients();
+    boolean savesTime = mayRefuse && isWorthBorrowing(array, length);
     if ((copyFits && !savesTime) || repeatsElements) {
       return false;
     }
@@ -101,6 +100,17 @@ public final class ReplyMemory implements ReplySizeLimit {
     budget.borrowed.borrow(array, mayRefuse && reservations.reserved() < length);
     borrowed.add(array);
     return true;
+  }
+
+  /**
+   * Whether to borrow although a copy would fit. A slow reader keeps the whole array alive, and is
+   * not evicted for it, so all such arrays together must leave room for commands.
+   */
+  private boolean isWorthBorrowing(byte[] array, int length) {
+    return length >= COSTLY_COPY
+        && length >= array.length / 2
+        && !budget.limitsClients()
+        && budget.borrowed.bytes() + array.length <= budget.level(Watermark.MIN);
   }
 
   @Override

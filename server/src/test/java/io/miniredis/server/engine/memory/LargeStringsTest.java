@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -59,6 +60,42 @@ class LargeStringsTest {
     overwrite(client, value.length());
 
     assertThat(slow.read().contains(value)).isTrue();
+  }
+
+  @Test
+  void slowReadersOfReplacedValuesLeaveRoomForWrites() {
+    MemoryBudget memory = server.engine().memory();
+    TestClient client = server.client();
+    String value = "a".repeat(7 << 20);
+    long limit = memory.level(Watermark.MIN);
+
+    for (long sent = 0; sent <= 2 * limit; sent += value.length()) {
+      client.send("SET", "k", value);
+      TestClient slow = server.clientWithSmallBuffer();
+      slow.write("GET", "k");
+      Await.until("the reply is under way", slow::hasInput);
+    }
+
+    assertThat(memory.borrowed.bytes()).isPositive().isLessThan(limit + MemoryBudget.LARGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OFF, 0", "SKIP, 0", "OFF, 1gb"})
+  void aSuppressedReplyKeepsNoMemory(String mode, String clientLimit) {
+    MemoryBudget memory = server.engine().memory();
+    TestClient client = server.client();
+    client.send("CONFIG", "SET", "maxmemory-clients", clientLimit); // with one, replies are copies
+    long room = memory.room();
+    client.send("SET", "k", "a".repeat(7 << 20));
+
+    client.write("CLIENT", "REPLY", mode);
+    client.write("GET", "k");
+    client.write("CLIENT", "REPLY", "OFF");
+    client.write("DEL", "k");
+
+    Await.until(
+        "the room is back",
+        () -> server.engine().keyCounts().isEmpty() && memory.room() > room - (2 << 20));
   }
 
   @ParameterizedTest
