@@ -108,7 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     implements ClientConnection, InputQueue.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final int WRITE_OUT = 64 * 1024;
-  private static final int READ_IN_ONE_TURN = 1 << 20; // of a single command
+  private static final int READ_IN_ONE_TURN = 8 << 20; // of a single command
   private static final long FIRST_POLL_MILLIS = 5; // of the first command that waits for room
   private static final long POLL_MILLIS = 50;
   private static final long STALL_MILLIS =

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionOutput {
   private static final long LARGE = 1 << 20;
-  private static final int LARGE_PIECE = 256 * 1024;
+  private static final int LARGE_PIECE = 1 << 20;
   private static final int SMALL_PIECE = 16 * 1024;
   private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;

@@ -81,10 +81,11 @@ class QueryBufferTest {
   @CsvSource({
     "60000, 0, 50000, true",
     "60000, 10, 50000, false", // commands have run
-    "3000000, 0, 1100000, false"
+    "9000000, 0, 4000000, true",
+    "9000000, 0, 8400000, false"
   })
   @SuppressWarnings("deprecation") // as in Connection
-  void aClientIsReadAgainInItsTurnUntilOneCommandOrAMebibyteIsThere(
+  void aClientIsReadAgainInItsTurnUntilOneCommandOrEightMebibytesAreThere(
       int length, int pings, int read, boolean isReadAgain) {
     TestClient client = server.client();
     Session session = server.engine().sessionRegistry().find((Long) client.call("CLIENT", "ID"));
