@@ -444,10 +444,10 @@ public final class CommandDispatcher {
   }
 
   /**
-   * Its group may have committed the command, so the reply waits for the script: BUSY denies it.
+   * A resumed command may have had its effect, which BUSY would deny, so it waits for the script.
    */
-  private boolean owesResult(Session session, CommandSpec spec) {
-    return session.slowWork() != null && checks.gate() != null && !spec.is(CommandFlag.ALLOW_BUSY);
+  private static boolean owesResult(Session session, CommandSpec spec) {
+    return session.slowWork() != null && !spec.is(CommandFlag.ALLOW_BUSY);
   }
 
   /** Replies to a command that its connection has skipped, because it did not fit the heap. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.testkit.Await;
 import java.nio.charset.StandardCharsets;
@@ -89,14 +90,28 @@ class LongScriptTest {
   }
 
   @Test
+  void slowWorkThatHasHadItsEffectIsAnsweredAfterIt() throws Exception {
+    Callable<Void> work =
+        () -> {
+          throw CommandError.of("ERR its outcome");
+        };
+    client.session.slowWork(OffloadedTask.start(work, Runnable::run, null, client));
+    try (Script script = new Script()) {
+      assertThat(client.send("CLIENT KILL ID 77")).isEqualTo(LocalEngine.Client.HELD);
+    }
+    client.session.released();
+    assertThat(client.send("CLIENT KILL ID 77")).isEqualTo("-ERR its outcome");
+  }
+
+  @Test
   void theOutcomeOfSlowWorkIsOfOneCommandOnly() throws Exception {
     OffloadedTask<Integer> kill =
         OffloadedTask.start(() -> 1, Scheduler.system().background(), null, client);
     client.session.slowWork(kill);
     kill.await();
-    try (Script script = new Script()) {
-      assertThat(client.send("CLIENT KILL ID 77")).isEqualTo(BUSY);
-    }
+    other.send("ACL SETUSER default -client");
+    assertThat(client.send("CLIENT KILL ID 77")).startsWith("-NOPERM");
+    other.send("ACL SETUSER default +@all");
     assertThat(client.send("CLIENT KILL ID 78")).isEqualTo(":0");
   }
 

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Outcome;
 import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
@@ -140,7 +141,9 @@ public final class InternalClient implements AutoCloseable {
     if (work != null) {
       work.await();
     }
-    if (session.pauseTicket() != 0 && resumed.tryAcquire(1, TimeUnit.SECONDS)) {
+    boolean isResumedByOthers =
+        session.pauseTicket() != 0 || session.holdReason() == HoldReason.SCRIPT;
+    if (isResumedByOthers && resumed.tryAcquire(1, TimeUnit.SECONDS)) {
       resumed.drainPermits();
     }
   }

@@ -4,11 +4,17 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.client.OffloadedTask;
+import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** The server's internal commands with slow work and backpressure. */
@@ -53,6 +59,38 @@ class InternalClientTest {
     }
     assertThat(engine.engine.pausedCommands().held()).isZero();
     engine.engine.pausedCommands().end();
+    engine.close();
+  }
+
+  @Test
+  void aResultWaitsForASlowScriptWithoutSpinning() throws InterruptedException {
+    BusyScript script = engine.engine.busy();
+    try (InternalClient client = InternalClient.thatCanWait(engine.engine)) {
+      Callable<Void> work =
+          () -> {
+            throw CommandError.of("ERR its outcome");
+          };
+      client.session().slowWork(OffloadedTask.start(work, Runnable::run, null, engine.client()));
+      script.begin(BusyScript.Kind.SCRIPT);
+      script.markBusy(null);
+      assertThat(client.reply(words("CLIENT KILL ID 77"))).isNull();
+
+      Thread waiter =
+          new Thread(
+              new FutureTask<>(
+                  () -> {
+                    client.awaitWork();
+                    return null;
+                  }));
+      waiter.start();
+      Await.until("it waits", () -> waiter.getState() == Thread.State.TIMED_WAITING);
+      script.end();
+      waiter.join();
+
+      assertThat(client.reply(words("CLIENT KILL ID 77")))
+          .asString(US_ASCII)
+          .startsWith("-ERR its outcome");
+    }
     engine.close();
   }
 }
