@@ -62,6 +62,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
     setElectionTimeoutMs(electionMillis);
     setSnapshotIntervalSecs(0);
     setRpcInstallSnapshotTimeout(Integer.MAX_VALUE); // a lost connection ends it
+    getRaftOptions().setElectionHeartbeatFactor(5); // heartbeats per election timeout
     getRaftOptions().setMaxElectionDelayMs(electionMillis / 4);
     getRaftOptions().setMaxReplicatorInflightMsgs(8);
     getRaftOptions().setMaxByteCountPerRpc(GroupLog.MAX_ENTRY_BYTES);

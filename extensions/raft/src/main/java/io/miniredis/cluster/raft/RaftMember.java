@@ -112,9 +112,8 @@ final class RaftMember {
 
   /**
    * SOFAJRaft looks for a silent leader once in each timeout, which can double the wait. This
-   * leaves the timeout as it is, and shortens the period of that timer. The library then also sends
-   * more heartbeats, and would give each an eighth of the timeout, which {@link BusRpcClient}
-   * corrects.
+   * leaves the timeout as it is, and shortens the period of that timer. The library would then give
+   * each heartbeat an eighth of the timeout, which {@link BusRpcClient} corrects.
    */
   private void shortenElectionTimer() {
     int timeout = options.getElectionTimeoutMs();
