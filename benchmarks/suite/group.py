@@ -18,8 +18,8 @@ from harness.groups import groups
 from harness.servers import allow_connections
 
 OPTIONS = {
-    "seconds": (0.8, 0.05, "the length of a round; idle ones take three times as long"),
-    "rounds": (3, 1, "rounds"),
+    "seconds": (1.5, 0.05, "the length of a round; idle ones take three times as long"),
+    "rounds": (5, 1, "rounds"),
     "warm-up": (20_000, 50, "writes of one client that warm up a JVM"),
     "only": ("", "", "a regular expression for the rows to measure"),
 }

@@ -16,9 +16,9 @@ from harness.resp import command
 from harness.servers import running
 
 OPTIONS = {
-    "seconds": (0.4, 0.02, "the length of a round"),
+    "seconds": (0.5, 0.02, "the length of a round"),
     "requests": (200_000, 1000, "requests of a round of growth"),
-    "rounds": (3, 1, "rounds, after a warm-up"),
+    "rounds": (5, 1, "rounds, after a warm-up"),
     "only": ("", "", "a regular expression for the rows to measure"),
 }
 CLIENTS, DATA_BYTES, WARM_UPS = 20, 100_000_000, 4
