@@ -79,6 +79,7 @@ public final class HeapSizer {
    * @param flat bytes of it in arrays without references
    */
   public void update(long used, long flat) {
+    boolean wasRoomy = roomyUpdates > 0;
     roomyUpdates =
         used - flat >= COSTLY_OBJECT_BYTES ? ROOMY_UPDATES : Math.max(0, roomyUpdates - 1);
     int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : USUAL_FREE_PERCENT;
@@ -98,7 +99,8 @@ public final class HeapSizer {
       collector.keepFree(min, min + SLACK_PERCENT * min / percent);
     }
     peak = Math.max(peak, used);
-    if (peak - used >= Math.max(SMALL_BYTES, peak / 5) || (wasGrowing && !isGrowing)) {
+    boolean losesRoom = (wasGrowing && !isGrowing) || (wasRoomy && roomyUpdates == 0);
+    if (peak - used >= Math.max(SMALL_BYTES, peak / 5) || losesRoom) {
       peak = used;
       collector.collect();
     }

@@ -36,7 +36,7 @@ class HeapSizerTest implements HeapSizer.Collector {
     }
     assertThat(actions).containsExactly("60 to 75 % free");
     sizer.update(MB, 0);
-    assertThat(actions).containsExactly("60 to 75 % free", "40 to 55 % free");
+    assertThat(actions).containsExactly("60 to 75 % free", "40 to 55 % free", "collect");
   }
 
   @Test
