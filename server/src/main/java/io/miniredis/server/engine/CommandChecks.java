@@ -142,8 +142,8 @@ public final class CommandChecks {
     if (loading.isOn() && !spec.is(CommandFlag.LOADING, call)) {
       return LoadingState.REPLY;
     }
-    if (busy.isOn() && !spec.is(CommandFlag.ALLOW_BUSY)) {
-      return busy.reply();
+    if (busy.isOn() && !spec.is(CommandFlag.ALLOW_BUSY) && session.slowWork() == null) {
+      return busy.reply(); // the dispatcher holds a resumed command instead
     }
     if (credit.isExhausted()
         && row.is(CommandFlag.DENYOOM, call, session.transactionIfAny())

@@ -99,6 +99,7 @@ class LongScriptTest {
     try (Script script = new Script()) {
       assertThat(client.send("CLIENT KILL ID 77")).isEqualTo(LocalEngine.Client.HELD);
     }
+    local.advance(Duration.ZERO);
     client.session.released();
     assertThat(client.send("CLIENT KILL ID 77")).isEqualTo("-ERR its outcome");
   }

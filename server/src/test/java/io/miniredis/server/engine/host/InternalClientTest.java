@@ -11,6 +11,7 @@ import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -85,6 +86,7 @@ class InternalClientTest {
       waiter.start();
       Await.until("it waits", () -> waiter.getState() == Thread.State.TIMED_WAITING);
       script.end();
+      engine.advance(Duration.ZERO);
       waiter.join();
 
       assertThat(client.reply(words("CLIENT KILL ID 77")))
