@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each queue has an oldest flow, and together they might still use up the memory. So once a flow
  * shows how large its values are, it goes on only if the rest of them fits too, as in Dijkstra's
- * banker's algorithm: the last flow that has grown can then always end.
+ * banker's algorithm: the last flow that has grown can then always end. Other data may still take
+ * that memory. Parents that have woken then get the turn, since only their end can free any.
  *
  * <p>Flows that sleep, await a value or are dead count as other data, so they hold up nobody. But
  * they too will need memory to end, so younger flows leave them the last of it.
@@ -108,15 +109,17 @@ final class FlowAdmission {
   private static boolean admits(
       Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
     long free = call.memory().available() - bytes;
-    if (bytes > 0 && (free < 0 || !call.memory().hasReserveLeft())) {
-      return false;
-    }
+    boolean fits = bytes == 0 || (free >= 0 && call.memory().hasReserveLeft());
     QueueValue top = free >= plenty(call) ? null : queueOfRoot(call, queue, job);
     FlowIndex flows = top == null ? null : top.flows().index();
     JobParent parent = job.flow().parent();
     QueueJob root = flows == null || parent == null ? job : flows.root(job.flow().number());
     if (flows == null || root == null) {
-      return true;
+      return fits;
+    }
+    if (!fits) {
+      flows.noteExhaustion(call.monotonicMillis().now());
+      return false;
     }
     QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
     long kept =
@@ -161,8 +164,10 @@ final class FlowAdmission {
               : collector.flow().expectedResults(0, flows.lastResult());
       long free = call.memory().available() - bytes;
       long level = Math.min(plenty(call), 2 * (held + bytes + guessed)) / 8 * stage.eighths;
+      long now = call.monotonicMillis().now();
+      boolean mayDisplace = free >= level / 2 || (stage == Stage.RESUME && flows.isExhausted(now));
       return free - guessed >= level
-          || (flows.takeTurn(root, call.monotonicMillis().now(), free >= level / 2)
+          || (flows.takeTurn(root, now, mayDisplace)
               && canEnd(call, flows, collector == null ? job : collector, bytes + known));
     }
   }

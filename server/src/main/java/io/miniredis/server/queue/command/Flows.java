@@ -173,7 +173,8 @@ final class Flows {
       QueueJob parent = parentOf(call, child);
       if (parent != null && refusal(call, parent, length) == null) {
         call.memory().reserveWorking(length);
-        bytes += length - child.payload(call.scratch()).length();
+        long freed = child.payload(call.scratch()).length() + child.flow().size();
+        bytes += length - freed;
         FlowAdmission.admitStore(call, queue, child, FlowAdmission.Stage.RESULT, bytes);
       }
     }

@@ -112,6 +112,7 @@ public final class FlowIndex {
   private @Nullable QueueJob eldest;
   private @Nullable QueueJob turn;
   private long startedRefusedAt;
+  private long exhaustedUntil;
   private long waitsSince; // for others to free memory
   private long leastFree; // since then
   private long firstWait; // since the last store
@@ -322,6 +323,16 @@ public final class FlowIndex {
     }
   }
 
+  /** Notes that a value or a gather of these flows did not fit into the memory at all. */
+  public void noteExhaustion(long now) {
+    exhaustedUntil = now + PATIENCE_MILLIS;
+  }
+
+  /** Whether that has happened in the last seconds. */
+  public boolean isExhausted(long now) {
+    return now < exhaustedUntil;
+  }
+
   /**
    * Whether a flow has waited so long for memory, and nobody has freed a good part of what it
    * needs. The next flows of a backlog then do not wait that long again.
@@ -351,7 +362,7 @@ public final class FlowIndex {
    * that right if a still older one wakes. While that makes no progress, others take turns: each
    * until it ends, and those that have begun first.
    *
-   * @param mayDisplace whether there is memory to spare for the case that such a flow is stuck too
+   * @param mayDisplace whether it may take the turn from such a flow if that is stuck too
    */
   public boolean takeTurn(QueueJob root, long now, boolean mayDisplace) {
     if (eldest == null || !isActive(eldest)) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A backlog of flows drains in a server that holds only a few of them, beside a plain queue that is
@@ -158,6 +159,49 @@ class FlowAdmissionTest {
       Stream.of(jobs, take("q", 1), take("c", 30)).flatMap(List::stream).forEach(this::handle);
       local.advance(Duration.ofMillis(ROUND_MILLIS));
     }
+  }
+
+  @Test
+  void aFullServerTakesAResultThatIsSmallerThanTheStepsThatItEnds() {
+    run("Q.PUT q nested");
+    List.of("q", "c", "g").forEach(queue -> take(queue, 100).forEach(this::handle));
+    List<MatchResult> chapters = take("c", 4);
+    fillServer();
+    long before = local.engine.memory().used();
+
+    chapters.forEach(this::handle);
+
+    assertThat(storing).isEmpty();
+    assertThat(local.engine.memory().used()).isLessThan(before);
+    take("q", 1).forEach(this::handle);
+    assertThat(finished).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5})
+  void parentsThatCanEndMakeRoomForOlderFlowsOnAFullServer(int older) {
+    run("CONFIG SET maxmemory 0; Q.MPUT q VALUES 20" + " report".repeat(20));
+    take("q", 20).forEach(this::handle);
+    List<MatchResult> pages = take("c", 200);
+    pages.subList(10 * older, 200).forEach(this::handle);
+    pages.subList(0, 10 * older).forEach(page -> send("Q.FAIL", page, "RELEASE", ""));
+    fillServer();
+
+    for (int second = 0; finished < 20; second++) {
+      assertThat(second).as(() -> client.send("INFO queues")).isLessThan(120);
+      List<MatchResult> refused = List.copyOf(storing);
+      storing.clear();
+      refused.forEach(this::handle);
+      take("c", 30).forEach(this::handle);
+      take("q", second < 40 ? 0 : 1).forEach(this::handle); // children get the turns first
+      local.advance(Duration.ofSeconds(1));
+    }
+  }
+
+  /** As if other data had taken all the memory, and the reserve. */
+  private void fillServer() {
+    run("CONFIG SET maxmemory 0; SETRANGE ballast 1000000 x");
+    run("CONFIG SET maxmemory " + local.engine.memory().used() / 17 * 16);
   }
 
   @Test
