@@ -554,6 +554,9 @@ public final class ClusterNode {
     engine.pubsub().eventGate(node.messages);
     node.bootstrap.requireNotReplaced();
     node.metadataFile.load();
+    if (services.log().isOnDisk()) {
+      node.loop.execute(node.heartbeats::assumeRemoval);
+    }
 
     node.busGuard.checkStoredUsers();
     node.consistency.start();

@@ -480,8 +480,11 @@ public final class ConfigCommands implements ReplicatedConfig {
             in -> {
               long deleted = in.number();
               boolean revokes = in.flag();
+              long removedNanos = in.number();
               heartbeats.learn(ClusterMetadata.read(in));
-              return spread(change, revokes).thenApply(done -> deleted);
+              return spread(
+                      change, revokes, Math.max(removedNanos, heartbeats.removedCaughtUpNanos()))
+                  .thenApply(done -> deleted);
             });
   }
 
@@ -493,8 +496,11 @@ public final class ConfigCommands implements ReplicatedConfig {
    * one cannot reach may still reach its leader, and for a node that was just removed. Afterwards
    * such a node knows that it was behind, and disconnects whoever may have used the password after
    * the reply.
+   *
+   * @param removedNanos how long a removed node may count as caught up, as far as this node or the
+   *     leader knows
    */
-  private CompletableFuture<?> spread(ConfigChange change, boolean revokes) {
+  private CompletableFuture<?> spread(ConfigChange change, boolean revokes, long removedNanos) {
     if (change.kind() == Kind.SAVE_FILES) {
       return Futures.done();
     }
@@ -517,7 +523,7 @@ public final class ConfigCommands implements ReplicatedConfig {
                 MAX_LAG_MILLIS));
       }
     }
-    long ofRemoved = TimeUnit.NANOSECONDS.toMillis(heartbeats.removedCaughtUpNanos());
+    long ofRemoved = TimeUnit.NANOSECONDS.toMillis(removedNanos);
     if (revokes && ofRemoved > 0) {
       answers.add(loop.delay(ofRemoved));
     }

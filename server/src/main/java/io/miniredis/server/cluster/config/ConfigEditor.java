@@ -126,8 +126,10 @@ public final class ConfigEditor {
         (in, out) ->
             commit(ConfigChange.read(in))
                 .thenAccept(
-                    outcome ->
-                        view.metadata().write(out.number(outcome.deleted).flag(outcome.revokes))));
+                    outcome -> {
+                      out.number(outcome.deleted).flag(outcome.revokes);
+                      view.metadata().write(out.number(heartbeats.removedCaughtUpNanos()));
+                    }));
   }
 
   // ---- the bootstrap

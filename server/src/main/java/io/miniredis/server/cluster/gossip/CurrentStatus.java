@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.topology.Topology;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
@@ -13,6 +14,7 @@ import java.util.function.UnaryOperator;
  */
 public final class CurrentStatus implements GroupStatus.Holder {
   private final AtomicReference<NodeStatus> status;
+  private final AtomicLong removals = new AtomicLong();
 
   public CurrentStatus(NodeStatus initial) {
     status = new AtomicReference<>(initial);
@@ -34,7 +36,20 @@ public final class CurrentStatus implements GroupStatus.Holder {
   }
 
   Topology changeTopology(UnaryOperator<Topology> change) {
-    return change(last -> last.with(change.apply(last.topology()))).topology();
+    return change(last -> last.with(countingRemovals(last.topology(), change))).topology();
+  }
+
+  private Topology countingRemovals(Topology last, UnaryOperator<Topology> change) {
+    Topology next = change.apply(last);
+    if (!next.nodes().equals(last.nodes()) && !next.nodes().containsAll(last.nodes())) {
+      removals.incrementAndGet();
+    }
+    return next;
+  }
+
+  /** A number that grows before any node leaves the topology, however briefly it was there. */
+  long removals() {
+    return removals.get();
   }
 
   @Override

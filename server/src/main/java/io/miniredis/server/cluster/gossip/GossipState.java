@@ -27,6 +27,11 @@ public final class GossipState {
     return status.get().topology().metadata();
   }
 
+  /** See {@link CurrentStatus#removals}. */
+  long removals() {
+    return status.removals();
+  }
+
   /** Merges metadata; returns whether it had news. */
   public boolean learn(ClusterMetadata news) {
     Topology before = status.changeTopology(last -> last.with(last.metadata().merge(news)));

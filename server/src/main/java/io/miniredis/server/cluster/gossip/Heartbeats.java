@@ -97,6 +97,7 @@ public final class Heartbeats {
   private final Supplier<FilesId> filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
+  private long removals;
   private long removedCaughtUpUntilNanos;
   private volatile List<NodeAddress> unreachable = List.of();
 
@@ -342,19 +343,30 @@ public final class Heartbeats {
 
   /** How much longer a node that was removed may count as caught up, or 0. For the control loop. */
   public long removedCaughtUpNanos() {
-    boolean isRemovalNew =
-        topologyOfPeers != null && !view.topology().nodes().containsAll(topologyOfPeers.nodes());
-    return isRemovalNew
-        ? ReadIndex.MAX_LAG_NANOS
-        : Math.max(0, removedCaughtUpUntilNanos - loop.nanos());
+    noteRemovals();
+    return Math.max(0, removedCaughtUpUntilNanos - loop.nanos());
+  }
+
+  /** A node that starts cannot know who was removed just before. */
+  public void assumeRemoval() {
+    removedCaughtUpUntilNanos = loop.nanos() + ReadIndex.MAX_LAG_NANOS;
+  }
+
+  private void noteRemovals() {
+    loop.assertInLoop();
+    long count = gossip.removals();
+    if (count != removals) {
+      removals = count;
+      assumeRemoval();
+    }
   }
 
   private void updatePeers() {
+    noteRemovals();
     Topology topology = view.topology();
     if (topology.equals(topologyOfPeers)) {
       return;
     }
-    removedCaughtUpUntilNanos = loop.nanos() + removedCaughtUpNanos();
     topologyOfPeers = topology;
     Set<NodeAddress> wanted = new HashSet<>(topology.nodes());
     if (!topology.hasAllSlots()) {

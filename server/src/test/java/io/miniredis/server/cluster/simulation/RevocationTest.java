@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nobody who signs in with a password after its revocation was confirmed stays connected. */
 @Tag("slow")
 class RevocationTest {
+  private static final long LEASE_MILLIS = 3000;
   private static final String OK = "+OK";
   private static final String ADD = "ACL SETUSER app on ~* +@all >old";
   private static final String REVOKE = "ACL SETUSER app <old";
@@ -24,6 +25,7 @@ class RevocationTest {
           SimulatedNode sender = simulation.follower();
           SimulatedNode slow = simulation.followers(sender.group).getLast();
           assertThat(sender.call(ADD)).isEqualTo(OK);
+          simulation.runFor(LEASE_MILLIS);
           simulation.network.partition(List.of(sender.address), List.of(slow.address));
           simulation.runUntil(
               "their link is down",
@@ -46,14 +48,66 @@ class RevocationTest {
           SimulatedNode leader = simulation.leader();
           SimulatedNode removed = simulation.follower();
           assertThat(leader.call(ADD)).isEqualTo(OK);
-          simulation.isolate(removed);
-          assertThat(leader.call(Operator.forget(removed))).isEqualTo(OK);
+          simulation.runFor(LEASE_MILLIS);
+          removeUnnoticed(simulation, removed);
           assertThat(removed.server().cluster().isCaughtUp()).isTrue();
 
           assertThat(leader.call(REVOKE)).isEqualTo(OK);
 
           assertThat(removed.server().cluster().isCaughtUp()).isFalse();
         });
+  }
+
+  @Test
+  void soDoesOneOnANodeThatHasRestartedSince() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          SimulatedNode removed = simulation.followers(leader.group).getFirst();
+          SimulatedNode sender = simulation.followers(leader.group).getLast();
+          assertThat(leader.call(ADD)).isEqualTo(OK);
+          simulation.runFor(LEASE_MILLIS);
+          removeUnnoticed(simulation, removed);
+          simulation.runFor(100);
+          sender.crash();
+          sender.start();
+          simulation.runUntil("it is back", () -> sender.server().cluster().isCaughtUp());
+          assertThat(removed.server().cluster().isCaughtUp()).isTrue();
+
+          assertThat(sender.call(REVOKE)).isEqualTo(OK);
+          assertThat(removed.server().cluster().isCaughtUp()).isFalse();
+        });
+  }
+
+  @Test
+  void soDoesOneOnANodeThatHasMissedTheWholeMembership() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          SimulatedNode guest = simulation.followers(leader.group).getFirst();
+          SimulatedNode sender = simulation.followers(leader.group).getLast();
+          simulation.expectError("Alarm removed");
+          assertThat(leader.call(ADD, Operator.forget(guest))).isEqualTo(OK);
+          simulation.runFor(2 * LEASE_MILLIS);
+          sender.pause();
+          assertThat(leader.call(Operator.meet(guest))).isEqualTo(OK);
+          simulation.runUntil("it is back", () -> guest.server().cluster().isCaughtUp());
+          removeUnnoticed(simulation, guest);
+          simulation.runFor(200);
+          sender.resume();
+          assertThat(guest.server().cluster().isCaughtUp()).isTrue();
+
+          assertThat(sender.call(REVOKE)).isEqualTo(OK);
+          assertThat(guest.server().cluster().isCaughtUp()).isFalse();
+        });
+  }
+
+  private static void removeUnnoticed(Simulation simulation, SimulatedNode node) {
+    simulation.leader().connect().begin(Operator.forget(node));
+    simulation.runUntil("it is removed", () -> !node.group.members().contains(node.address));
+    simulation.isolate(node);
   }
 
   /** The other shard reaches only one follower of the shard with slot 0. */
@@ -69,7 +123,7 @@ class RevocationTest {
               home.group.members().stream().filter(it -> !contact.contains(it)).toList();
           SimulatedGroup shard = simulation.groups.getLast();
           assertThat(home.call(ADD)).isEqualTo(OK);
-          simulation.runFor(2000);
+          simulation.runFor(LEASE_MILLIS);
           Runnable heal =
               simulation.network.partition(rest, lags ? simulation.allBut(rest) : shard.members());
 
@@ -88,7 +142,7 @@ class RevocationTest {
         Shape.cluster(2, 3),
         simulation -> {
           assertThat(simulation.leader().call(ADD)).isEqualTo(OK);
-          simulation.runFor(2000);
+          simulation.runFor(LEASE_MILLIS);
           SimulatedClient client =
               simulation.followers(simulation.groups.getLast()).getFirst().connect();
           assertThat(client.call("AUTH app old")).isEqualTo(OK);
@@ -139,7 +193,7 @@ class RevocationTest {
     Scenario.play(
         simulation -> {
           assertThat(simulation.leader().call(ADD)).isEqualTo(OK);
-          simulation.runFor(200);
+          simulation.runFor(LEASE_MILLIS);
           SimulatedClient client = simulation.follower().connect();
           assertThat(client.call("AUTH app old")).isEqualTo(OK);
           long start = simulation.now();
