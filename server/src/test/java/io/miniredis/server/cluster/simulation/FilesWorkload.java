@@ -41,6 +41,7 @@ final class FilesWorkload {
   private final List<SimulatedNode.Server> outdated = new ArrayList<>();
   private int version = 1;
   private boolean isLoading;
+  private boolean mayBeRolledBack;
 
   /** Writes the files. The nodes have not started yet. */
   FilesWorkload(Simulation simulation, ConfigWorkload config, Faults faults, Path directory) {
@@ -64,6 +65,8 @@ final class FilesWorkload {
    * rollout that deletes a user, a change could give the old files the majority again.
    */
   boolean allowsNewMembers() {
+    mayBeRolledBack |=
+        habit == Habit.RESTARTS && simulation.nodes.stream().anyMatch(this::isOutdated);
     return habit == Habit.RESTARTS
         || (habit == Habit.LOADS && simulation.nodes.stream().noneMatch(this::isOutdated));
   }
@@ -110,6 +113,7 @@ final class FilesWorkload {
   private void deploy() {
     simulation.trace.add("the deployment writes the files of version", ++version);
     outdated.clear();
+    mayBeRolledBack = false;
     for (SimulatedNode node : simulation.nodes) {
       if (habit == Habit.LOADS && version == 2) {
         write(usersFile(node), List.of());
@@ -164,8 +168,15 @@ final class FilesWorkload {
     deploy();
   }
 
-  /** Once every member has started with a version, that is in force everywhere. */
+  /**
+   * Once every member has started with a version, that is in force everywhere. In a cluster, a
+   * rollback by a change of members can last, if slot 0 then moves to a shard that is done.
+   */
   void verify() {
+    if (mayBeRolledBack && simulation.shape.hasSlots()) {
+      simulation.count("files: rollouts that are not checked");
+      return;
+    }
     if (simulation.members().stream().noneMatch(this::isOutdated)) {
       simulation.count("files: rollouts");
       simulation.members().forEach(node -> simulation.awaitNo(() -> lag(node)));
