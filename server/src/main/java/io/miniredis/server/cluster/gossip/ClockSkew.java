@@ -108,14 +108,15 @@ public final class ClockSkew {
   private final CorrectedClock clock;
   private final boolean isOwn;
   private final MonotonicMillis ticks;
-  private final long startOffset;
+
   private final Map<NodeAddress, Sample> samples = new HashMap<>();
   private final Set<NodeAddress> silent = new HashSet<>();
   private final Set<NodeAddress> logged = new HashSet<>();
   private volatile long confirmedJumps = UNCONFIRMED;
+  private long startOffset; // of the time from which the ticks count
   private long judgedJumps;
   private List<NodeAddress> judgedMembers = List.of();
-  private boolean decided;
+  private volatile boolean decided;
   private long systemOffset;
   private volatile long offset;
   private volatile long maxDifference;
@@ -270,7 +271,10 @@ public final class ClockSkew {
         && answering + members.stream().filter(silent::contains).count() == members.size()) {
       long ownSide = answering - far.size();
       mostExact(far, one -> side(one, far) + (one.ahead < 0 ? 1 : 0) > ownSide)
-          .ifPresent(other -> yieldTo(other, "another member's (no majority agrees on the time)"));
+          .ifPresentOrElse(
+              other -> yieldTo(other, "another member's (no majority agrees on the time)"),
+              () -> prevail(jumps));
+      alignTicks();
     }
   }
 
@@ -325,14 +329,24 @@ public final class ClockSkew {
             + " the time synchronization (NTP) of this machine");
   }
 
-  /** The ticks of leases and delays count from the time of the start, which may have been wrong. */
+  /** A clock that was ahead at the start may have been set right since, and its jump canceled. */
+  private void prevail(long jumps) {
+    if (!decided && clock.correction() > 0) {
+      clock.correct(0, jumps);
+    }
+  }
+
   private void decide() {
-    if (!decided) {
-      long nowOffset = clock.millis() - NANOSECONDS.toMillis(clock.nanos());
-      if (Math.abs(nowOffset - startOffset) > recoveredSkew()) {
-        member.reloadAfter(ticks::restart);
-      }
-      decided = true;
+    alignTicks();
+    decided = true;
+  }
+
+  /** The ticks of leases and delays count from the time of the start, which may have been wrong. */
+  private void alignTicks() {
+    long nowOffset = clock.millis() - NANOSECONDS.toMillis(clock.nanos());
+    if (!decided && Math.abs(nowOffset - startOffset) > recoveredSkew()) {
+      startOffset = nowOffset;
+      member.reloadAfter(ticks::restart);
     }
   }
 

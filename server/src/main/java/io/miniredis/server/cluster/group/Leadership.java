@@ -109,7 +109,7 @@ public final class Leadership implements CommitBarrier {
     return id;
   }
 
-  long term() {
+  public long term() {
     return term;
   }
 

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.GroupRole;
 import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -12,9 +13,12 @@ import io.miniredis.server.cluster.state.GroupStateEditor;
 /**
  * Keeps a member that has just started from serving until it has compared its clock with the
  * others'. If no majority decides, it is enough to have asked all of them while a majority was up.
- * The first leader of a group always asks all, for their memory limits.
+ * Those questions may all have failed, so such a member asks again whenever it is elected. The
+ * first leader of a group always asks all, for their memory limits.
  */
 public final class StartupCheck {
+  private static final long NOT_ELECTED = -1;
+
   private final ClusterView view;
   private final GroupMember member;
   private final Heartbeats heartbeats;
@@ -24,6 +28,7 @@ public final class StartupCheck {
   private boolean awaitsEntry;
   private boolean asking;
   private volatile boolean asked;
+  private volatile long askedTerm = NOT_ELECTED;
 
   public StartupCheck(
       ClusterView view,
@@ -48,7 +53,16 @@ public final class StartupCheck {
   /** Whether this member may serve as the leader. */
   public boolean allowsLeading() {
     return !member.status().is(GroupStatus.Flag.CHECKS_PENDING)
-        && (asked || view.state().isBootstrapped());
+        && (asked || view.state().isBootstrapped())
+        && (!clocks.isOwn() || clocks.isDecided() || askedTerm == electedTerm());
+  }
+
+  private long electedTerm() {
+    GroupRole role = member.status().role();
+    if (role instanceof GroupRole.Leading leading) {
+      return leading.leadership().term();
+    }
+    return role instanceof GroupRole.Elected elected ? elected.term() : NOT_ELECTED;
   }
 
   public void tick() {
@@ -66,11 +80,20 @@ public final class StartupCheck {
     }
   }
 
-  /** Asks the other members, unless it has done so. */
+  /** Asks the other members, unless it is doing so. */
   public void ask() {
     if (!asking) {
       asking = true;
-      var unused = heartbeats.askMembers().whenComplete((done, failure) -> asked = true);
+      long term = electedTerm();
+      var unused =
+          heartbeats
+              .askMembers()
+              .whenComplete(
+                  (done, failure) -> {
+                    askedTerm = term;
+                    asked = true;
+                    asking = false;
+                  });
     }
   }
 }

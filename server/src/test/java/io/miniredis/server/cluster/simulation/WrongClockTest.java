@@ -6,6 +6,8 @@ import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Only clocks that agree at the same time are a majority. A member that is cut off leaves the
@@ -164,6 +166,57 @@ class WrongClockTest {
           simulation.awaitReady();
 
           assertThat(leader.call("CLUSTER VERIFY")).isEqualTo("+OK");
+        });
+  }
+
+  @ParameterizedTest(name = "it is set right meanwhile: {0}")
+  @ValueSource(booleans = {true, false})
+  void aMemberThatHasNotFoundOutAboutItsClockAsksAgainBeforeItLeads(boolean isSetRight) {
+    Scenario.play(
+        Shape.group(5, "cluster-digest-interval 0"), // so that its log stays current
+        simulation -> {
+          SimulatedNode wrong = begin(simulation).getFirst();
+          SimulatedNode leader = simulation.leader();
+          simulation.runFor(200);
+          wrong.crash();
+          wrong.skewClock(TWO_HOURS);
+          wrong.start();
+          leader.connect().begin("SET other 1");
+          simulation.runFor(30); // it knows its leader, and has sent no heartbeat yet
+          Runnable heal = simulation.isolate(wrong);
+          simulation.runFor(2 * Faults.LONGEST_MILLIS); // its first questions fail
+          wrong.skewClock(isSetRight ? 0 : TWO_HOURS);
+          heal.run();
+          leader.crash();
+          wrong.server().log().campaign();
+          simulation.runUntil("it is elected", () -> wrong.server().log().isLeader());
+          simulation.runFor(2 * Faults.LONGEST_MILLIS);
+
+          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void aClockThatIsSetRightAfterTheStartCountsIfNoMajorityAgrees() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode leader = simulation.leader();
+          leader.call("Q.PUT jobs payload DELAY 3600000");
+          simulation.runFor(200);
+          simulation.members().forEach(SimulatedNode::crash);
+          leader.skewClock(TWO_HOURS);
+          leader.start();
+          leader.skewClock(0);
+          followers.getFirst().start();
+          followers.getLast().skewClock(2 * TWO_HOURS);
+          followers.getLast().start();
+          leader.server().log().campaign();
+          simulation.runUntil("it leads", leader::leads);
+
+          assertThat(leader.call("GET lease")).isEqualTo("1");
+          assertThat(leader.call("Q.GET jobs NOWAIT")).isEqualTo("nil");
         });
   }
 }
