@@ -122,20 +122,21 @@ final class FlowAdmission {
       return false;
     }
     QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
+    long held =
+        flows.heldBytes()
+            + heldBeside(flows, queue)
+            + (above == queue ? 0 : heldBeside(flows, above));
     long kept =
         Math.max(
-            keptFree(call, top, job),
-            Math.max(keptFree(call, above, job), keptFree(call, queue, job)));
+            keptFree(call, top, job, held),
+            Math.max(keptFree(call, above, job, held), keptFree(call, queue, job, held)));
     boolean returns =
         stage == Stage.RESUME || FlowIndex.wasDormant(job) || FlowIndex.wasDormant(root);
     int quarters = returns ? stage.keptOnReturn() : stage.kept();
     if (quarters * kept > 0 && free < quarters * kept / 4) {
       return false;
     }
-    long held =
-        flows.heldBytes()
-            + heldBeside(flows, queue)
-            + (above == queue ? 0 : heldBeside(flows, above));
+
     boolean admits =
         new Request(call, job, stage, bytes).isGranted(flows, root, held)
             || (stage.stores() && queue.hasLastLease(job)); // which the oldest flow may need
@@ -195,12 +196,12 @@ final class FlowAdmission {
    * The memory that a job must leave to the dormant flows of a queue. If most of the queue is a
    * backlog, whose delivery may well free memory, that is only a part of a full server's reserve.
    */
-  private static long keptFree(Call call, @Nullable QueueValue queue, QueueJob job) {
+  private static long keptFree(Call call, @Nullable QueueValue queue, QueueJob job, long held) {
     FlowIndex flows = queue == null ? null : queue.flowIndex();
     if (queue == null || flows == null) {
       return 0;
     }
-    long dormant = flows.dormantBytes(job.flow().number());
+    long dormant = flows.dormantBytes(job.flow().number(), held);
     long limit = call.memory().limit();
     if (2 * flows.restingBytes() <= queue.bytes()) {
       return Math.min(dormant, limit / 128);

@@ -100,6 +100,7 @@ public final class FlowIndex {
   private final TreeMap<Long, Integer> dormant = new TreeMap<>(); // jobs, by their flow
   private long serial;
   private long dormantBytes;
+  private long deadBytes; // of these
   private long heldBytes;
   private boolean linesUpReady; // since memory was first short
   private int readyJobs;
@@ -218,6 +219,7 @@ public final class FlowIndex {
     if (flow.hasBegun() && !isActive(job)) {
       flow.wasDormant = true;
       dormantBytes += sign * flow.bytes();
+      deadBytes += job.state == JobState.DEAD || job.origin() != null ? sign * flow.bytes() : 0;
 
       dormant.merge(flow.number(), sign, Integer::sum);
       dormant.remove(flow.number(), 0);
@@ -249,9 +251,14 @@ public final class FlowIndex {
    * at least as old as all of those.
    *
    * @param flow its number; 0 for a job that has not begun
+   * @param held the bytes of the running flows. If they exceed those of the dead jobs, these do not
+   *     count: they may never return, and the end of the running flows frees more.
    */
-  public long dormantBytes(long flow) {
-    return flow != 0 && dormant.lowerKey(flow) == null ? 0 : dormantBytes;
+  public long dormantBytes(long flow, long held) {
+    if (flow != 0 && dormant.lowerKey(flow) == null) {
+      return 0;
+    }
+    return held > deadBytes ? dormantBytes - deadBytes : dormantBytes;
   }
 
   /** The heap of the steps of dormant jobs, and of those that have woken and wait for a worker. */

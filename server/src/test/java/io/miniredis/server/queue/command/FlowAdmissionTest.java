@@ -189,13 +189,39 @@ class FlowAdmissionTest {
 
     for (int second = 0; finished < 20; second++) {
       assertThat(second).as(() -> client.send("INFO queues")).isLessThan(120);
-      List<MatchResult> refused = List.copyOf(storing);
-      storing.clear();
-      refused.forEach(this::handle);
-      take("c", 30).forEach(this::handle);
-      take("q", second < 40 ? 0 : 1).forEach(this::handle); // children get the turns first
-      local.advance(Duration.ofSeconds(1));
+      workForASecond(second < 40 ? 0 : 1); // children get the turns first
     }
+  }
+
+  @Test
+  void aFewDeadChildrenKeepNoMemoryFromManyRunningFlows() {
+    run("CONFIG SET maxmemory 0; Q.MPUT q VALUES 20" + " report".repeat(20));
+    take("q", 20).forEach(this::handle);
+    List<MatchResult> pages = take("c", 200);
+    for (int i = 1; i < pages.size(); i++) {
+      if (i % 10 == 9) {
+        send("Q.FAIL", pages.get(i), "RELEASE", "");
+      } else {
+        handle(pages.get(i));
+      }
+    }
+    send("Q.STEP", pages.getFirst(), "s " + "x".repeat(600_000), "");
+    send("Q.FAIL", pages.getFirst(), "DEAD", "");
+    run("CONFIG SET maxmemory " + local.engine.memory().used());
+
+    for (int second = 0; finished < 20; second++) {
+      assertThat(second).as(() -> client.send("INFO queues")).isLessThan(120);
+      workForASecond(1);
+    }
+  }
+
+  private void workForASecond(int parents) {
+    List<MatchResult> refused = List.copyOf(storing);
+    storing.clear();
+    refused.forEach(this::handle);
+    take("c", 30).forEach(this::handle);
+    take("q", parents).forEach(this::handle);
+    local.advance(Duration.ofSeconds(1));
   }
 
   /** As if other data had taken all the memory, and the reserve. */
