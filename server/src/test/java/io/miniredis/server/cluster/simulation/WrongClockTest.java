@@ -177,6 +177,7 @@ class WrongClockTest {
         simulation -> {
           SimulatedNode wrong = begin(simulation).getFirst();
           SimulatedNode leader = simulation.leader();
+          long begin = leader.server().engine().clock().millis();
           simulation.runFor(200);
           wrong.crash();
           wrong.skewClock(TWO_HOURS);
@@ -184,14 +185,17 @@ class WrongClockTest {
           leader.connect().begin("SET other 1");
           simulation.runFor(30); // it knows its leader, and has sent no heartbeat yet
           Runnable heal = simulation.isolate(wrong);
-          simulation.runFor(2 * Faults.LONGEST_MILLIS); // its first questions fail
+          simulation.runFor(Faults.LONGEST_MILLIS); // its first questions fail
           wrong.skewClock(isSetRight ? 0 : TWO_HOURS);
           heal.run();
           leader.crash();
           wrong.server().log().campaign();
           simulation.runUntil("it is elected", () -> wrong.server().log().isLeader());
-          simulation.runFor(2 * Faults.LONGEST_MILLIS);
+          simulation.runUntil(
+              "a member leads", () -> simulation.members().stream().anyMatch(SimulatedNode::leads));
 
+          long ahead = simulation.leader().server().engine().clock().millis() - begin;
+          assertThat(ahead).isLessThan(TWO_HOURS);
           assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
         });
   }
