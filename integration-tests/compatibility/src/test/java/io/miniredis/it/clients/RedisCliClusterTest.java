@@ -58,7 +58,7 @@ class RedisCliClusterTest {
     }
     cluster.heal(); // returns when all nodes agree
 
-    cli("fix", "");
+    fix();
 
     cluster.heal();
     cli("check", "");
@@ -77,6 +77,20 @@ class RedisCliClusterTest {
     cli("del-node", id(2));
 
     assertThat(cli("check", "")).contains("1 keys in 2 masters");
+  }
+
+  /**
+   * redis-cli excuses a DELSLOTS of an unassigned slot only if its next command finds no owner
+   * either. Gossip may bring the new owner in between, and the operator must then run it again.
+   */
+  private void fix() {
+    try {
+      cli("fix", "");
+    } catch (AssertionError failure) {
+      assertThat(failure).hasMessageContaining("Slot 3300 is already unassigned");
+      cluster.heal();
+      cli("fix", "");
+    }
   }
 
   private String id(int node) {
