@@ -175,14 +175,19 @@ public class ScalingBenchmark {
       return all;
     }
 
-    /** Runs a pipeline. A write that waits for the append-only file is tried again. */
+    /**
+     * Runs a pipeline, which may take several batches. A write that waits for the append-only file
+     * is tried again.
+     */
     private void read(byte[] pipeline) {
       dispatcher.beginBatch(session);
-      dispatcher.decode(session, decoder, pipeline, 0, pipeline.length);
-      for (int i = 0; i < dispatcher.decoded(); i++) {
-        while (dispatcher.execute(session, i) == Outcome.HELD) {
-          session.released();
-          Thread.yield();
+      for (int at = 0; at < pipeline.length; at = dispatcher.end(dispatcher.decoded() - 1)) {
+        dispatcher.decode(session, decoder, pipeline, at, pipeline.length);
+        for (int i = 0; i < dispatcher.decoded(); i++) {
+          while (dispatcher.execute(session, i) == Outcome.HELD) {
+            session.released();
+            Thread.yield();
+          }
         }
       }
       dispatcher.endBatch();
