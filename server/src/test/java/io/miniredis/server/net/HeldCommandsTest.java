@@ -91,15 +91,17 @@ class HeldCommandsTest {
   @EnumSource
   void aNeedlessResumeChangesNothing(HoldReason reason) throws IOException {
     hold(reason);
-    int queued = engine.pausedCommands().held();
+    int queued = reason == HoldReason.SCRIPT || reason == HoldReason.OFFLOADED_WORK ? 0 : 1;
 
     connection.resume();
     if (reason != HoldReason.SCRIPT) {
       awaitTasks();
     }
 
-    assertThat(session.holdReason()).isEqualTo(reason);
-    assertThat(engine.pausedCommands().held()).isEqualTo(queued);
+    // A cluster node may release the command at any time, which empties the queue for a moment.
+    Await.until(
+        "it is held as before",
+        () -> session.holdReason() == reason && engine.pausedCommands().held() == queued);
     row.release.run();
     assertAllRanOnce();
   }
