@@ -418,14 +418,14 @@ public final class CommandDispatcher {
 
   /** Must be called when a blocked client has got its reply. */
   public void answered(Session session) {
+    loop.readClock();
+    session.lastMillis(loop.millis); // first: see SessionRegistry.killIdle
     session.waiter(null);
     session.counters().countCommand();
-    loop.readClock();
     TrackingState tracking = session.tracking();
     if (tracking != null) {
       tracking.answered();
     }
-    session.lastMillis(loop.millis); // it was not idle
   }
 
   /** The hash of the only key. The batch contains it, except for subcommands. */

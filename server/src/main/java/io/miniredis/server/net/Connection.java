@@ -977,6 +977,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void resume() {
     execute(
         () -> {
+          session.lastMillis(engine.clock().millis()); // first: see SessionRegistry.killIdle
           session.released();
           resumeExecution();
         });

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -122,6 +123,30 @@ class HeldCommandsTest {
     continueLoop.run();
 
     assertAllRanOnce();
+  }
+
+  /** The timeout is checked on another thread, which may see any step of the end of a wait. */
+  @ParameterizedTest
+  @CsvSource({
+    "CLIENT PAUSE 3600000 WRITE, DEL k, CLIENT UNPAUSE, :0",
+    "PING, BRPOPLPUSH list done 0, RPUSH list a, a"
+  })
+  void theClientIsNotIdleWhileItsWaitEnds(String cause, String command, String end, String reply) {
+    connect();
+    for (int round = 0; round < 1000; round++) {
+      other.send(cause.split(" "));
+      client.write(command.split(" "));
+      Await.until("it waits", session::held);
+      closeIdleClients();
+
+      other.write(end.split(" "));
+      Await.until("the wait ends", () -> !session.held());
+      engine.sessionRegistry().killIdle(server.clock().millis(), 1000);
+
+      other.read();
+      assertThat(client.read()).isEqualTo(reply);
+      assertThat(client.send("PING")).isEqualTo("+PONG");
+    }
   }
 
   @ParameterizedTest
@@ -283,14 +308,18 @@ class HeldCommandsTest {
 
   // ---- steps
 
-  /** Sends a pipeline of three commands, and returns when the second is held. */
-  private void hold(HoldReason reason) throws IOException {
+  private void connect() {
     engine = server.engine();
     client = server.client();
     session = sessionOf(client);
     connection = (Connection) session.clientConnection();
     other = server.client();
     other.send("PING");
+  }
+
+  /** Sends a pipeline of three commands, and returns when the second is held. */
+  private void hold(HoldReason reason) throws IOException {
+    connect();
     row = cause(reason);
     client.writeRaw(
         TestClient.encode("ECHO", "before")

@@ -96,7 +96,8 @@ public final class SessionRegistry {
   public int killIdle(long now, long millis) {
     int killed = 0;
     for (Session session : byId.values()) {
-      if (now - session.lastMillis() > millis && mayIdle(session)) {
+      // In this order: the session's loop sets the time before it ends a wait.
+      if (mayIdle(session) && now - session.lastMillis() > millis) {
         kill(session);
         killed++;
       }
