@@ -23,7 +23,6 @@ final class LoopBalancer {
   static final int MIN_COMMANDS = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(LoopBalancer.class);
-  private static final int RARE_SAMPLE_MILLIS = 500;
   private static final long SLOW_COMMAND_NANOS = 1_000_000;
   private static final double ALL_THE_TIME = 0.95;
   private static final double NANOS_PER_SECOND = 1e9;
@@ -49,27 +48,14 @@ final class LoopBalancer {
   /** Begins to take samples, on a thread that no command can occupy. */
   void start(EventLoop sampler) {
     loops.balanceWith(this);
-    scheduleSample(sampler);
-  }
-
-  /** With few clients the samples decide nothing, so an idle server need not wake up for each. */
-  private void scheduleSample(EventLoop sampler) {
-    int millis = hasFewClients() ? RARE_SAMPLE_MILLIS : LoopScaler.SAMPLE_MILLIS;
-    Runnable task =
-        () -> {
-          sample();
-          scheduleSample(sampler);
-        };
-    var unused = sampler.schedule(task, millis, TimeUnit.MILLISECONDS);
-  }
-
-  private boolean hasFewClients() {
-    return sessions.count() <= FEW_CLIENTS;
+    int millis = LoopScaler.SAMPLE_MILLIS;
+    var unused =
+        sampler.scheduleWithFixedDelay(this::sample, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** The loop that should serve a client now. Any thread may ask. */
   EventLoops.Loop loopFor(Session session) {
-    int count = hasFewClients() ? loops.size() : scaler.inUse();
+    int count = sessions.count() <= FEW_CLIENTS ? loops.size() : scaler.inUse();
     return loops.get((int) ((session.id() - 1) % count));
   }
 
