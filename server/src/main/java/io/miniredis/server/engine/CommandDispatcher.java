@@ -170,6 +170,11 @@ public final class CommandDispatcher {
     batch.trim();
   }
 
+  /** How long the commands of the last batch took. */
+  public long batchDurationNanos() {
+    return timer.nanos() - batchNanos;
+  }
+
   /**
    * Decodes the next commands of a session from {@code buffer[from, to)}. {@link #execute} then
    * runs them one by one.

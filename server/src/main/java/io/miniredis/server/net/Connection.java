@@ -114,6 +114,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private static final long STALL_MILLIS =
       1000; // a peer that sends less than WRITE_OUT has stalled
   private static final long HALF_CLOSED_MILLIS = 1000;
+  private static final long SLOW_BATCH_NANOS = 1_000_000;
 
   final Channel channel;
   private @Nullable String remoteAddress; // formatted on first use, by any thread
@@ -134,7 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private CommandDispatcher activeDispatcher; // executes the commands of this connection
   private Scheduler.@Nullable Timer inputPoll; // while it waits for room in the heap
   private Scheduler.@Nullable Timer stallCheck; // while others lack the room that its input has
-  private boolean running; // guards against reentrant calls
+  private volatile boolean running; // guards against reentrant calls
   private boolean removed; // the connection may close while a script of it runs
   boolean unflushed; // registered for a flush at the end of the loop's work
   private boolean inputClosed; // the peer has closed its side, and still gets its replies
@@ -174,6 +175,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             engine.durability(),
             session,
             output,
+            this::markActive,
             this::repliesDurable);
     this.account = new ClientBufferUsage(channel, binding, session, input, output, durableReplies);
     this.admission = new ConnectionAdmission(engine, this, input, account);
@@ -291,6 +293,16 @@ final class Connection extends ChannelInboundHandlerAdapter
     return autoReadControl.peerSlow || durableReplies.holding;
   }
 
+  @Override
+  public boolean isBusy() {
+    return running || durableReplies.holding;
+  }
+
+  /** Restarts the idle time. It must precede the end of a wait, which other threads see at once. */
+  private void markActive() {
+    session.lastMillis(engine.clock().millis());
+  }
+
   /** Stops reading during a slow script, a wait for an fsync, or a move to another loop. */
   void stopReading() {
     autoReadControl.pause();
@@ -363,6 +375,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (inputPoll == null) {
       return;
     }
+    if (mayRun()) {
+      markActive(); // it is the server that does not read
+    }
     loop().beginWork();
     try {
       makeRoomForInput();
@@ -422,6 +437,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   /** Skips input, and replies with an error at the end of its command. Returns whether it ended. */
   private boolean skip(ByteBuf in) {
+    markActive();
     try {
       if (!input.skip(in)) {
         return false;
@@ -510,6 +526,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       at = execute(d, dispatcher, buffer, from, to);
       dispatcher.endBatch();
+      if (dispatcher.batchDurationNanos() >= SLOW_BATCH_NANOS) {
+        markActive();
+      }
       size = reply.size();
       loop().closeKilled(); // before the reply to CLIENT KILL
       write(reply);
@@ -640,6 +659,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** May be called in the middle of a write, to this client or another one. */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    markActive(); // the peer has read, or is given more to read
     if (output.resume() && !running && autoReadControl.endWaitForPeer()) {
       execute(this::resumeExecution);
     }
@@ -977,7 +997,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void resume() {
     execute(
         () -> {
-          session.lastMillis(engine.clock().millis()); // first: see SessionRegistry.killIdle
+          markActive();
           session.released();
           resumeExecution();
         });

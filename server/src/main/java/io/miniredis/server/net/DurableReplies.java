@@ -24,10 +24,12 @@ final class DurableReplies {
   private final Session session;
   private final Durability durability;
   private final ConnectionOutput output;
+  private final Runnable beforeRelease;
   private final Runnable onRelease;
-  boolean holding;
+  volatile boolean holding; // any thread may read it
 
   /**
+   * @param beforeRelease runs at the end of a delay, while the replies are still held
    * @param onRelease runs after delayed replies have been sent, and flushes the later ones
    */
   DurableReplies(
@@ -37,6 +39,7 @@ final class DurableReplies {
       Durability durability,
       Session session,
       ConnectionOutput output,
+      Runnable beforeRelease,
       Runnable onRelease) {
     this.channel = channel;
     this.sessionRegistry = sessionRegistry;
@@ -44,6 +47,7 @@ final class DurableReplies {
     this.session = session;
     this.durability = durability;
     this.output = output;
+    this.beforeRelease = beforeRelease;
     this.onRelease = onRelease;
   }
 
@@ -110,6 +114,7 @@ final class DurableReplies {
 
   private void onDurable() {
     if (holding) {
+      beforeRelease.run();
       holding = false;
       output.flush();
       output.join();

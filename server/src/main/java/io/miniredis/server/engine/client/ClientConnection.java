@@ -64,6 +64,11 @@ public interface ClientConnection {
   /** Whether the current thread is the connection's event loop. */
   boolean isOnThisLoop();
 
+  /** Whether its commands are running, or their replies wait for an fsync or a commit. */
+  default boolean isBusy() {
+    return false;
+  }
+
   /** Resumes paused input. */
   void resume();
 

@@ -90,8 +90,8 @@ public final class SessionRegistry {
   }
 
   /**
-   * Kills sessions that have been idle for longer than {@code millis}; blocked clients and
-   * subscribers are not idle. Returns how many.
+   * Kills sessions that have been idle for longer than {@code millis}; subscribers and clients that
+   * wait for the server are not idle. Returns how many.
    */
   public int killIdle(long now, long millis) {
     int killed = 0;
@@ -120,7 +120,7 @@ public final class SessionRegistry {
   }
 
   private static boolean mayIdle(Session session) {
-    return !session.held() && !isWaitingForPushes(session);
+    return !session.held() && !session.clientConnection().isBusy() && !isWaitingForPushes(session);
   }
 
   private static boolean isWaitingForPushes(Session session) {
