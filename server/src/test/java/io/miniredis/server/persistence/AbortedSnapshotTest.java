@@ -55,8 +55,8 @@ class AbortedSnapshotTest {
     startSlow();
     CompletableFuture<Boolean> saved = CompletableFuture.supplyAsync(persistence::saveInTurn);
 
-    overwriteUntilAborted();
-    Await.until("writes wait", local.engine.snapshotLimiter()::holdsWrites);
+    SnapshotMemory aborted = overwriteUntilAborted();
+    Await.until("the retry", () -> !aborted.equals(local.engine.snapshotLimiter().current()));
     assertThat(client.send("DEL 1")).isEqualTo(LocalEngine.Client.HELD);
 
     local.client().send("CONFIG SET rdb-key-save-delay 0");
@@ -75,7 +75,7 @@ class AbortedSnapshotTest {
   }
 
   /** A wait may end by itself: the append-only file's buffer takes room until it is written. */
-  private void overwriteUntilAborted() {
+  private SnapshotMemory overwriteUntilAborted() {
     awaitInfo("current_save_keys_total:" + KEYS);
     SnapshotMemory snapshot = local.engine.snapshotLimiter().current();
     for (int i = 0; !snapshot.isStopped(); i++) {
@@ -88,6 +88,7 @@ class AbortedSnapshotTest {
     Await.until(
         "the warning",
         () -> TestLogs.takeWarnings().stream().anyMatch(w -> w.contains("snapshot was aborted")));
+    return snapshot;
   }
 
   private void awaitInfo(String line) {
