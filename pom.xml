@@ -207,8 +207,9 @@
       -XepOpt:NullAway:JSpecifyMode=true
     </nullaway.flags>
 
-    <!-- The JVM flags that every test runs with; the heap is the same on every machine, as limits are shares of it. -->
-    <test.jvm.flags>-Xmx2g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED @{coverage.agent}</test.jvm.flags>
+    <!-- The JVM flags that every test runs with; the heap is the same on every machine, as limits are shares of it.
+         So is the common pool: on two cores it would have one thread, and a test's clients would run in turn. -->
+    <test.jvm.flags>-Xmx2g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 @{coverage.agent}</test.jvm.flags>
     <module.jvm.flags />
     <coverage.agent />
     <!-- A dotless i, Arabic digits, a code page and an odd time zone: no byte may depend on them. -->
