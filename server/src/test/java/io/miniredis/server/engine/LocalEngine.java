@@ -14,6 +14,7 @@ import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.persistence.CrashingDisk;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.wiring.AllCommands;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -102,9 +104,16 @@ public final class LocalEngine {
   private LocalEngine(
       Function<Clock, Environment> environment, HeapLimits limits, String... settings) {
     engine = new Engine(config(settings), environment.apply(clock), 1, 16, limits, new Around());
-    parts = ServerParts.around(engine, Disk.real());
+    parts = ServerParts.around(engine, diskFor(settings));
     AllCommands.define(parts);
     dispatcher = engine.dispatchers().getFirst();
+  }
+
+  /** Without a {@code dir}, files stay in memory: other tests share the working directory. */
+  private static Disk diskFor(String... settings) {
+    return Arrays.stream(settings).anyMatch(line -> line.startsWith("dir "))
+        ? Disk.real()
+        : new CrashingDisk();
   }
 
   private static Config config(String... settings) {
