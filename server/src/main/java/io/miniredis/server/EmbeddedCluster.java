@@ -510,8 +510,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             .mapToObj(i -> new Shard(i, SlotSet.share(i, groups.size())))
             .toList();
     restoreRoles(shards);
-    for (EmbeddedNode node :
-        nodes) { // masters first: replicas must not get older writes afterwards
+    for (EmbeddedNode node : nodes) { // masters first: each replica waits for its master's reset
       reset(node, () -> node.server().resetNode(connections));
     }
     restoreSlots(shards);

@@ -3,6 +3,7 @@ package io.miniredis.server;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.persistence.AofReplacement;
 import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.DatasetImage;
@@ -50,9 +51,14 @@ final class ServerReset {
     this.initial = initial;
   }
 
-  /** Returns to the state after the server's start. */
+  /**
+   * Returns to the state after the server's start. A follower gets the removal of the data from its
+   * log: one of its own would also take what the leader has written since.
+   */
   void reset(MiniRedis.Connections connections) {
-    AofReplacement replacement = change(connections, initial, this::removeData);
+    boolean isFollower = cluster.hasLog() && engine.conditions().has(ServerConditions.REPLICA);
+    AofReplacement replacement =
+        change(connections, initial, isFollower ? () -> {} : this::removeData);
     commands.seed();
     finish();
     replacement.requireWritten();
@@ -151,6 +157,7 @@ final class ServerReset {
         state.listeners(),
         () -> {
           replication.dataReplaced();
+          scripting.resetState();
           change.run();
         });
     return true;
@@ -161,7 +168,6 @@ final class ServerReset {
   }
 
   private void replaceData(Runnable load) {
-    scripting.resetState();
     persistence
         .replacer()
         .replace(

@@ -14,6 +14,8 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +186,32 @@ class EmbeddedReplicationGroupTest {
     assertEqualData(group);
     assertThatThrownBy(() -> group.restore(empty))
         .hasMessageEndingWith("cannot be restored on a replication group of 3 nodes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicasKeepWhatAnApplicationWritesDuringAReset(boolean hasBaseline) {
+    EmbeddedReplicationGroup group = fixture.start();
+    MiniRedis leader = group.leader();
+    if (hasBaseline) {
+      group.setBaseline(group.snapshot());
+    }
+    for (int round = 0; round < 5; round++) {
+      AtomicBoolean isOver = new AtomicBoolean();
+      CompletableFuture<Void> writes =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!isOver.get()) {
+                  leader.execute("RPUSH", "events", "e");
+                }
+              });
+
+      group.reset();
+      isOver.set(true);
+      writes.join();
+
+      assertEqualData(group);
+    }
   }
 
   @ParameterizedTest
