@@ -136,6 +136,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private Scheduler.@Nullable Timer inputPoll; // while it waits for room in the heap
   private Scheduler.@Nullable Timer stallCheck; // while others lack the room that its input has
   private volatile boolean running; // guards against reentrant calls
+  private volatile boolean awaitsRoom; // only that keeps its next command from being read
   private boolean removed; // the connection may close while a script of it runs
   boolean unflushed; // registered for a flush at the end of the loop's work
   private boolean inputClosed; // the peer has closed its side, and still gets its replies
@@ -295,7 +296,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean isBusy() {
-    return running || durableReplies.holding;
+    return running || awaitsRoom || durableReplies.holding;
   }
 
   /** Restarts the idle time. It must precede the end of a wait, which other threads see at once. */
@@ -349,21 +350,30 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
     if (stopped || running) {
       input.closeTicket();
-      autoReadControl.lacksMemory(false);
+      lacksRoom(false);
       return;
     }
     account.count();
     InputBufferLimiter.Decision answer = input.makeRoom(mayRun());
     if (answer == InputBufferLimiter.Decision.GRANTED
         || (answer == InputBufferLimiter.Decision.REFUSED && mayRun() && beginSkip())) {
-      autoReadControl.lacksMemory(false);
+      lacksRoom(false);
       account.count();
     } else {
       InputQueue.Ticket ticket = input.ticket();
       boolean isFirst = mayRun() && ticket != null && ticket.isFirst();
-      autoReadControl.lacksMemory(true);
+      lacksRoom(true);
       inputPoll = schedule(this::retryInput, isFirst ? FIRST_POLL_MILLIS : POLL_MILLIS);
     }
+  }
+
+  private void lacksRoom(boolean lacks) {
+    boolean awaits = lacks && mayRun();
+    if (awaits != awaitsRoom) {
+      markActive();
+      awaitsRoom = awaits;
+    }
+    autoReadControl.lacksMemory(lacks);
   }
 
   private Scheduler.Timer schedule(Runnable task, long millis) {
@@ -374,9 +384,6 @@ final class Connection extends ChannelInboundHandlerAdapter
   private void retryInput() {
     if (inputPoll == null) {
       return;
-    }
-    if (mayRun()) {
-      markActive(); // it is the server that does not read
     }
     loop().beginWork();
     try {

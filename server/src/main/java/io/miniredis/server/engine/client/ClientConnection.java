@@ -64,7 +64,7 @@ public interface ClientConnection {
   /** Whether the current thread is the connection's event loop. */
   boolean isOnThisLoop();
 
-  /** Whether its commands are running, or their replies wait for an fsync or a commit. */
+  /** Whether its commands run or wait for room, or their replies wait for an fsync or a commit. */
   default boolean isBusy() {
     return false;
   }

@@ -30,6 +30,8 @@ class ClientTimeoutsTest {
     client = server.clientWithSmallBuffer();
     long id = (Long) client.call("CLIENT", "ID");
     session = requireNonNull(server.engine().sessionRegistry().find(id));
+    server.engine().serverCron().pause(true); // the tests look for idle clients themselves
+    server.network().awaitQuiescence();
   }
 
   @Test
@@ -82,9 +84,9 @@ class ClientTimeoutsTest {
     CompletableFuture<Void> upload =
         CompletableFuture.runAsync(() -> client.writeRaw("x".repeat(4 * MB)));
     Await.until("it waits for room", memory.inputQueue()::hasWaiters);
+    server.network().awaitQuiescence();
 
-    server.advance(Duration.ofSeconds(60));
-    Await.until("it is active", () -> session.lastMillis() == server.clock().millis());
+    assertThat(isClosedAfter(60)).isFalse();
     assertThat(memory.inputQueue().hasWaiters()).isTrue();
 
     server.skip(Duration.ofMinutes(1));
@@ -103,6 +105,7 @@ class ClientTimeoutsTest {
   }
 
   private void assertTimeoutBeginsNow() {
+    server.network().awaitQuiescence();
     assertThat(isClosedAfter(10)).isFalse();
     assertThat(isClosedAfter(1)).isTrue();
   }
