@@ -10,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +25,7 @@ class DataImportTest {
   }
 
   private static MiniRedis load(Path path) {
-    return MiniRedis.builder().load(path).start();
+    return MiniRedis.builder().clock(InstantSource.fixed(Instant.now())).load(path).start();
   }
 
   private static TestClient client(MiniRedis server) {
