@@ -512,7 +512,10 @@ final class EmbeddedServer implements MiniRedis {
   public ReplicationLag lag() {
     if (lag == null) {
       throw new IllegalStateException(
-          "the server has no master in this JVM: call replicaOf(master) on the builder");
+          parts.cluster().hasLog()
+              ? "a node of a cluster or a replication group has no lag to control: call"
+                  + " partition(node) to cut it off"
+              : "the server has no master in this JVM: call replicaOf(master) on the builder");
     }
     return lag;
   }

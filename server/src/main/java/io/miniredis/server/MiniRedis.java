@@ -101,8 +101,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
    *
    * <p>Connections that stay lose their transaction and their watched keys; a blocked client gets
    * the reply of its timeout. A connection is closed if its user does not exist afterwards, or if
-   * it has sent commands that did not run yet (after a blocking command, or held back by CLIENT
-   * PAUSE).
+   * it has sent commands that did not run yet (after a blocking command, held back by CLIENT PAUSE,
+   * or still waiting for the server after a second).
    *
    * <p>An append-only file has the new state on disk when this returns; nothing is loaded from
    * files. A running backup is aborted.

@@ -15,7 +15,6 @@ import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -197,21 +196,33 @@ class EmbeddedReplicationGroupTest {
       group.setBaseline(group.snapshot());
     }
     for (int round = 0; round < 5; round++) {
-      AtomicBoolean isOver = new AtomicBoolean();
-      CompletableFuture<Void> writes =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!isOver.get()) {
-                  leader.execute("RPUSH", "events", "e");
-                }
-              });
-
-      group.reset();
-      isOver.set(true);
-      writes.join();
+      resetWhileRepeating(group, () -> leader.execute("RPUSH", "events", "e"));
 
       assertEqualData(group);
     }
+  }
+
+  @Test
+  void aResetKeepsTheConnectionOfAReadThatWaitsForTheLeader() {
+    EmbeddedReplicationGroup group = fixture.start();
+    TestClient reader = fixture.client(group.node(1));
+
+    for (int round = 0; round < 20; round++) {
+      resetWhileRepeating(group, () -> assertThat(reader.send("GET", "k")).isEqualTo("nil"));
+    }
+  }
+
+  private static void resetWhileRepeating(EmbeddedReplicationGroup group, Runnable command) {
+    CompletableFuture<Void> reset = CompletableFuture.runAsync(group::reset);
+    do {
+      command.run();
+    } while (!reset.isDone());
+    reset.join();
+  }
+
+  @Test
+  void aMemberHasNoLagToControl() {
+    assertThatThrownBy(fixture.start().node(1)::lag).hasMessageContaining("partition");
   }
 
   @ParameterizedTest

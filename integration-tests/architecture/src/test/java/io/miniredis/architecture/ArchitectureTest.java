@@ -508,6 +508,7 @@ class ArchitectureTest {
               // a caller's wait for the operating system or for other threads
               "ClockAdvancer",
               "ClusterLayout",
+              "EngineReset",
               "PortReservation",
               "ReplicationLag",
               "Resharding",

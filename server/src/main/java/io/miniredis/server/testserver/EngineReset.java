@@ -3,14 +3,17 @@ package io.miniredis.server.testserver;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.EndlessWait;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionTermination;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.metrics.LatencyMonitor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class EngineReset {
   private static final long PATIENCE_SECONDS = 10; // an event loop may be at a very slow command
+  private static final int MAX_HOLD_MILLIS = 1000;
 
   private final Engine engine;
 
@@ -44,17 +48,44 @@ public final class EngineReset {
     engine.pausedCommands().end();
   }
 
-  /** Closes the connections that have commands which did not run yet. */
+  /** Closes the connections that have commands which did not run yet, and do not run soon. */
   public void closeLaggingClients() throws InterruptedException {
-    List<Session> lagging = new ArrayList<>();
-    for (Session session : clients()) {
-      boolean waits = session.waiter() != null;
-      if (waits ? session.clientConnection().inputBytes() > 0 : session.held()) {
-        lagging.add(session);
-      }
-    }
-    close(lagging);
+    Set<Session> stuck = awaitHeldCommands();
+    close(clients().stream().filter(it -> stuck.contains(it) || isHeldByTheTest(it)).toList());
     engine.pausedCommands().end();
+  }
+
+  private static boolean isHeldByTheTest(Session session) {
+    return session.waiter() != null
+        ? session.clientConnection().inputBytes() > 0
+        : session.holdReason() == HoldReason.PAUSE;
+  }
+
+  /**
+   * Most holds are a part of normal work: each read on a follower waits for the leader, for
+   * example. Returns the clients whose command is still held after a second.
+   */
+  private Set<Session> awaitHeldCommands() throws InterruptedException {
+    Map<Session, Long> waiting = new ConcurrentHashMap<>(); // with the commands that each has run
+    Consumer<Session> look =
+        session -> {
+          long commands = session.counters().commands();
+          long before = waiting.computeIfAbsent(session, first -> commands);
+          if (before != commands || !waitsForServer(session)) {
+            waiting.remove(session);
+          }
+        };
+    onTheirLoops(clients(), look); // other threads see no hold while a command is checked again
+    for (int millis = 0; millis < MAX_HOLD_MILLIS && !waiting.isEmpty(); millis++) {
+      Thread.sleep(1);
+      onTheirLoops(List.copyOf(waiting.keySet()), look);
+    }
+    return waiting.keySet();
+  }
+
+  private static boolean waitsForServer(Session session) {
+    HoldReason reason = session.holdReason();
+    return reason != null && reason != HoldReason.PAUSE && !session.closing();
   }
 
   /** All sessions but the one that has asked for the reset. */
@@ -159,8 +190,11 @@ public final class EngineReset {
    * @param fresh whether sessions are also reset as by RESET
    */
   public void renewSessions(boolean fresh) throws InterruptedException {
-    Consumer<Session> work = fresh ? this::renew : this::leaveTransaction;
-    List<Session> sessions = clients();
+    onTheirLoops(clients(), fresh ? this::renew : this::leaveTransaction);
+  }
+
+  private static void onTheirLoops(List<Session> sessions, Consumer<Session> work)
+      throws InterruptedException {
     CountDownLatch done = new CountDownLatch(sessions.size());
     for (Session session : sessions) {
       try {

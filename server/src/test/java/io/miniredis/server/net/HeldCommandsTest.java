@@ -10,6 +10,7 @@ import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.testserver.EngineReset;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +158,22 @@ class HeldCommandsTest {
 
     // As CLIENT KILL does; a node that has never had a leader would hold that command too.
     engine.sessionRegistry().kill(session);
+
+    assertEndsWithoutALeak(reason);
+    assertThat(client.read()).isEqualTo("closed");
+    assertThat(calls()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"SCRIPT", "MESSAGES"}) // they stop a loop
+  @Tag("slow")
+  void theResetOfTheServerDiscardsACommandThatStaysHeld(HoldReason reason) throws Exception {
+    hold(reason);
+    awaitTasks();
+
+    new EngineReset(engine).closeLaggingClients();
 
     assertEndsWithoutALeak(reason);
     assertThat(client.read()).isEqualTo("closed");
