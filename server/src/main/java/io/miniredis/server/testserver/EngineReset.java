@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class EngineReset {
   private static final long PATIENCE_SECONDS = 10; // an event loop may be at a very slow command
-  private static final int MAX_HOLD_MILLIS = 1000;
+  private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Engine engine;
 
@@ -76,7 +76,8 @@ public final class EngineReset {
           }
         };
     onTheirLoops(clients(), look); // other threads see no hold while a command is checked again
-    for (int millis = 0; millis < MAX_HOLD_MILLIS && !waiting.isEmpty(); millis++) {
+    long start = engine.ticker().nanos();
+    while (!waiting.isEmpty() && engine.ticker().nanos() - start < MAX_HOLD_NANOS) {
       Thread.sleep(1);
       onTheirLoops(List.copyOf(waiting.keySet()), look);
     }
