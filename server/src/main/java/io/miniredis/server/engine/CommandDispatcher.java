@@ -109,7 +109,7 @@ public final class CommandDispatcher {
     commandListener = parts.commandListener();
     version = parts.version();
     call = new Call(parts, loop, reply, CallMode.DIRECT);
-    outbox = new Outbox(pushMessages.mailbox());
+    outbox = new Outbox();
     batch = new PipelineBatch(table);
     prefetcher = new Prefetcher(shards);
   }

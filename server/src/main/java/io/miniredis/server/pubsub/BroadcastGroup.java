@@ -1,6 +1,9 @@
 package io.miniredis.server.pubsub;
 
+import io.miniredis.server.pubsub.LoopSubscribers.PendingMessage;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -54,8 +57,10 @@ public final class BroadcastGroup {
    */
   public void send(byte[] frame) {
     ChannelMessage message = ChannelMessage.of(frame);
+    List<PendingMessage> copies = new ArrayList<>();
     for (Topic topic : topics.all()) {
-      topic.send(message, MessageGate.OPEN);
+      topic.address(message, copies);
     }
+    Outbox.post(copies);
   }
 }

@@ -41,18 +41,12 @@ final class LoopSubscribers {
     return (int) state.get();
   }
 
-  /** Sends a message to the subscribers. Returns their number. */
-  @SuppressWarnings("ReferenceEquality") // a single server allocates no delivery
-  int send(ChannelMessage message, MessageGate gate) {
+  /** Adds a copy of a message for the subscribers to a list. Returns their number. */
+  int address(ChannelMessage message, List<PendingMessage> copies) {
     long before = state.getAndAdd(ONE_MESSAGE);
     int subscribers = (int) before;
     if (subscribers > 0) {
-      PendingMessage mail = new PendingMessage(this, (int) (before >>> 32), message);
-      if (gate == MessageGate.OPEN) {
-        mailbox.put(mail);
-      } else {
-        gate.pass(() -> mailbox.put(mail), mail.heapBytes());
-      }
+      copies.add(new PendingMessage(this, (int) (before >>> 32), message));
     }
     return subscribers;
   }
@@ -62,16 +56,20 @@ final class LoopSubscribers {
    *
    * @param number the message's number in this topic and loop
    */
-  private record PendingMessage(LoopSubscribers part, int number, ChannelMessage message)
+  record PendingMessage(LoopSubscribers part, int number, ChannelMessage message)
       implements Mailbox.Mail {
+    Mailbox mailbox() {
+      return part.mailbox;
+    }
+
     @Override
     public void deliver() {
       part.deliver(number, message);
     }
 
     @Override
-    public int heapBytes() {
-      return MESSAGE_OVERHEAD + message.length();
+    public long heapBytes() {
+      return (long) MESSAGE_OVERHEAD + message.length();
     }
   }
 

@@ -21,7 +21,7 @@ public final class Mailbox {
     void deliver();
 
     /** The approximate heap size in bytes. */
-    int heapBytes();
+    long heapBytes();
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
@@ -40,7 +40,11 @@ public final class Mailbox {
   /** The number of its event loop, from 0. */
   public final int eventLoop;
 
-  Mailbox(int eventLoop, Backpressure backpressure) {
+  /** Shared by the mailboxes of a server: see {@link Outbox}. */
+  final Object orderLock;
+
+  Mailbox(int eventLoop, Backpressure backpressure, Object orderLock) {
+    this.orderLock = orderLock;
     this.eventLoop = eventLoop;
     this.backpressure = backpressure;
   }
@@ -50,7 +54,7 @@ public final class Mailbox {
     public void deliver() {}
 
     @Override
-    public int heapBytes() {
+    public long heapBytes() {
       return 0;
     }
   }
@@ -74,19 +78,24 @@ public final class Mailbox {
     return heapBytes.get();
   }
 
-  /** Adds mail, through the thread's {@link Outbox} if that is open. Never blocks. */
+  /** Adds mail, through the thread's {@link Outbox} if that is open. */
   public void put(Mail mail) {
-    if (!Outbox.takes(this, mail)) {
-      enqueue(mail);
+    Outbox.post(this, mail);
+  }
+
+  /** Counts mail before it is enqueued, so that its delivery ends the congestion that it causes. */
+  void reserve(long bytes) {
+    if (heapBytes.addAndGet(bytes) > CONGESTION_BYTES && congested.compareAndSet(false, true)) {
+      backpressure.loopCongested();
     }
   }
 
   void enqueue(Mail mail) {
-    if (heapBytes.addAndGet(mail.heapBytes()) > CONGESTION_BYTES
-        && congested.compareAndSet(false, true)) {
-      backpressure.loopCongested();
-    }
     queue.add(mail);
+  }
+
+  /** Must follow {@link #enqueue}. */
+  void wakeUp() {
     if (!wakeupPending.get() && wakeupPending.compareAndSet(false, true)) {
       loop.execute(wakeup);
     }

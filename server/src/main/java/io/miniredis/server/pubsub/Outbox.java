@@ -1,52 +1,70 @@
 package io.miniredis.server.pubsub;
 
+import io.miniredis.server.pubsub.LoopSubscribers.PendingMessage;
 import io.miniredis.server.pubsub.Mailbox.Mail;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the mail that one command sends to other event loops, and hands it to each loop as a
- * whole. So a client gets all its messages of one command in one write.
+ * Hands mail to the event loops, in one order for all of them.
  *
- * <p>While it is open, it takes what its thread puts into a {@link Mailbox}. It must be closed
- * before the command's shards are unlocked, to keep the order of the mail about a key. Used by one
- * thread.
+ * <p>The mailboxes of a server share a lock, under which an outbox fills them all. So any two
+ * messages have the same order in every mailbox, and an answer is sent only when its question is in
+ * all of them. Nothing else happens under that lock, so it may be taken under any other.
+ *
+ * <p>While an outbox is open, it collects the mail of its thread, so a client gets all its messages
+ * of one command in one write. It must be closed before the command's shards are unlocked, to keep
+ * the order of the mail about a key. Used by one thread.
  */
 public final class Outbox {
   private static final ThreadLocal<@Nullable Outbox> OPEN = new ThreadLocal<>();
   private static final int MAX_BYTES = 256 * 1024; // beyond it, backpressure must see the mail
 
-  private final @Nullable Mailbox own;
   private final List<Parcel> parcels = new ArrayList<>();
   private long bytes;
-
-  /**
-   * @param own the mailbox of this thread's loop, which cannot write in the middle of a command
-   */
-  public Outbox(@Nullable Mailbox own) {
-    this.own = own;
-  }
+  private boolean isOpen;
 
   public void open() {
     OPEN.set(this);
+    isOpen = true;
   }
 
   /** Sends the collected mail. Later mail is sent at once. */
   @SuppressWarnings("ThreadLocalSetNull") // remove() would allocate an entry for each command
   public void close() {
     OPEN.set(null);
+    isOpen = false;
     send();
   }
 
-  /** Whether an open outbox of this thread has taken the mail. */
-  static boolean takes(Mailbox to, Mail mail) {
+  /** Sends what the open outbox of this thread has collected so far, if there is one. */
+  public static void flush() {
     Outbox outbox = OPEN.get();
-    if (outbox == null || outbox.own == to) {
-      return false;
+    if (outbox != null) {
+      outbox.send();
     }
+  }
+
+  /** Sends mail to one event loop. */
+  static void post(Mailbox to, Mail mail) {
+    Outbox outbox = current();
     outbox.add(to, mail);
-    return true;
+    outbox.sendIfDue();
+  }
+
+  /** Sends the copies of one message together. */
+  static void post(List<PendingMessage> copies) {
+    Outbox outbox = current();
+    for (int i = 0; i < copies.size(); i++) {
+      outbox.add(copies.get(i).mailbox(), copies.get(i));
+    }
+    outbox.sendIfDue();
+  }
+
+  private static Outbox current() {
+    Outbox open = OPEN.get();
+    return open == null ? new Outbox() : open;
   }
 
   private void add(Mailbox to, Mail mail) {
@@ -54,7 +72,10 @@ public final class Outbox {
     parcel.contents.add(mail);
     parcel.bytes += mail.heapBytes();
     bytes += mail.heapBytes();
-    if (bytes > MAX_BYTES) {
+  }
+
+  private void sendIfDue() {
+    if (!isOpen || bytes > MAX_BYTES) {
       send();
     }
   }
@@ -71,10 +92,21 @@ public final class Outbox {
   }
 
   private void send() {
+    if (parcels.isEmpty()) {
+      return;
+    }
     try {
       for (int i = 0; i < parcels.size(); i++) {
-        Parcel parcel = parcels.get(i);
-        parcel.to.enqueue(parcel.contents.size() == 1 ? parcel.contents.get(0) : parcel);
+        parcels.get(i).to.reserve(parcels.get(i).bytes);
+      }
+      synchronized (parcels.get(0).to.orderLock) {
+        for (int i = 0; i < parcels.size(); i++) {
+          Parcel parcel = parcels.get(i);
+          parcel.to.enqueue(parcel.contents.size() == 1 ? parcel.contents.get(0) : parcel);
+        }
+      }
+      for (int i = 0; i < parcels.size(); i++) {
+        parcels.get(i).to.wakeUp();
       }
     } finally {
       parcels.clear();
@@ -85,7 +117,7 @@ public final class Outbox {
   private static final class Parcel implements Mail {
     final Mailbox to;
     final List<Mail> contents = new ArrayList<>(2);
-    int bytes;
+    long bytes;
 
     Parcel(Mailbox to) {
       this.to = to;
@@ -97,7 +129,7 @@ public final class Outbox {
     }
 
     @Override
-    public int heapBytes() {
+    public long heapBytes() {
       return bytes;
     }
   }

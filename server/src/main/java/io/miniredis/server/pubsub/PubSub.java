@@ -1,10 +1,12 @@
 package io.miniredis.server.pubsub;
 
+import io.miniredis.server.pubsub.LoopSubscribers.PendingMessage;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Channels, patterns and shard channels with their subscribers. Thread-safe, also with shard locks
- * held: publishing never blocks.
+ * held: publishing waits for no subscriber.
  *
  * <p>A message goes into the mailbox of every event loop with subscribers, and each loop delivers
  * it to its own. So the cost of publishing depends on the number of loops, not of subscribers, and
- * a subscriber receives the messages of one thread in order.
+ * all subscribers receive their messages in {@linkplain Outbox one order}.
  */
 public final class PubSub {
   private final Topics channels = new Topics();
@@ -35,9 +37,10 @@ public final class PubSub {
       ThreadLocal.withInitial(() -> new WeakReference<>(new Search()));
 
   public PubSub(int eventLoops) {
+    Object orderLock = new Object();
     Mailbox[] all = new Mailbox[eventLoops];
     for (int i = 0; i < eventLoops; i++) {
-      all[i] = new Mailbox(i, backpressure);
+      all[i] = new Mailbox(i, backpressure, orderLock);
     }
     mailboxes = List.of(all);
   }
@@ -110,8 +113,7 @@ public final class PubSub {
    * @return the number of deliveries
    */
   public int publish(Slice channel, Slice payload, MessageGate gate) {
-    int receivers = send(ChannelKind.CHANNEL, channel, payload, gate);
-    return patterns.isEmpty() ? receivers : receivers + sendByPattern(channel, payload, gate);
+    return send(ChannelKind.CHANNEL, channel, payload, gate);
   }
 
   /**
@@ -141,15 +143,36 @@ public final class PubSub {
 
   private int send(ChannelKind kind, Slice channel, Slice payload, MessageGate gate) {
     Topic topic = find(kind, channel);
-    return topic == null ? 0 : topic.send(ChannelMessage.of(kind, channel, payload), gate);
+    boolean hasPatterns = kind == ChannelKind.CHANNEL && !patterns.isEmpty();
+    if (topic == null && !hasPatterns) {
+      return 0;
+    }
+    List<PendingMessage> copies = new ArrayList<>();
+    int receivers =
+        topic == null ? 0 : topic.address(ChannelMessage.of(kind, channel, payload), copies);
+    if (hasPatterns) {
+      receivers += addressByPattern(channel, payload, copies);
+    }
+    if (receivers > 0) {
+      gate.pass(() -> Outbox.post(copies), heapBytes(copies));
+    }
+    return receivers;
   }
 
-  private int sendByPattern(Slice channel, Slice payload, MessageGate gate) {
+  private static long heapBytes(List<PendingMessage> copies) {
+    long bytes = 0;
+    for (int i = 0; i < copies.size(); i++) {
+      bytes += copies.get(i).heapBytes();
+    }
+    return bytes;
+  }
+
+  private int addressByPattern(Slice channel, Slice payload, List<PendingMessage> copies) {
     int receivers = 0;
     Slice pattern = new Slice();
     for (Topic topic : patterns.all()) {
       if (matches(topic.name.show(pattern), channel)) {
-        receivers += topic.send(ChannelMessage.of(pattern, channel, payload), gate);
+        receivers += topic.address(ChannelMessage.of(pattern, channel, payload), copies);
       }
     }
     return receivers;

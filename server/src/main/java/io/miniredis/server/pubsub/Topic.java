@@ -1,6 +1,8 @@
 package io.miniredis.server.pubsub;
 
+import io.miniredis.server.pubsub.LoopSubscribers.PendingMessage;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * One channel, pattern or shard channel with subscribers: a {@link LoopSubscribers} for each event
@@ -16,11 +18,11 @@ final class Topic {
     this.name = name;
   }
 
-  /** Sends a message to all subscribers. Returns their number. */
-  int send(ChannelMessage message, MessageGate gate) {
+  /** Adds a copy of a message for each event loop to a list. Returns the number of subscribers. */
+  int address(ChannelMessage message, List<PendingMessage> copies) {
     int receivers = 0;
     for (LoopSubscribers loopSubscribers : loops) {
-      receivers += loopSubscribers.send(message, gate);
+      receivers += loopSubscribers.address(message, copies);
     }
     return receivers;
   }

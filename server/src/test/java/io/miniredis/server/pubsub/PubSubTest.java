@@ -153,7 +153,9 @@ class PubSubTest {
     loopSubscribers.join(client, new Topic(ChannelName.copyOf(Slice.of("c"))));
     ChannelMessage message = ChannelMessage.of(ChannelKind.CHANNEL, Slice.of("c"), Slice.of("x"));
     for (int i = 0; i < 20; i++) {
-      loopSubscribers.send(message, MessageGate.OPEN);
+      List<LoopSubscribers.PendingMessage> copies = new ArrayList<>();
+      loopSubscribers.address(message, copies);
+      Outbox.post(copies);
       first.run();
       assertThat(client.taken()).containsExactly("x");
       sent.addAndGet(500_000_000L << 32); // adds this many messages to the counter

@@ -97,7 +97,7 @@ public final class UncommittedMessages implements MessageGate {
   }
 
   private void deliver(List<Message> batch, Map<Leadership, CompletableFuture<Boolean>> outcomes) {
-    Outbox outbox = new Outbox(null);
+    Outbox outbox = new Outbox();
     try {
       outbox.open();
       for (Message message : batch) {

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.client;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.pubsub.Mailbox;
+import io.miniredis.server.pubsub.Outbox;
 
 /**
  * Sends RESP3 pushes and pub/sub messages to an event loop's clients. The client whose command is
@@ -71,6 +72,7 @@ public final class PushMessages {
    *     complete
    */
   public void deliver(boolean afterReply) {
+    Outbox.flush();
     putAfterReply = afterReply;
     mailbox.deliver();
     putAfterReply = false;

@@ -339,7 +339,7 @@ public final class ClientSideCaching {
     }
 
     @Override
-    public int heapBytes() {
+    public long heapBytes() {
       return LETTER_BYTES + message.length();
     }
   }
@@ -353,7 +353,7 @@ public final class ClientSideCaching {
     }
 
     @Override
-    public int heapBytes() {
+    public long heapBytes() {
       return LETTER_BYTES;
     }
   }
