@@ -36,6 +36,7 @@ public final class Users {
   private volatile long heapBytes;
   private volatile boolean followsRequirepass = true;
   private volatile boolean isDefaultDefined;
+  private volatile Runnable afterChange = () -> {};
 
   public Users(Config config, AclCommandCatalog catalog) {
     this.config = config;
@@ -170,6 +171,16 @@ public final class Users {
     return put(parsed.name(), parsed.userPermissions());
   }
 
+  /** Sets the action that runs after each change of a user's permissions. */
+  public void afterChange(Runnable action) {
+    afterChange = action;
+  }
+
+  private void setPermissions(User user, UserPermissions permissions) {
+    user.setPermissions(permissions);
+    afterChange.run();
+  }
+
   private User put(String name, UserPermissions userPermissions) {
     User user = byName.get(name);
     long before = user == null ? 0 : bytesOf(user);
@@ -177,7 +188,7 @@ public final class Users {
       user = new User(name, userPermissions);
       byName.put(name, user);
     } else {
-      user.setPermissions(userPermissions);
+      setPermissions(user, userPermissions);
     }
     count(bytesOf(user) - before);
     return user;
@@ -308,7 +319,7 @@ public final class Users {
     }
     count(-bytesOf(user));
     // a client may be authenticating as this user right now
-    user.setPermissions(UserPermissions.NONE);
+    setPermissions(user, UserPermissions.NONE);
     return true;
   }
 
@@ -357,9 +368,9 @@ public final class Users {
     for (User old : byName.values()) {
       User now = users.get(old.name());
       if (now != null) {
-        old.setPermissions(now.userPermissions());
+        setPermissions(old, now.userPermissions());
       } else if (old == defaultUser) {
-        old.setPermissions(configured());
+        setPermissions(old, configured());
       } else {
         delete(old.name());
         gone.add(old);

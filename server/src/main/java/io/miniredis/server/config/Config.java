@@ -58,6 +58,7 @@ public final class Config {
   public record Pair(String name, String value) {}
 
   private final @Nullable Path file;
+  private volatile Runnable afterChange = () -> {};
   private volatile SettingValues values = SettingValues.defaults();
   private final Map<Setting<?>, List<Listener<?>>> listeners = new ConcurrentHashMap<>();
   private volatile Map<String, String> renamedCommands = Map.of();
@@ -325,6 +326,11 @@ public final class Config {
     listeners.computeIfAbsent(setting, s -> new CopyOnWriteArrayList<>()).add(listener);
   }
 
+  /** Sets the action that runs after any change, when its listeners have applied it. */
+  public void afterChange(Runnable action) {
+    afterChange = action;
+  }
+
   /** Calls the listener with the current value, and registers it for changes. */
   public <T> void follow(Setting<T> setting, Listener<? super T> listener) {
     onChange(setting, listener);
@@ -389,6 +395,7 @@ public final class Config {
         return new Refusal(setting, e);
       }
     }
+    afterChange.run();
     return null;
   }
 

@@ -145,20 +145,15 @@ public final class AccessControl implements LinkPermissions.Authority {
     return () -> user.isUnlimited() || new PermissionCheck().check(user, row, args) == null;
   }
 
-  /** Disconnects clients whose user may no longer use the channels that they subscribe to. */
+  /**
+   * Disconnects clients whose user may no longer use the channels that they subscribe to. All
+   * shards are locked, so none is subscribing.
+   */
   public void endForbiddenSubscribers(User user) {
     for (Session session : sessions.all()) {
-      if (session.user() == user) {
-        endIfForbidden(session);
-        // and again on its loop, since it may be subscribing right now
-        session.clientConnection().execute(() -> endIfForbidden(session));
+      if (session.user() == user && !session.mayKeepSubscriptions()) {
+        sessions.kill(session);
       }
-    }
-  }
-
-  private void endIfForbidden(Session session) {
-    if (!session.mayKeepSubscriptions()) {
-      sessions.kill(session);
     }
   }
 }

@@ -8,10 +8,12 @@ import io.miniredis.server.engine.blocking.ObservedKey;
 import io.miniredis.server.engine.blocking.ObservedKeys;
 import io.miniredis.server.engine.blocking.WaitQueue;
 import io.miniredis.server.engine.client.DetachedReply;
+import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.LoadingState;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.spec.CommandError;
@@ -49,6 +51,8 @@ public final class BlockedClientRunner {
   private final BlockedClients blockedClients;
   private final SessionRegistry sessionRegistry;
   private final BusyScript busy;
+  private final PausedCommands pausedCommands;
+  private final ServerConditions conditions;
   private final Later later;
   private final Shards shards;
   private final ObservedKeys observedKeys;
@@ -69,6 +73,7 @@ public final class BlockedClientRunner {
       BlockedClients blockedClients,
       SessionRegistry sessionRegistry,
       BusyScript busy,
+      PausedCommands pausedCommands,
       Later later) {
     this.loop = loop;
     this.runner = runner;
@@ -77,7 +82,9 @@ public final class BlockedClientRunner {
     this.blockedClients = blockedClients;
     this.sessionRegistry = sessionRegistry;
     this.busy = busy;
+    this.pausedCommands = pausedCommands;
     this.later = later;
+    conditions = parts.conditions();
     shards = parts.shards();
     observedKeys = parts.observedKeys();
     loading = parts.loading();
@@ -92,10 +99,10 @@ public final class BlockedClientRunner {
    * @param locked the locked shards
    * @return the shards that are locked now, which may be more
    */
-  long serve(long locked, long now) {
+  long serve(long locked) {
     held = locked;
     try {
-      serveReady(now);
+      serveReady();
     } catch (RuntimeException | Error e) {
       shards.unlock(held & ~locked); // the caller unlocks the others
       ready.clear();
@@ -117,19 +124,19 @@ public final class BlockedClientRunner {
     boolean anyReady = observedKeys.hasReady(locked);
     try {
       if (anyReady) {
-        loop.readClock();
-        all = serve(locked, loop.millis);
+        all = serve(locked);
       }
     } finally {
       locks.unlock(all);
     }
     if (anyReady) {
-      serveRest(loop.millis);
+      serveRest();
     }
   }
 
-  private void serveReady(long now) {
+  private void serveReady() {
     while (observedKeys.hasReady(held)) {
+      loop.readTime(held); // a long transaction may have outlived its keys
       observedKeys.takeReady(held, ready);
       ready.sort(Comparator.comparingLong(f -> f.ready));
       for (ObservedKey key : ready) {
@@ -140,10 +147,10 @@ public final class BlockedClientRunner {
       }
       for (ObservedKey key : ready) {
         if (key.whole == key) {
-          key.valueChanged(observedKeys.valueOf(key.name, now));
+          key.valueChanged(observedKeys.valueOf(key.name, loop.millis));
         }
         for (int i = key.queues().size() - 1; i >= 0; i--) { // backwards, as a queue may be removed
-          serve(key, key.queues().get(i), now);
+          serve(key, key.queues().get(i));
         }
       }
       ready.clear();
@@ -151,9 +158,9 @@ public final class BlockedClientRunner {
   }
 
   /** Serves the clients whose locks were not free before. The caller must hold no lock. */
-  void serveRest(long now) {
+  void serveRest() {
     for (BlockedClient w = postponed.poll(); w != null; w = postponed.poll()) {
-      servePostponed(w, now);
+      servePostponed(w);
     }
   }
 
@@ -162,12 +169,11 @@ public final class BlockedClientRunner {
    * lock.
    */
   void serveAgain(BlockedClient blockedClient) {
-    loop.readClock();
     postponed.add(blockedClient);
-    serveRest(loop.millis);
+    serveRest();
   }
 
-  private void servePostponed(BlockedClient blockedClient, long now) {
+  private void servePostponed(BlockedClient blockedClient) {
     long locked = observedKeys.lockToServe(blockedClient.shards);
     if (locked == 0) {
       busy.onIdle(() -> later.serveAgain(blockedClient));
@@ -175,20 +181,20 @@ public final class BlockedClientRunner {
     }
     try {
       observedKeys.makeReady(blockedClient); // for the clients after it, if it is no longer blocked
-      locked = serve(locked, now);
+      locked = serve(locked);
     } finally {
       locks.unlock(locked);
     }
   }
 
-  private void serve(ObservedKey key, WaitQueue queue, long now) {
+  private void serve(ObservedKey key, WaitQueue queue) {
     if (runner.holdsBlockedClients()) {
       return;
     }
     WaitQueue.Node last = queue.last(); // clients that join meanwhile are served later
     WaitQueue.Node place = queue.first();
     while (place != null) {
-      boolean right = queue.canBeServed(observedKeys.valueOf(key.whole.name, now));
+      boolean right = queue.canBeServed(observedKeys.valueOf(key.whole.name, loop.millis));
       BlockedClient blockedClient = place.waiter;
       if (!right && !queue.wakesOnDelete() && !blockedClient.lost) {
         return; // the value is gone, for all clients in the queue
@@ -202,7 +208,7 @@ public final class BlockedClientRunner {
           return;
         }
         held |= more;
-        serve(blockedClient, now);
+        serve(blockedClient);
         if (blockedClient.strictFifo && !blockedClient.isCompleted()) {
           return; // strict order: later clients must wait
         }
@@ -211,9 +217,14 @@ public final class BlockedClientRunner {
     }
   }
 
-  private void serve(BlockedClient blockedClient, long now) {
+  private void serve(BlockedClient blockedClient) {
+    if (pausedCommands.appliesTo(blockedClient.command.spec().flagBits)) {
+      // onIdle leaves the thread that ends the pause, which may hold locks
+      pausedCommands.onEnd(() -> busy.onIdle(() -> later.serveAgain(blockedClient)));
+      return;
+    }
     try {
-      begin(blockedClient, now);
+      begin(blockedClient);
       call.block().setValueLost(blockedClient.lost);
       blockedClient.lost = false;
       runner.runServed(call, commands.row(blockedClient.command.id()), reply);
@@ -252,11 +263,11 @@ public final class BlockedClientRunner {
     }
   }
 
-  private void begin(BlockedClient blockedClient, long now) {
+  private void begin(BlockedClient blockedClient) {
     QueuedCommand saved = blockedClient.command;
     saved.show(call);
     reply.protocol(blockedClient.session.protocol());
-    call.begin(blockedClient.session, saved.spec(), now);
+    call.begin(blockedClient.session, saved.spec(), loop.readTime(blockedClient.shards));
     call.useDatabase(blockedClient.database);
     locks.declare(call, saved.spec());
   }
@@ -269,28 +280,30 @@ public final class BlockedClientRunner {
 
   /** Puts back popped elements of a client that disconnected before it got the reply. */
   void undoDelivery(BlockedClient blockedClient, DeliveryUndo undo) {
-    loop.readClock();
-    long now = loop.millis;
     long locked = observedKeys.lockToServe(blockedClient.shards);
     if (locked == 0) {
       busy.onIdle(() -> later.undoDelivery(blockedClient, undo));
       return;
     }
     try {
-      begin(blockedClient, now);
+      begin(blockedClient);
       putBack(blockedClient, undo);
     } finally {
       finish();
       try {
-        locked = serve(locked, now);
+        locked = serve(locked);
       } finally {
         locks.unlock(locked);
       }
     }
-    serveRest(now);
+    serveRest();
   }
 
   private void putBack(BlockedClient blockedClient, DeliveryUndo undo) {
+    if (conditions.has(ServerConditions.REPLICA)
+        && !conditions.has(ServerConditions.WRITABLE_REPLICA)) {
+      return; // the server has been demoted since, and must not differ from its master
+    }
     try {
       undo.run(call);
     } catch (CommandError e) {

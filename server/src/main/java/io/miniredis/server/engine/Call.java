@@ -238,9 +238,13 @@ public final class Call extends Arguments {
     return isReplayed() ? parts.clock().millis() : keys.now;
   }
 
-  /** The time in microseconds since the epoch; the same for all commands of one script. */
+  /**
+   * The time in microseconds since the epoch; the same for all commands of a script or transaction.
+   */
   public long micros() {
-    return keys.mode == CallMode.SCRIPT ? script().micros() : parts.clock().micros();
+    return (keys.mode == CallMode.SCRIPT || keys.mode == CallMode.QUEUED) && !isReplayed()
+        ? loop.micros
+        : parts.clock().micros();
   }
 
   /** The clock of timers that belong to values, such as delayed jobs. */

@@ -139,7 +139,7 @@ public final class CommandChecks {
     if (redirection != null) {
       return redirection;
     }
-    if (loading.isOn() && !spec.is(CommandFlag.LOADING, call)) {
+    if (loading.isOn() && !allHave(CommandFlag.LOADING, session, spec, call)) {
       return LoadingState.REPLY;
     }
     if (busy.isOn() && !spec.is(CommandFlag.ALLOW_BUSY) && session.slowWork() == null) {
@@ -165,7 +165,7 @@ public final class CommandChecks {
       admission.evictForScript(call.bytes());
     }
     String noWrites = writeRefusal.line();
-    if (noWrites == null && spec.writesOnlyOnMaster()) {
+    if (noWrites == null && writesOnlyOnMaster(session, spec)) {
       noWrites = writeRefusal.lineOfRole(true);
     }
     if (noWrites != null
@@ -174,7 +174,7 @@ public final class CommandChecks {
       return noWrites;
     }
     String noReads = writeRefusal.lineForReads();
-    if (noReads != null && !allowsStaleData(session, spec, call)) {
+    if (noReads != null && !allHave(CommandFlag.STALE, session, spec, call)) {
       return noReads;
     }
     if (session.subscriptions() != null && session.isListening() && !spec.allowedToListeners()) {
@@ -189,12 +189,18 @@ public final class CommandChecks {
     return null;
   }
 
-  /** The link may have gone down since the commands of a transaction were queued. */
-  private static boolean allowsStaleData(Session session, CommandSpec spec, Call call) {
-    return spec.is(CommandFlag.STALE, call)
+  private static boolean writesOnlyOnMaster(Session session, CommandSpec spec) {
+    return spec.locks() == CommandSpec.Locks.TRANSACTION && session.isInTransaction()
+        ? session.transaction().writesOnlyOnMaster()
+        : spec.writesOnlyOnMaster();
+  }
+
+  /** Whether a command has a flag, and for EXEC, whether all queued commands have it too. */
+  private static boolean allHave(CommandFlag flag, Session session, CommandSpec spec, Call call) {
+    return spec.is(flag, call)
         && (spec.locks() != CommandSpec.Locks.TRANSACTION
             || !session.isInTransaction()
-            || session.transaction().allAre(CommandFlag.STALE));
+            || session.transaction().allAre(flag));
   }
 
   /**
@@ -279,14 +285,15 @@ public final class CommandChecks {
   }
 
   /**
-   * Repeats the ACL check when a blocked client's command runs again. Returns the error line, or
-   * null.
+   * Repeats the checks of ACL and role when a blocked client's command runs again. Returns the
+   * error line, or null.
    */
   @Nullable String refusalOfServed(Session session, CommandTable.Row row, Arguments args) {
     Denial denial = denial(session, row, args, "toplevel");
-    return denial == null
-        ? null
-        : "NOPERM " + denial.describe(session.user(), row.spec().fullName());
+    if (denial != null) {
+      return "NOPERM " + denial.describe(session.user(), row.spec().fullName());
+    }
+    return row.spec.writes ? writeRefusal.lineOfRole(row.spec.writesOnlyOnMaster()) : null;
   }
 
   /**
@@ -300,24 +307,6 @@ public final class CommandChecks {
       access.denied(session, denial, row.spec(), args, context);
     }
     return denial;
-  }
-
-  /**
-   * Repeats the checks of a replica under the command's locks: since {@link #refusal}, the server
-   * may have become one, or have begun to load. Returns the error line, or null.
-   *
-   * <p>EXEC checks the role once for all its writes, so that REPLICAOF cuts no transaction in half.
-   */
-  @Nullable String refusalOnReplica(CommandSpec spec, Call call) {
-    if (!writeRefusal.followsMaster()) {
-      return null;
-    }
-    String readOnly =
-        spec.writes && !call.isNested() ? writeRefusal.lineOfRole(spec.writesOnlyOnMaster()) : null;
-    if (readOnly != null) {
-      return readOnly;
-    }
-    return loading.isOn() && !spec.is(CommandFlag.LOADING, call) ? LoadingState.REPLY : null;
   }
 
   /** The check of role and hash slots; null on a single server. */

@@ -35,6 +35,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the commands of one event loop's connections. It looks the command up, checks it, locks the
  * shards of its keys, executes it and serves blocked clients.
+ *
+ * <p>Anything may happen while a command waits for its locks, so nothing from before the wait is
+ * trusted. If the {@linkplain ServerConditions#admissionEpoch admission epoch} has changed or the
+ * client was killed, the command releases its locks and starts again with its checks. Its time is
+ * taken under the locks.
  */
 public final class CommandDispatcher {
 
@@ -66,6 +71,7 @@ public final class CommandDispatcher {
   private final Outbox outbox;
   private final Prefetcher prefetcher;
 
+  private int admissionEpoch; // before the checks of the current command
   private long batchNanos; // when the batch began
   private boolean ranUnusual; // a transaction or script in this batch may hold buffers
   private @Nullable CommandDispatcher nestedDispatcher; // created on first use
@@ -219,6 +225,7 @@ public final class CommandDispatcher {
   public Outcome execute(Session session, int index) {
     reply.protocol(session.protocol());
     CommandTable.Row row = batch.rows[index];
+    admissionEpoch = conditions.admissionEpoch();
     int unusual = conditions.bits();
     batch.show(index, call);
     int argc = call.argc();
@@ -232,6 +239,9 @@ public final class CommandDispatcher {
         && ((unusual & ServerConditions.LOGGED) == 0
             || (!changeLog.isOverloaded() && bytes < DiskQuota.LARGE))) {
       Outcome outcome = run(row, session, reply.mark(), index, bytes);
+      if (outcome == null) {
+        return executeUnusual(session, index);
+      }
       if ((unusual & ServerConditions.SUBSCRIBED) != 0) {
         pushMessages.follow();
       }
@@ -252,6 +262,12 @@ public final class CommandDispatcher {
     long mark = reply.mark();
     commandListener.arrived(session, call);
     Outcome outcome = dispatch(session, mark, index);
+    while (outcome == null) {
+      if (session.closing()) {
+        return Outcome.CLOSE;
+      }
+      outcome = dispatch(session, mark, index);
+    }
     timer.offloadedNanos = 0;
     if (session.feed() != null && (outcome != Outcome.DONE || reply.sizeSince(mark) > 0)) {
       return refusals.replyToReplica(session, mark);
@@ -273,7 +289,10 @@ public final class CommandDispatcher {
     return outcome == Outcome.DONE && session.closing() ? Outcome.CLOSE : outcome;
   }
 
-  private Outcome dispatch(Session session, long mark, int index) {
+  /** Checks a command and runs it. Returns null if it must be checked again. */
+  private @Nullable Outcome dispatch(Session session, long mark, int index) {
+    admissionEpoch = conditions.admissionEpoch();
+    batch.show(index, call);
     CommandTable.Row row = batch.rows[index];
     if (row == null) {
       return refusals.unknownCommand(session, call);
@@ -311,6 +330,7 @@ public final class CommandDispatcher {
     if (loop.longScriptScheduler.defers(spec, session)) {
       return Outcome.HELD;
     }
+    loop.invalidateTime(); // eviction may have waited for locks
     return run(row, session, mark, index, call.bytes());
   }
 
@@ -319,18 +339,19 @@ public final class CommandDispatcher {
    *
    * @param mark where its reply begins
    * @param bytes of its arguments
+   * @return null if it has not run, and must be checked again
    */
-  private Outcome run(CommandTable.Row row, Session session, long mark, int index, int bytes) {
+  private @Nullable Outcome run(
+      CommandTable.Row row, Session session, long mark, int index, int bytes) {
     CommandSpec spec = row.spec;
     int sole = spec.singleKey;
     long hash = sole > 0 ? hash(row, sole, index) : 0;
     timer.flush(row.id, loop.stats);
-    loop.advanceTime();
     session.lastCommand(spec);
     call.begin(session, spec, loop.millis);
     long own = sole > 0 ? call.keys.declareSole(sole, hash) : locks.declare(call, spec);
     long locked = own;
-    if (!shards.lockUnless(busy, own)) {
+    if (!lock(own)) {
       return rejectAsBusy(session, row);
     }
     Outcome outcome = Outcome.DONE;
@@ -346,7 +367,12 @@ public final class CommandDispatcher {
         if (locked == 0) {
           return rejectAsBusy(session, row);
         }
+        loop.invalidateTime();
       }
+      if (admissionEpoch != conditions.admissionEpoch() || session.closing()) {
+        return null;
+      }
+      call.keys.now = loop.takeTime(spec, locked);
       if (monitored) {
         monitorClients.begins(session, spec, call);
       }
@@ -358,8 +384,7 @@ public final class CommandDispatcher {
         blockedClientRunner.park(call, row, own);
       }
       if (observed && observedKeys.hasReady(locked)) {
-        loop.refreshTime(); // a long transaction may have outlived its keys
-        locked = blockedClientRunner.serve(locked, loop.millis);
+        locked = blockedClientRunner.serve(locked);
       }
     } finally {
       credit.ran(spec, bytes);
@@ -371,7 +396,7 @@ public final class CommandDispatcher {
       call.end();
     }
     if (observed) {
-      blockedClientRunner.serveRest(loop.millis);
+      blockedClientRunner.serveRest();
     }
     if (outcome == Outcome.HELD) {
       return waits.takeRetry() ? retryWithMemory(row, session, index, bytes) : outcome;
@@ -395,6 +420,17 @@ public final class CommandDispatcher {
     return outcome;
   }
 
+  /** Locks shards. Returns false if a script has been running for long. */
+  private boolean lock(long set) {
+    if (!busy.isOn() && shards.tryLock(set)) {
+      return true;
+    }
+    timer.flush(CommandTimer.NONE, loop.stats);
+    boolean isLocked = shards.lockUnless(busy, set);
+    loop.readClock(); // the wait is not part of the command's duration either
+    return isLocked;
+  }
+
   private void closeOutboxAndUnlock(long locked) {
     try {
       outbox.close();
@@ -404,11 +440,13 @@ public final class CommandDispatcher {
   }
 
   /** Runs a write again that lacked memory: after the next tick, or after an eviction. */
-  private Outcome retryWithMemory(CommandTable.Row row, Session session, int index, int bytes) {
+  private @Nullable Outcome retryWithMemory(
+      CommandTable.Row row, Session session, int index, int bytes) {
     if (waits.holdOrEvict(session)) {
       return Outcome.HELD;
     }
     batch.show(index, call);
+    loop.invalidateTime();
     return run(row, session, reply.mark(), index, bytes);
   }
 

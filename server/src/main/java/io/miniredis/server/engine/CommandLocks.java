@@ -54,6 +54,10 @@ final class CommandLocks {
       return call.keys.declareSole(
           key, Hashing.hash(call.buffer(), call.offset(key), call.length(key)));
     }
+    if (spec.channels() == CommandSpec.Channels.FIRST) {
+      // A message is an effect too: a pause or a new subscription must be able to wait for it.
+      return shards.bit(Hashing.hash(call.buffer(), call.offset(1), call.length(1)));
+    }
     if (spec.keySpecs.length == 0) {
       return 0;
     }
@@ -72,7 +76,7 @@ final class CommandLocks {
     if (spec.locks() == CommandSpec.Locks.TRANSACTION || spec.followsLinks) {
       return true;
     }
-    if (spec.readOnly) {
+    if (spec.readOnly || spec.channels() != CommandSpec.Channels.NONE) {
       return false;
     }
     if (sole > 0) {

@@ -121,14 +121,8 @@ public final class CommandRunner {
 
   /** Runs a command of a client, and propagates it if it changed data. */
   Outcome run(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
-    if (!conditions.has(
-        ServerConditions.HOT_KEYS | ServerConditions.RAFT_LOG | ServerConditions.REPLICA)) {
+    if (!conditions.has(ServerConditions.HOT_KEYS | ServerConditions.RAFT_LOG)) {
       return runAndPropagate(call, row, reply, mark);
-    }
-    String refusal = checks.refusalOnReplica(row.spec, call);
-    if (refusal != null) {
-      refuse(row, reply, refusal);
-      return Outcome.DONE;
     }
     ClusterGate gate = call.isNested() ? null : checks.gate();
     return gate == null

@@ -176,6 +176,8 @@ public final class Engine {
     this.identity = new ServerIdentity(clock.millis(), entropy());
     this.settingReplication = new SettingReplication(config);
     this.users = new Users(config, new CommandTableCatalog(commands));
+    users.afterChange(conditions::revokeAdmissions);
+    config.afterChange(conditions::revokeAdmissions);
     this.outputBufferLimiter = new OutputBufferLimiter(config);
     this.pubsub = new PubSub(eventLoops);
     KeyspaceNotifications notifications = new KeyspaceNotifications(config, pubsub, conditions);
@@ -324,6 +326,7 @@ public final class Engine {
             blockedClients,
             sessionRegistry,
             busy,
+            pausedCommands,
             new OnServerCron());
     loop.reentry.script = script;
     loop.reentry.runQueued = runner::runQueued;
@@ -351,6 +354,7 @@ public final class Engine {
         shards,
         databases,
         busy,
+        () -> !busy.isOn(),
         config,
         dataset().lruLfuClock(),
         environment.random(),
@@ -368,6 +372,7 @@ public final class Engine {
             shards,
             databases,
             busy,
+            this::mayEvict,
             config,
             lruClock,
             environment.random(),
@@ -389,6 +394,7 @@ public final class Engine {
         new CommandTimer(clock, slowCommandRecorder, live),
         new CommandStats(CommandTable.MAX_ROWS),
         clock,
+        shards,
         clientEviction,
         reentry);
   }

@@ -7,9 +7,11 @@ import io.miniredis.server.engine.client.PushMessages;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
+import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.ClientEviction;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.ReplyMemory;
+import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.pubsub.Mailbox;
@@ -17,6 +19,7 @@ import io.miniredis.server.pubsub.Mailbox;
 /** The state that the commands of one event loop share. Used by the loop's thread only. */
 public final class EventLoopState {
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long MICROS_PER_MILLI = 1000;
 
   final ReplyWriter reply;
   final PushMessages pushMessages;
@@ -27,9 +30,11 @@ public final class EventLoopState {
   final Reentry reentry;
   CommandStats stats; // replaced by another thread when statistics are reset
   long millis; // the time that commands use
+  long micros; // the same, more exactly, in a script or transaction
   int unannounced; // see Propagation.requireAnnouncement
   private long millisAt; // the nanos that belong to millis
   private final ReplyMemory replyMemory;
+  private final Shards shards;
   private final Clock clock;
   private final ClientEviction clientEviction;
 
@@ -40,6 +45,7 @@ public final class EventLoopState {
       CommandTimer timer,
       CommandStats stats,
       Clock clock,
+      Shards shards,
       ClientEviction clientEviction,
       Reentry reentry) {
     this.clientEviction = clientEviction;
@@ -48,6 +54,7 @@ public final class EventLoopState {
     this.timer = timer;
     this.stats = stats;
     this.clock = clock;
+    this.shards = shards;
     this.reentry = reentry;
     replyMemory = ReplyMemory.forClients(memory);
     reply = replyMemory.writer();
@@ -119,20 +126,36 @@ public final class EventLoopState {
     return timer;
   }
 
-  /** Moves the time on by the duration that the timer has measured, without reading a clock. */
-  void advanceTime() {
-    long nanos = timer.nanos();
-    if (nanos - millisAt >= NANOS_PER_MILLI) {
-      long passed = (nanos - millisAt) / NANOS_PER_MILLI;
-      millis += passed;
-      millisAt += passed * NANOS_PER_MILLI;
-      access.set(millis);
-    }
+  /** Makes the next command read the clock. */
+  void invalidateTime() {
+    millisAt = timer.nanos() - NANOS_PER_MILLI;
   }
 
-  /** Updates the time within a command, whose timer continues. */
-  void refreshTime() {
-    millis = clock.millis();
-    millisAt = clock.nanos();
+  /**
+   * Returns the time for a command that has locked these shards. Reading the clock costs as much as
+   * a light command, so a reading serves for a millisecond, unless another loop has used a later
+   * one on these shards.
+   */
+  long takeTime(CommandSpec spec, long locked) {
+    if (spec.runsScripts || spec.locks() == CommandSpec.Locks.TRANSACTION) {
+      micros = clock.micros();
+      return useTime(Math.floorDiv(micros, MICROS_PER_MILLI), locked);
+    }
+    boolean isCurrent =
+        timer.nanos() - millisAt < NANOS_PER_MILLI && shards.recordTime(locked, millis);
+    return isCurrent ? millis : readTime(locked);
+  }
+
+  /** Reads the clock for work that has locked these shards. The timer of a command continues. */
+  long readTime(long locked) {
+    return useTime(clock.millis(), locked);
+  }
+
+  private long useTime(long now, long locked) {
+    millis = now;
+    millisAt = timer.nanos();
+    access.set(now);
+    shards.recordTime(locked, now);
+    return now;
   }
 }

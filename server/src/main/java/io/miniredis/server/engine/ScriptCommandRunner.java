@@ -4,7 +4,6 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Denial;
 import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -25,7 +24,6 @@ final class ScriptCommandRunner implements ScriptCommands {
   private final CommandRunner runner;
   private final MemoryBudget budget;
   private final ErrorStats errors;
-  private final Clock clock;
   private final CommandListener commandListener;
   private final VersionGate version;
   private final Call call;
@@ -36,7 +34,6 @@ final class ScriptCommandRunner implements ScriptCommands {
   private int[] lengths = new int[8];
   private int size;
   private int count;
-  private long frozenMicros; // 0 until the running script asks for the time
 
   ScriptCommandRunner(
       CallParts parts,
@@ -51,19 +48,10 @@ final class ScriptCommandRunner implements ScriptCommands {
     this.runner = runner;
     this.budget = parts.memory();
     this.errors = parts.errors();
-    this.clock = parts.clock();
     this.commandListener = parts.commandListener();
     this.version = parts.version();
     this.call = call;
     this.reply = call.reply();
-  }
-
-  @Override
-  public long micros() {
-    if (frozenMicros == 0) {
-      frozenMicros = clock.micros();
-    }
-    return frozenMicros;
   }
 
   @Override
@@ -74,11 +62,6 @@ final class ScriptCommandRunner implements ScriptCommands {
   @Override
   public void serveOtherClients() {
     loop.longScriptScheduler.serveOtherClients();
-  }
-
-  @Override
-  public void beginScript() {
-    frozenMicros = 0;
   }
 
   @Override

@@ -14,12 +14,6 @@ import org.jspecify.annotations.Nullable;
  * may call.
  */
 public interface ScriptCommands {
-  /** Begins the commands of another script. */
-  void beginScript();
-
-  /** The time in microseconds since the epoch. It is frozen while a script runs. */
-  long micros();
-
   /** Whether memory was exhausted when the running script began. */
   boolean lacksMemory();
 

@@ -35,6 +35,7 @@ final class ValueTimerRunner {
   private static final long PAUSE_NANOS = 200_000; // between two steps, for the clients
   private static final long RETRY_NANOS = 20_000_000; // while nothing may change
 
+  private final EventLoopState loop;
   private final BlockedClientRunner blockedClientRunner;
   private final CommandTable commands;
   private final BusyScript busy;
@@ -65,6 +66,7 @@ final class ValueTimerRunner {
       Session nobody,
       IntConsumer fireAfterDowntime) {
     this.blockedClientRunner = blockedClientRunner;
+    this.loop = loop;
     this.busy = busy;
     this.pausedCommands = pausedCommands;
     this.timerQueue = timerQueue;
@@ -113,7 +115,7 @@ final class ValueTimerRunner {
         shard.alarm.scheduleAtNanos(nanos + RETRY_NANOS);
       } else {
         long tick = monotonicMillis.now();
-        long next = run(shard, tick);
+        long next = run(shard, tick, locked);
         shard.alarm.fired();
         if (next > tick) {
           shard.alarm.schedule(next);
@@ -131,14 +133,14 @@ final class ValueTimerRunner {
     timerQueue.add(clock.nanos(), () -> fireAfterDowntime.accept(index));
   }
 
-  private long run(Shard shard, long tick) {
+  private long run(Shard shard, long tick, long locked) {
     int left = PER_STEP;
     long next = Long.MAX_VALUE;
     for (int d = 0; d < shard.used(); d++) {
       DatabaseShard k = shard.databaseIfAny(d);
       if (k != null) {
         while (left > 0 && k.nextDue() <= tick) {
-          left -= 1 + runFirst(k, d, left);
+          left -= 1 + runFirst(k, d, left, loop.readTime(locked));
         }
         next = Math.min(next, k.nextDue());
       }
@@ -146,8 +148,7 @@ final class ValueTimerRunner {
     return next;
   }
 
-  private int runFirst(DatabaseShard k, int database, int max) {
-    long millis = clock.millis();
+  private int runFirst(DatabaseShard k, int database, int max, long millis) {
     KeyEntry entry = k.takeDue(); // now unfiled: resized() below must file it again
     Work work =
         entry == null ? null : works.computeIfAbsent(entry.value.type().name(), this::findWork);

@@ -180,9 +180,6 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   public void publish(Arguments command) {
     if (follows) {
       changeLog.unit().messages().repeat(0, command);
-      if (!engine.shards().holdsAny()) {
-        changeLog.commit();
-      }
     }
   }
 

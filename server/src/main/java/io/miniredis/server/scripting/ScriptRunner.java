@@ -104,7 +104,6 @@ final class ScriptRunner {
     Session session = call.session();
     int database = session.database();
     this.call = call;
-    call.script().beginScript();
     wrote = false;
     oneSlot = program.flags.declared() && !program.flags.has(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
     protocol = 2;

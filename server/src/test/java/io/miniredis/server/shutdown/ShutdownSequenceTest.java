@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.testing.SlowScript;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -15,10 +17,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Running commands finish before the server ends, and nothing can prevent its end. */
 @Timeout(60)
@@ -40,6 +45,32 @@ class ShutdownSequenceTest {
 
   private static void awaitScript(MiniRedis server) {
     Await.until("a script runs", () -> EngineAccess.of(server).busy().isRunning());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 64})
+  void noWaitingWriteRunsOnceTheStopHasBegun(int loops) {
+    try (MiniRedis server = server("io-threads", Integer.toString(loops));
+        TestClient slow = client(server)) {
+      List<TestClient> writers = Stream.generate(() -> client(server)).limit(loops - 1).toList();
+      writers.forEach(writer -> writer.send("PING"));
+      CompletableFuture<Boolean> stopped;
+      try (SlowScript script = new SlowScript(EngineAccess.of(server), slow, "INCR k")) {
+        script.sendBehind(writers, "INCR k");
+        ServerConditions conditions = EngineAccess.of(server).conditions();
+        int epoch = conditions.admissionEpoch();
+        stopped = CompletableFuture.supplyAsync(() -> EngineAccess.shutDown(server, Set.of()));
+        Await.until("writes are paused", () -> conditions.admissionEpoch() != epoch);
+      }
+      assertThat(stopped.join()).isTrue();
+      assertThat(slow.read()).isEqualTo("[:0 :1]");
+      assertThat(writers).extracting(TestClient::read).containsOnly("closed");
+      writers.forEach(TestClient::close);
+    }
+    try (MiniRedis again = server();
+        TestClient client = client(again)) {
+      assertThat(client.send("GET", "k")).isEqualTo("1");
+    }
   }
 
   @Test

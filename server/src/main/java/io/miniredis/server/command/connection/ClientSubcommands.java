@@ -173,6 +173,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_PAUSE =
       CommandSpec.connection("CLIENT PAUSE", -3, "timeout [WRITE | ALL]")
           .admin()
+          .locksAll()
           .docs("3.0.0", "O(1)", "Postpones the commands of all clients for a time.");
 
   /**

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Subscribes to channels, patterns or shard channels, or unsubscribes: from all if none is given.
  * Each name has its own confirmation with the client's number of subscriptions, also while CLIENT
  * REPLY is off. SSUBSCRIBE is an error in a transaction, as in Redis.
+ *
+ * <p>They lock all shards, so no message is between its count and its mailbox meanwhile: a
+ * subscriber gets every message that has counted it, without a gap.
  */
 final class SubscriptionUpdate {
   private static final int SUBSCRIPTION_BYTES = 400; // with its confirmation
@@ -30,6 +33,7 @@ final class SubscriptionUpdate {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
           .channels(CommandSpec.Channels.ALL)
+          .locksAll()
           .perConnection()
           .docs("2.0.0", "O(N) for N channels", "Subscribes to channels.");
 
@@ -43,6 +47,7 @@ final class SubscriptionUpdate {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
           .channels(CommandSpec.Channels.PATTERNS)
+          .locksAll()
           .perConnection()
           .docs("2.0.0", "O(N) for N patterns", "Subscribes to channels that match patterns.");
 
@@ -57,6 +62,7 @@ final class SubscriptionUpdate {
           .keys(notKey(1).range(-1, 1, 0))
           .allowedToListeners()
           .channels(CommandSpec.Channels.ALL)
+          .locksAll()
           .perConnection()
           .docs("7.0.0", "O(N) for N shard channels", "Subscribes to shard channels.");
 
@@ -68,6 +74,7 @@ final class SubscriptionUpdate {
       CommandSpec.pubsub("UNSUBSCRIBE", -1, "[channel [channel ...]]")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
+          .locksAll()
           .perConnection()
           .docs("2.0.0", "O(N) for N channels", "Unsubscribes from channels.");
 
@@ -79,6 +86,7 @@ final class SubscriptionUpdate {
       CommandSpec.pubsub("PUNSUBSCRIBE", -1, "[pattern [pattern ...]]")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
+          .locksAll()
           .perConnection()
           .docs("2.0.0", "O(N) for N patterns", "Unsubscribes from patterns.");
 
@@ -91,6 +99,7 @@ final class SubscriptionUpdate {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .keys(notKey(1).range(-1, 1, 0))
           .allowedToListeners()
+          .locksAll()
           .perConnection()
           .docs("7.0.0", "O(N) for N shard channels", "Unsubscribes from shard channels.");
 

@@ -10,7 +10,6 @@ import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.client.Transaction;
-import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -32,11 +31,8 @@ public final class TransactionCommands {
 
   private final WatchedKeys watchedKeys;
   private final ClusterMode cluster;
-  private final WriteRefusal writeRefusal;
 
-  private TransactionCommands(
-      WatchedKeys watchedKeys, ClusterMode cluster, WriteRefusal writeRefusal) {
-    this.writeRefusal = writeRefusal;
+  private TransactionCommands(WatchedKeys watchedKeys, ClusterMode cluster) {
     this.cluster = cluster;
     this.watchedKeys = watchedKeys;
   }
@@ -44,7 +40,7 @@ public final class TransactionCommands {
   public static List<CommandDefinition> all(ServerParts server) {
     Engine engine = server.engine();
     TransactionCommands transactionCommands =
-        new TransactionCommands(engine.watchedKeys(), server.cluster(), engine.writeRefusal());
+        new TransactionCommands(engine.watchedKeys(), server.cluster());
     return List.of(
         command(DISCARD, transactionCommands::discard),
         command(EXEC, transactionCommands::exec),
@@ -91,8 +87,7 @@ public final class TransactionCommands {
    *
    * <p>Checked in this order: that MULTI was called; that every command could be queued (else
    * EXECABORT); that no watched key has changed or expired (else a nil array, and no command runs);
-   * on a replica, that it may write (else EXECABORT); in a group, that the heap has room to
-   * replicate it (else EXECABORT).
+   * in a group, that the heap has room to replicate it (else EXECABORT).
    */
   void exec(Call call) {
     if (!call.session().isInTransaction()) {
@@ -109,26 +104,12 @@ public final class TransactionCommands {
         call.reply().nilArray();
         return;
       }
-      if (writeRefusal.followsMaster()) {
-        refuseWritesOfReplica(transaction);
-      }
       if (cluster.hasLog() && transaction.anyIs(CommandFlag.WRITE)) {
         reserveEffects(call, transaction);
       }
       call.transaction().runQueued();
     } finally {
       transaction.end();
-    }
-  }
-
-  /** The role counts once, here: a transaction that changes it runs to its end. */
-  private void refuseWritesOfReplica(Transaction transaction) {
-    for (int i = 0; i < transaction.size(); i++) {
-      CommandSpec spec = transaction.command(i).spec();
-      String line = spec.writes ? writeRefusal.lineOfRole(spec.writesOnlyOnMaster()) : null;
-      if (line != null) {
-        throw CommandError.of("EXECABORT Transaction discarded because of: " + line);
-      }
     }
   }
 

@@ -38,13 +38,13 @@ public final class PausedCommands {
    */
   public void begin(long untilMillis, boolean writesOnly) {
     pause.updateAndGet(p -> p.with(untilMillis, writesOnly));
-    conditions.update(ServerConditions.PAUSED, this::isOn);
+    pauseChanged();
   }
 
   /** Begins or ends the pause of writes for a shutdown, which is independent of CLIENT PAUSE. */
   public void pauseWritesForShutdown(boolean on) {
     shutdownPause = on ? new CommandPause(Long.MAX_VALUE, true) : CommandPause.NONE;
-    conditions.update(ServerConditions.PAUSED, this::isOn);
+    pauseChanged();
     if (!on) {
       runEndTasks();
       release();
@@ -54,9 +54,14 @@ public final class PausedCommands {
   /** Ends the pause and releases the held commands. */
   public void end() {
     pause.set(CommandPause.NONE);
-    conditions.update(ServerConditions.PAUSED, this::isOn);
+    pauseChanged();
     runEndTasks();
     release();
+  }
+
+  private void pauseChanged() {
+    conditions.update(ServerConditions.PAUSED, this::isOn);
+    conditions.revokeAdmissions(); // also if a pause has only become stricter
   }
 
   /** Runs a short task when the pause ends; at once if there is none. */
@@ -88,7 +93,7 @@ public final class PausedCommands {
             && p.untilMillis() <= now
             && pause.compareAndSet(p, CommandPause.NONE);
     if (over) {
-      conditions.update(ServerConditions.PAUSED, this::isOn);
+      pauseChanged();
       runEndTasks();
       release();
     }
@@ -117,6 +122,11 @@ public final class PausedCommands {
    */
   public boolean hold(Session session, CommandSpec spec, int flags) {
     return holdWhile(session, HoldReason.PAUSE, () -> isFor(session, spec, flags));
+  }
+
+  /** Whether the pause applies to a command with these flags, outside a transaction. */
+  public boolean appliesTo(int flags) {
+    return pause.get().holds(flags) || shutdownPause.holds(flags);
   }
 
   private boolean isFor(Session session, CommandSpec spec, int flags) {

@@ -27,6 +27,7 @@ public final class Transaction {
   private int queuedFlags;
   private int lackingFlags; // that any queued command lacks
   private boolean queuedScripts;
+  private boolean writesOnlyOnMaster;
   private long argumentBytes;
 
   /** Whether MULTI was called, and neither EXEC nor DISCARD yet. */
@@ -94,11 +95,17 @@ public final class Transaction {
     queuedFlags |= flags;
     lackingFlags |= ~flags;
     queuedScripts |= command.spec().runsScripts;
+    writesOnlyOnMaster |= command.spec().writesOnlyOnMaster();
   }
 
   /** Whether any of the queued commands runs scripts. */
   public boolean runsScripts() {
     return queuedScripts;
+  }
+
+  /** Whether a writable replica refuses any of the queued commands. */
+  public boolean writesOnlyOnMaster() {
+    return writesOnlyOnMaster;
   }
 
   /** Whether any of the queued commands has this flag. */
@@ -153,5 +160,6 @@ public final class Transaction {
     queuedFlags = 0;
     lackingFlags = 0;
     queuedScripts = false;
+    writesOnlyOnMaster = false;
   }
 }

@@ -150,7 +150,9 @@ public final class ActiveExpiry {
       return false;
     }
     try {
-      localWrites.expireFirst(shards, now);
+      if (expiresLocalWrites()) {
+        localWrites.expireFirst(shards, now);
+      }
     } finally {
       serveAndUnlock.accept(shard);
     }

@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -83,6 +84,11 @@ public final class ServerConditions {
   public static final int HOLDING =
       ~(NOTIFIED | LOGGED | SNAPSHOT | SUBSCRIBED | HOT_KEYS | INDEXED);
 
+  /** The conditions that forbid commands. */
+  private static final int RESTRICTING =
+      LOADING | PAUSED | WRITES_REFUSED | REPLICA | DISK_FULL | LOG_FULL;
+
+  private final AtomicInteger admissionEpoch = new AtomicInteger();
   private volatile int bits;
 
   /** All bits, read once. */
@@ -108,6 +114,24 @@ public final class ServerConditions {
    * @param isOn evaluates the condition
    */
   public synchronized void update(int condition, BooleanSupplier isOn) {
-    bits = isOn.getAsBoolean() ? bits | condition : bits & ~condition;
+    int before = bits;
+    bits = isOn.getAsBoolean() ? before | condition : before & ~condition;
+    if ((bits & ~before & RESTRICTING) != 0) {
+      revokeAdmissions();
+    }
+  }
+
+  /** A command runs only if this number is the same under its locks as before its checks. */
+  public int admissionEpoch() {
+    return admissionEpoch.get();
+  }
+
+  /**
+   * Has every command checked again that does not hold its locks yet. Must follow each change that
+   * may forbid a command. Whoever holds the locks of all shards then, or takes them afterwards,
+   * knows that no forbidden command runs any more.
+   */
+  public void revokeAdmissions() {
+    admissionEpoch.incrementAndGet();
   }
 }

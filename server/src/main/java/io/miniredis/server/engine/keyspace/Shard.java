@@ -31,6 +31,7 @@ public final class Shard {
   private int used; // databases from this number on were never used
   private long counted;
   long largeValueChanges;
+  long lastMillis; // the time of the last command
   final KeyspaceListener listener;
   final ValueLimits limits;
   @Nullable SnapshotMemory snapshot; // while one is taken

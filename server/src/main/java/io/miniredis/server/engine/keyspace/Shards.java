@@ -86,6 +86,22 @@ public final class Shards {
     return false;
   }
 
+  /**
+   * Records the time of a command in its locked shards, in milliseconds since the epoch. Returns
+   * false if the previous command of one of them had a later time.
+   */
+  public boolean recordTime(long locked, long millis) {
+    boolean isInOrder = true;
+    for (long rest = locked; rest != 0; rest &= rest - 1) {
+      Shard shard = shards[Long.numberOfTrailingZeros(rest)];
+      if (shard.lastMillis != millis) { // readers on several cores keep sharing the cache line
+        isInOrder &= shard.lastMillis < millis;
+        shard.lastMillis = millis;
+      }
+    }
+    return isInOrder;
+  }
+
   // ---- locks
 
   /** Locks a set of shards in ascending order, so that no two threads wait for each other. */
@@ -142,7 +158,7 @@ public final class Shards {
     }
   }
 
-  /** Also locks these shards, if that needs no long wait. */
+  /** Locks these shards, if that needs no long wait. */
   public boolean tryLock(long set) {
     for (long rest = set; rest != 0; rest &= rest - 1) {
       if (!shards[Long.numberOfTrailingZeros(rest)].tryLock()) {

@@ -72,10 +72,12 @@ public final class WriteRefusal {
 
   void linkIsUp(boolean isUp) {
     linkIsUp = isUp;
+    conditions.revokeAdmissions();
   }
 
   void holdsHalfTransaction(boolean holds) {
     holdsHalfTransaction = holds;
+    conditions.revokeAdmissions();
   }
 
   /** The error line for writes, or null if they are allowed. */

@@ -11,6 +11,7 @@ import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.value.Value;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class EvictionSampler {
   private final Shards shards;
   private final Databases databases;
   private final BusyScript busy;
+  private final BooleanSupplier isAllowed;
   private final Config config;
   private final LruLfuClock access;
   private final RandomGenerator random;
@@ -44,6 +46,7 @@ public final class EvictionSampler {
   private int lastDatabase; // the database of the last random eviction
 
   /**
+   * @param isAllowed whether keys may be evicted at the moment; false during a long script
    * @param access of the thread that evicts
    * @param unlock unlocks a set of shards, and serves clients that are blocked on deleted keys
    */
@@ -51,6 +54,7 @@ public final class EvictionSampler {
       Shards shards,
       Databases databases,
       BusyScript busy,
+      BooleanSupplier isAllowed,
       Config config,
       LruLfuClock access,
       RandomGenerator random,
@@ -59,6 +63,7 @@ public final class EvictionSampler {
     this.shards = shards;
     this.databases = databases;
     this.busy = busy;
+    this.isAllowed = isAllowed;
     this.config = config;
     this.access = access;
     this.unlock = unlock;
@@ -67,7 +72,7 @@ public final class EvictionSampler {
   /**
    * Evicts a key. No shard may be locked.
    *
-   * @return FAILED if there is none that may go, UNFINISHED if a script has been running for long
+   * @return FAILED if there is none that may go, UNFINISHED if eviction is no longer allowed
    */
   KeyEviction.Result evictOne(MaxmemoryPolicy policy) {
     return switch (policy) {
@@ -98,7 +103,7 @@ public final class EvictionSampler {
       pool.clear();
       poolOf = policy;
     }
-    while (!busy.isOn()) {
+    while (isAllowed.getAsBoolean()) {
       if (offerSamples(expiring) == 0) {
         return KeyEviction.Result.FAILED;
       }
@@ -132,7 +137,7 @@ public final class EvictionSampler {
 
   private void offer(int database, long size, boolean expiring) {
     Shard shard = shards.at(shardOfRandomKey(database, size, expiring));
-    if (!shard.lockUnless(busy)) {
+    if (!lock(shard)) {
       return;
     }
     try {
@@ -155,7 +160,7 @@ public final class EvictionSampler {
   /** Evicts a candidate, unless it is gone or was used since it became one. */
   private boolean evict(int database, long hash, long score, boolean expiring) {
     Shard shard = shards.of(hash);
-    if (!shard.lockUnless(busy)) {
+    if (!lock(shard)) {
       return false;
     }
     try {
@@ -181,7 +186,7 @@ public final class EvictionSampler {
       int of = 0;
       for (int i = 0; i < shards.count(); i++) {
         Shard shard = shards.at(i);
-        if (!shard.lockUnless(busy)) {
+        if (!lock(shard)) {
           return KeyEviction.Result.UNFINISHED;
         }
         try {
@@ -209,7 +214,7 @@ public final class EvictionSampler {
 
   private boolean evictIfExpiring(int database, long hash) {
     Shard shard = shards.of(hash);
-    if (!shard.lockUnless(busy)) {
+    if (!lock(shard)) {
       return false;
     }
     try {
@@ -228,7 +233,7 @@ public final class EvictionSampler {
   // ---- at random
 
   private KeyEviction.Result evictRandom(boolean expiring) {
-    while (!busy.isOn()) {
+    while (isAllowed.getAsBoolean()) {
       int used = databases.used();
       long size = 0;
       for (int i = 0; i < used && size == 0; i++) {
@@ -248,7 +253,7 @@ public final class EvictionSampler {
   private boolean evictRandom(int database, long size, boolean expiring) {
     int index = shardOfRandomKey(database, size, expiring);
     Shard shard = shards.at(index);
-    if (!shard.lockUnless(busy)) {
+    if (!lock(shard)) {
       return false;
     }
     try {
@@ -265,6 +270,18 @@ public final class EvictionSampler {
   }
 
   // ---- all of them
+
+  /** Locks a shard, unless eviction is forbidden by then, for example by a pause. */
+  private boolean lock(Shard shard) {
+    if (!shard.lockUnless(busy)) {
+      return false;
+    }
+    if (!isAllowed.getAsBoolean()) {
+      shard.unlock();
+      return false;
+    }
+    return true;
+  }
 
   private void remove(DatabaseShard k, int database, int address) {
     long hash = k.records.hash(address);
