@@ -128,6 +128,7 @@
     <opentest4j.version>1.3.0</opentest4j.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.0</archunit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <jackson.version>2.22.3</jackson.version>
@@ -429,6 +430,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.lincheck</groupId>
+        <artifactId>lincheck</artifactId>
+        <version>${lincheck.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

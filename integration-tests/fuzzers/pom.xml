@@ -12,14 +12,16 @@
 
   <artifactId>mini-redis-fuzzers</artifactId>
   <name>Mini-Redis fuzzers</name>
-  <description>Fuzz targets for Jazzer, and the replay of their seeds and findings.</description>
+  <description>Fuzz targets for Jazzer, the replay of their seeds and findings, and Lincheck's search of thread schedules.</description>
 
   <properties>
     <!-- Only tests live here. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- For Protocol Buffers. -->
-    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow</module.jvm.flags>
+    <!-- Lincheck instruments its whole JVM. -->
+    <reuseForks>false</reuseForks>
+    <!-- For Protocol Buffers, and for Lincheck, whose threads spin if they see several processors. -->
+    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow -XX:+EnableDynamicAgentLoading -XX:ActiveProcessorCount=1</module.jvm.flags>
   </properties>
 
   <dependencies>
@@ -76,6 +78,36 @@
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <scope>test</scope>
+      <!-- It brings several versions of these, or others than the server has. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.jetbrains.kotlin</groupId>
+          <artifactId>kotlin-stdlib</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.ow2.asm</groupId>
+          <artifactId>asm</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <version>${kotlin.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
