@@ -70,7 +70,7 @@ def new_parser(name, description):
     parser.add_argument("--build", type=folder, default=ROOT, help="a clone or an installation to measure instead of this one")
     parser.add_argument("--before", type=folder, help="another clone or installation, which is measured in the same run")
     parser.add_argument("--before-settings", type=shlex.split, default=[], metavar="SETTINGS",
-                        help="compares with this build, or that of --before, under other settings: '--transport io_uring'")
+                        help="compares with this build, or that of --before, under other settings: '--transport nio'")
     parser.add_argument("--quick", action="store_true", help="tiny sizes, which only show that the benchmark works")
     return parser
 

@@ -37,10 +37,6 @@
           <groupId>io.netty</groupId>
           <artifactId>netty-transport-classes-epoll</artifactId>
         </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-transport-classes-io_uring</artifactId>
-        </exclusion>
       </exclusions>
     </dependency>
     <dependency>

@@ -708,7 +708,7 @@ final class EmbeddedServer implements MiniRedis {
     return engine.dispatchers().size();
   }
 
-  /** The Netty transport: io_uring, epoll or nio. */
+  /** The Netty transport: epoll or nio. */
   String transport() {
     return network.transport();
   }

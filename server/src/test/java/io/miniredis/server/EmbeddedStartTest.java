@@ -22,9 +22,7 @@ class EmbeddedStartTest {
   @Test
   @Tag("slow")
   void theJvmPrintsNoWarnings() {
-    String withoutNatives =
-        Launcher.classPathWithout(
-            "netty-transport-native-epoll", "netty-transport-native-io_uring");
+    String withoutNatives = Launcher.classPathWithout("netty-transport-native-epoll");
     // Without it, Netty logs a warning of its own on a machine that has no network interface.
     String machineId = "-Dio.netty.machineId=02:00:00:00:00:00";
     String output = Launcher.java(machineId, "-cp", withoutNatives, Program.class.getName()).run();

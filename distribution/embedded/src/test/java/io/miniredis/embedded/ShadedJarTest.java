@@ -106,7 +106,7 @@ class ShadedJarTest {
   @Test
   void noTransportButNioIsThere() throws IOException {
     assertThat(entries())
-        .noneMatch(name -> name.contains("/epoll/") || name.contains("/uring/"))
+        .noneMatch(name -> name.contains("/epoll/"))
         .noneMatch(name -> name.endsWith(".so") || name.startsWith("META-INF/native"));
   }
 

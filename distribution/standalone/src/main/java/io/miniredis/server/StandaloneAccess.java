@@ -50,7 +50,7 @@ public final class StandaloneAccess {
     return ClusterBootstrap.isWanted(config);
   }
 
-  /** The Netty transport: io_uring, epoll or nio. */
+  /** The Netty transport: epoll or nio. */
   public static String transport(MiniRedis server) {
     return EmbeddedServer.of(server).transport();
   }

@@ -170,9 +170,7 @@ class ArchitectureTest {
     check(
         noClasses()
             .that(
-                not(
-                    fullyQualifiedNames(
-                        ".*[.](NettyInternals|ConsoleChannel|IoUringHandler|UnixDatagrams)\\b.*")))
+                not(fullyQualifiedNames(".*[.](NettyInternals|ConsoleChannel|UnixDatagrams)\\b.*")))
             .should()
             .dependOnClassesThat(fullyQualifiedNames(internal))
             .because("an update of Netty has one place to check"));

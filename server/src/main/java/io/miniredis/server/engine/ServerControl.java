@@ -15,7 +15,7 @@ public interface ServerControl {
     return 0;
   }
 
-  /** The transport of the sockets: io_uring, epoll or nio. */
+  /** The transport of the sockets: epoll or nio. */
   String transport();
 
   /** The thread of the first event loop, which also runs the periodic work. */

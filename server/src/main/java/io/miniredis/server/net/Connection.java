@@ -271,7 +271,7 @@ final class Connection extends ChannelInboundHandlerAdapter
    */
   private void readAgain(ChannelHandlerContext ctx) {
     boolean isOneRead = ctx == ctx.pipeline().firstContext(); // TLS reports each record
-    if (isOneRead && loop().readsSynchronously && !engine.memory().isTight()) {
+    if (isOneRead && !engine.memory().isTight()) {
       NettyInternals.allowAnotherRead(channel);
     }
   }

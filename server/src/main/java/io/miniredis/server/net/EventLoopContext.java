@@ -31,7 +31,6 @@ final class EventLoopContext {
   final ArrayPool queryArrays = new ArrayPool();
   @Nullable LoopBalancer balancer; // set before the first connection, if connections may move
   @Nullable StagingBuffer staging; // set before the first connection, if the transport allows it
-  boolean readsSynchronously; // set before the first connection
   private final Executor loop;
   private final Runnable goOn;
   private @Nullable CommandDispatcher

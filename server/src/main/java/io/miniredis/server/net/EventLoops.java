@@ -138,7 +138,6 @@ final class EventLoops {
         new EventLoopContext(
             engine.dispatchers().get(index), executor::executeAfterIo, executor::runPendingTasks);
     context.balancer = balancer;
-    context.readsSynchronously = transport.readsSynchronously();
     context.staging = transport.canSendDirectly() ? new StagingBuffer() : null;
     engine.pubsub().mailbox(index).bind(task -> NetworkServer.executeIfOpen(executor, task));
     Loop loop = new Loop(executor, context);

@@ -9,8 +9,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.channel.uring.IoUringChannelOption;
-import io.netty.channel.uring.IoUringSocketChannel;
 import jdk.net.ExtendedSocketOptions;
 
 /** TCP keepalive: detects peers that have disappeared. */
@@ -46,10 +44,6 @@ public final class KeepAlive {
       config.setOption(EpollChannelOption.TCP_KEEPIDLE, seconds);
       config.setOption(EpollChannelOption.TCP_KEEPINTVL, between);
       config.setOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
-    } else if (channel instanceof IoUringSocketChannel) {
-      config.setOption(IoUringChannelOption.TCP_KEEPIDLE, seconds);
-      config.setOption(IoUringChannelOption.TCP_KEEPINTVL, between);
-      config.setOption(IoUringChannelOption.TCP_KEEPCNT, PROBES);
     }
   }
 }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's calls of what Netty does not promise to keep. When Netty is updated, check these,
- * and the three classes that are built on its internal types: {@link ConsoleChannel}, {@link
- * IoUringHandler} and {@link UnixDatagrams}. {@code ArchitectureTest} allows no others.
+ * and the two classes that are built on its internal types: {@link ConsoleChannel} and {@link
+ * UnixDatagrams}. {@code ArchitectureTest} allows no others.
  */
 public final class NettyInternals {
   private NettyInternals() {}

@@ -11,16 +11,12 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.channel.uring.IoUring;
-import io.netty.channel.uring.IoUringIoHandler;
-import io.netty.channel.uring.IoUringServerDomainSocketChannel;
-import io.netty.channel.uring.IoUringServerSocketChannel;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.function.Function;
 
 /**
- * A transport of Netty: io_uring, epoll or NIO.
+ * A transport of Netty: epoll or NIO.
  *
  * @param name as the setting {@code transport} names it
  * @param unixAddress creates the address of a Unix socket from its path
@@ -34,7 +30,7 @@ record NettyTransport(
 
   /**
    * The wanted transport; {@code auto} is epoll if its native library loads, else NIO. The shaded
-   * artifact has only NIO, so the classes of the others may be missing.
+   * artifact has only NIO, so the classes of epoll may be missing.
    *
    * @throws IllegalArgumentException if the transport is not available on this machine
    */
@@ -49,7 +45,7 @@ record NettyTransport(
 
   /**
    * Whether a task of an event loop can close a listening socket and bind its address again, as
-   * CONFIG SET does. With NIO and io_uring, a close completes in a later turn.
+   * CONFIG SET does. With NIO, a close completes in a later turn.
    */
   boolean isSynchronous() {
     return name.equals("epoll");
@@ -60,29 +56,12 @@ record NettyTransport(
     return name.equals("epoll");
   }
 
-  /**
-   * Whether a read ends within its call. With io_uring, one is always under way, so a channel can
-   * neither change its event loop nor be read again in the same turn.
-   */
-  boolean readsSynchronously() {
-    return !name.equals("io_uring");
-  }
-
   private static NettyTransport find(Transport wanted) {
     return switch (wanted) {
       case NIO -> nio();
       case EPOLL -> {
         require(wanted, Epoll.isAvailable(), Epoll::unavailabilityCause);
         yield epoll();
-      }
-      case IO_URING -> {
-        require(wanted, IoUring.isAvailable(), IoUring::unavailabilityCause);
-        yield new NettyTransport(
-            "io_uring",
-            loop -> new IoUringHandler(loop, IoUringIoHandler.newFactory()),
-            IoUringServerSocketChannel.class,
-            IoUringServerDomainSocketChannel.class,
-            DomainSocketAddress::new);
       }
       case AUTO -> hasEpollLibrary() && Epoll.isAvailable() ? epoll() : nio();
     };

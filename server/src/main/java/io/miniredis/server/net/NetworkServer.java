@@ -100,9 +100,7 @@ public final class NetworkServer implements AutoCloseable {
             : new ReentrantEventLoop(
                 new ThreadPerTaskExecutor(new DefaultThreadFactory("mini-redis-accept", true)),
                 transport.handlers());
-    if (engine.config().integer(Settings.IO_THREADS) == 0
-        && loops.size() > 1
-        && transport.readsSynchronously()) {
+    if (engine.config().integer(Settings.IO_THREADS) == 0 && loops.size() > 1) {
       new LoopBalancer(loops, engine.sessionRegistry(), engine.clock()).start(acceptor);
     }
     tls = new TlsContextHolder(engine.config());
@@ -227,7 +225,7 @@ public final class NetworkServer implements AutoCloseable {
     return Objects.requireNonNullElseGet(mainThread, Thread::currentThread);
   }
 
-  /** The transport in use: io_uring, epoll or nio. */
+  /** The transport in use: epoll or nio. */
   public String transport() {
     return transport.name();
   }

@@ -9,7 +9,6 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.uring.IoUring;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,19 +42,9 @@ class ReceiveLowWatermarkTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "auto, 2",
-    "auto, 100",
-    "auto, 16383",
-    "auto, 16384",
-    "auto, 100000",
-    "nio, 100",
-    "io_uring, 100",
-    "io_uring, 100000"
-  })
+  @CsvSource({"auto, 2", "auto, 100", "auto, 16383", "auto, 16384", "auto, 100000", "nio, 100"})
   @Tag("external")
   void theCommandAndTheNextOneRunWithTheirLastByte(String transport, int length) {
-    assumeTrue(!transport.equals("io_uring") || IoUring.isAvailable());
     try (TestServer server = new TestServer("transport " + transport).start()) {
       TestClient client = server.client();
       beginValue(server, client, length);

@@ -58,7 +58,7 @@ public interface NetworkSettings {
           .onlyDefault(
               "the JVM cannot mark sockets, so packet filter rules for the mark would not apply; match on the user or cgroup of the process instead");
 
-  /** Transport of Netty; auto is epoll if it loads, else nio; io_uring is experimental. */
+  /** Transport of Netty; auto is epoll if it loads, else nio. */
   Setting<Transport> TRANSPORT =
       NETWORK
           .row("transport", SettingTypes.choice(Transport.class, '_'), Transport.AUTO)

@@ -178,7 +178,7 @@ class SettingsTest {
           "ALLKEYS-LFU",
           "verbose",
           "always",
-          "io_uring",
+          "epoll",
           "nosave force",
           "-1000 0 2000",
           "0.1 99.90 100",
