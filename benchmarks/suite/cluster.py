@@ -73,10 +73,9 @@ def one_round(options, single, cluster, redis):
             return requests / redis_benchmark(options, server, requests, "-t", test, "-P", pipeline, "-c", CONNECTIONS,
                                               "-r", KEYS, "-d", len(VALUE))[1]
 
-        for name, test, leases in ("`SET`", "SET", "no"), ("`GET`", "GET", "no"), ("`GET` with leases", "GET", "yes"):
-            leader(cluster).client.call("CONFIG", "SET", "cluster-lease-reads", leases)
-            yield f"{name}, pipeline {pipeline}, 1/s", CLUSTER, rate(leader(cluster), test)
-            yield f"{name}, pipeline {pipeline}, 1/s", SINGLE, rate(single, test)
+        for test in "SET", "GET":
+            yield f"`{test}`, pipeline {pipeline}, 1/s", CLUSTER, rate(leader(cluster), test)
+            yield f"`{test}`, pipeline {pipeline}, 1/s", SINGLE, rate(single, test)
         row = f"`SET` from Python, pipeline {pipeline}, 1/s"
         yield row, CLUSTER, scripted_rate(leader(cluster), pipeline, requests)
         yield row, REDIS_CLUSTER, scripted_rate(leader(redis), pipeline, options.requests, command("WAIT", 1, 0))

@@ -162,7 +162,6 @@ final class NodeOptions {
           "cluster-previous-secret",
           "cluster-election-timeout",
           "cluster-progress-timeout",
-          "cluster-lease-reads",
           "cluster-force-recovery" ->
           NO_BUS;
       default -> null;

@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.google.protobuf.Message;
@@ -57,10 +56,6 @@ final class BusRpcClient implements RpcClient {
         && vote.getPreVote()
         && !member.mayCampaign.getAsBoolean()) {
       throw new RemotingException("this node may not be promoted");
-    }
-    if (request instanceof TimeoutNowRequest handover
-        && !member.lease.surrender(handover.getTerm())) {
-      throw new RemotingException("the previous leader's lease may still be valid");
     }
     if (request instanceof InstallSnapshotRequest install
         && (!member.receivers.admit(endpoint)

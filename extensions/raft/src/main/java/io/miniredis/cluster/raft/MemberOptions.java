@@ -28,7 +28,6 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final WatchedDisk disk;
   final MemberFile file;
   final RaftLogStorage log;
-  final LeaderLease lease;
   final RaftSnapshotStorage snapshots;
   final DiskProbe probe;
   final PendingEntries unapplied = new PendingEntries();
@@ -45,7 +44,6 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
       WatchedDisk disk,
       MemberFile file,
       RaftLogStorage log,
-      LeaderLease lease,
       RaftSnapshotStorage snapshots,
       DiskProbe probe,
       int electionMillis) {
@@ -53,7 +51,6 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
     this.disk = disk;
     this.file = file;
     this.log = log;
-    this.lease = lease;
     this.snapshots = snapshots;
     this.probe = probe;
     setSnapshotUri(snapshots.directory().toString());

@@ -70,7 +70,6 @@ public final class RaftGroupLog implements GroupLog {
   private final Path snapshotDirectory;
   private final ExecutorService workers =
       Executors.newCachedThreadPool(new DefaultThreadFactory("mini-redis-raft", true));
-  private final LeaderLease lease = new LeaderLease(this::askMajority, System::nanoTime);
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private @Nullable Closeable lock;
   private volatile @Nullable RaftMember member;
@@ -252,7 +251,6 @@ public final class RaftGroupLog implements GroupLog {
             disk,
             file,
             log,
-            lease,
             snapshots,
             space,
             config.integer(Settings.CLUSTER_ELECTION_TIMEOUT));
@@ -303,14 +301,6 @@ public final class RaftGroupLog implements GroupLog {
 
   @Override
   public void confirmLeadership(long term, Consumer<Boolean> result) {
-    if (config.isOn(Settings.CLUSTER_LEASE_READS)) {
-      lease.confirm(term, result);
-    } else {
-      askMajority(term, result);
-    }
-  }
-
-  private void askMajority(long term, Consumer<Boolean> result) {
     RaftMember running = member;
     if (running == null) {
       result.accept(false);

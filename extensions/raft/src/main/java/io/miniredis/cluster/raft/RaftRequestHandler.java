@@ -118,7 +118,6 @@ final class RaftRequestHandler {
       if (!candidacy.mayLead()) {
         throw new IOException("this node may not be promoted");
       }
-      options.lease.inherit(request.getTerm());
       return node.handleTimeoutNowRequest(request, response);
     } else if (message instanceof RequestVoteRequest request) {
       return vote(request);

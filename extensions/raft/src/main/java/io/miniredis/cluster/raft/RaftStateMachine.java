@@ -224,7 +224,6 @@ final class RaftStateMachine extends StateMachineAdapter {
 
   @Override
   public void onLeaderStart(long term) {
-    options.lease.begin(term); // also without leases: the predecessor's setting may differ
     leaderChanges.incrementAndGet();
     options.bus.endQuarantine();
     if (candidacy.mayLead()) {

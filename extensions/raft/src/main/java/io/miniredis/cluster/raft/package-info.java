@@ -1,4 +1,4 @@
-/** A group's log on SOFAJRaft, with admission of empty nodes, leases and fast failover. */
+/** A group's log on SOFAJRaft, with admission of empty nodes and fast failover. */
 @NullMarked
 package io.miniredis.cluster.raft;
 

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.miniredis.cluster.bus.BusService;
@@ -29,7 +28,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,9 +38,6 @@ class BusRpcClientTest {
   private static final int ELECTION_MILLIS = 60_000;
 
   private final NodeAddress self = Addresses.next();
-  private final AtomicInteger questions = new AtomicInteger();
-  private final LeaderLease lease =
-      new LeaderLease((term, result) -> result.accept(questions.incrementAndGet() > 0), () -> 0);
   private final BusRpcClient client = new BusRpcClient();
   private TcpBus bus;
 
@@ -57,7 +52,7 @@ class BusRpcClientTest {
     var log = new RaftLogStorage(new VolatileDisk(), directory, file, error -> {});
     var snapshots = new RaftSnapshotStorage(disk, directory, error -> {});
     var probe = new DiskProbe(disk, directory, log, snapshots, Runnable::run);
-    client.init(new MemberOptions(bus, disk, file, log, lease, snapshots, probe, ELECTION_MILLIS));
+    client.init(new MemberOptions(bus, disk, file, log, snapshots, probe, ELECTION_MILLIS));
   }
 
   @AfterEach
@@ -89,25 +84,6 @@ class BusRpcClientTest {
 
     assertThat(send(request.build())).isEqualTo(request.build());
     assertThat(send(request.setData(ByteString.EMPTY).build())).isInstanceOf(Exception.class);
-  }
-
-  @Test
-  void aHandoverEndsTheLeasesOfItsTerm() throws Exception {
-    bus.serve(BusService.RAFT, CompletableFuture::completedFuture);
-    lease.inherit(0);
-    lease.begin(1);
-
-    send(
-        TimeoutNowRequest.newBuilder()
-            .setGroupId("group")
-            .setServerId("a")
-            .setPeerId("b")
-            .setTerm(1)
-            .build());
-
-    lease.confirm(1, leads -> {});
-    lease.confirm(1, leads -> {});
-    assertThat(questions).hasValue(2);
   }
 
   /** Returns the response or the error. The library's own timeout is a millisecond. */

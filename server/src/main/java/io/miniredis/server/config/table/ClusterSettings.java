@@ -200,9 +200,6 @@ interface ClusterSettings {
   Setting<Integer> CLUSTER_PROGRESS_TIMEOUT =
       CLUSTER.integer("cluster-progress-timeout", 10_000, 1000, 86_400_000).with(EFFECTIVE);
 
-  /** Answer reads under a short lease, without asking a majority each time. */
-  Setting<Boolean> CLUSTER_LEASE_READS = CLUSTER.bool("cluster-lease-reads", false).with(EFFECTIVE);
-
   /** Answer reads on a replica at once, also without a majority; they may miss recent writes. */
   Setting<Boolean> CLUSTER_STALE_READS = CLUSTER.bool("cluster-stale-reads", false).with(EFFECTIVE);
 

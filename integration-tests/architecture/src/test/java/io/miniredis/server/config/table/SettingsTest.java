@@ -53,7 +53,6 @@ class SettingsTest {
           "cluster-progress-timeout",
           "cluster-max-feature-version",
           "cluster-max-clock-skew",
-          "cluster-lease-reads",
           "cluster-stale-reads",
           "cluster-force-recovery",
           "active-defrag-cycle-us",
