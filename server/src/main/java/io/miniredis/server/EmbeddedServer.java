@@ -169,7 +169,7 @@ final class EmbeddedServer implements MiniRedis {
               parts.cluster(),
               parts.replication());
       parts.replication().start();
-      persistence.backupScheduler().start(parts.cluster().backupSource());
+      persistence.backupScheduler().start(parts.cluster().get().backupSource());
       if (lag != null) {
         lag.catchUp();
       }
@@ -397,7 +397,7 @@ final class EmbeddedServer implements MiniRedis {
   private void requireSingle(String method) {
     if (engine.cluster() != null) {
       throw new IllegalStateException(
-          parts.cluster().hasSlots()
+          parts.cluster().get().hasSlots()
               ? "this server is a node of a cluster: call EmbeddedCluster." + method
               : "this server is a node of a replication group: call EmbeddedReplicationGroup."
                   + method);
@@ -512,7 +512,7 @@ final class EmbeddedServer implements MiniRedis {
   public ReplicationLag lag() {
     if (lag == null) {
       throw new IllegalStateException(
-          parts.cluster().hasLog()
+          parts.cluster().get().hasLog()
               ? "a node of a cluster or a replication group has no lag to control: call"
                   + " partition(node) to cut it off"
               : "the server has no master in this JVM: call replicaOf(master) on the builder");

@@ -1,6 +1,6 @@
 package io.miniredis.server;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.ServerConditions;
@@ -23,7 +23,7 @@ final class ServerReset {
   private final ServerState initial;
   private final Persistence persistence;
   private final LazyScripting scripting;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
   private final Replication replication;
 
   /**
@@ -37,7 +37,7 @@ final class ServerReset {
       EmbeddedCommands commands,
       Persistence persistence,
       LazyScripting scripting,
-      ClusterMode cluster,
+      CurrentMode cluster,
       Replication replication) {
     this.replication = replication;
     this.persistence = persistence;
@@ -56,7 +56,8 @@ final class ServerReset {
    * log: one of its own would also take what the leader has written since.
    */
   void reset(MiniRedis.Connections connections) {
-    boolean isFollower = cluster.hasLog() && engine.conditions().has(ServerConditions.REPLICA);
+    boolean isFollower =
+        cluster.get().hasLog() && engine.conditions().has(ServerConditions.REPLICA);
     AofReplacement replacement =
         change(connections, initial, isFollower ? () -> {} : this::removeData);
     commands.seed();
@@ -101,7 +102,7 @@ final class ServerReset {
       MiniRedis.Connections connections, ServerState state, Runnable dataChange) {
     engineReset.check();
     interruptibly(() -> endClientWork(connections));
-    ReplicatedConfig group = cluster.replicatedConfig();
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     if (group != null) {
       group.replace(state.users(), state.settings());
     }
@@ -180,9 +181,9 @@ final class ServerReset {
 
   private void restoreData(DatasetImage data) {
     replaceData(() -> data.load(engine, scripting));
-    if (cluster.hasLog()) { // a second image, since it has the shifted times
+    if (cluster.get().hasLog()) { // a second image, since it has the shifted times
       engine.changeLog().unit().clear(); // keys of the old data may have expired on the way
-      cluster.replicateDataset(new DatasetImage(engine, scripting).rdb());
+      cluster.get().replicateDataset(new DatasetImage(engine, scripting).rdb());
     }
   }
 

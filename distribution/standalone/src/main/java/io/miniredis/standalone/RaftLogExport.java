@@ -38,7 +38,7 @@ final class RaftLogExport {
               : ClusterLayout.withoutSlots(self, List.of(self), null);
       ClusterProvider provider = ServiceLoader.load(ClusterProvider.class).iterator().next();
       MemberMode.join(server, layout, ReplayedLog.provider(provider, raft)).enforceReplayed();
-      BackupSource source = server.cluster().backupSource();
+      BackupSource source = server.cluster().get().backupSource();
       if (source.origin().lineage().isEmpty()) {
         throw new DataException(raft, "this member has never received the data of its group");
       }

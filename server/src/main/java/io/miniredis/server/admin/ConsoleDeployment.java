@@ -112,7 +112,7 @@ public record ConsoleDeployment(
   @Override
   public int slotOf(List<String> command) {
     String key =
-        server.cluster().hasSlots()
+        server.cluster().get().hasSlots()
             ? ConsoleUser.firstKey(server.engine().commands(), command)
             : null;
     return key == null ? HashSlot.NONE : HashSlot.of(key.getBytes(ISO_8859_1), 0, key.length());

@@ -147,7 +147,8 @@ final class ConsoleDiagnosis {
     } else if (engine.writeRefusal().isDiskFailing()) {
       critical("disk", title, "Writes get MISCONF errors. " + advice);
     } else if (info.appendingFailed() || info.lastSaveFailed()) {
-      boolean hasLog = server.cluster().hasLog() || (info.isAppending() && !info.appendingFailed());
+      boolean hasLog =
+          server.cluster().get().hasLog() || (info.isAppending() && !info.appendingFailed());
       warning("disk", title, (hasLog ? "" : "A restart would lose recent changes. ") + advice);
     } else if (info.lastRewriteFailed()) {
       warning("disk", "The append-only file could not be rewritten", "It keeps growing. " + advice);
@@ -156,7 +157,7 @@ final class ConsoleDiagnosis {
 
   private void checkReplication() {
     ReplicationRole.Master master =
-        server.cluster().hasLog() ? null : server.cluster().role().master();
+        server.cluster().get().hasLog() ? null : server.cluster().get().role().master();
     if (master != null && master.state().equals("sync")) {
       critical(
           "link",

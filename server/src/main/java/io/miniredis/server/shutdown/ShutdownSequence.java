@@ -1,6 +1,6 @@
 package io.miniredis.server.shutdown;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
@@ -46,7 +46,7 @@ public final class ShutdownSequence {
   private final ShutdownDrain shutdownDrain;
   private final AtomicReference<@Nullable CompletableFuture<Outcome>> current =
       new AtomicReference<>();
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
   private final ReplicaFeeds replicas;
   private final AtomicReference<@Nullable ReplicaWait> waiting = new AtomicReference<>();
   private final AtomicInteger hurries = new AtomicInteger(); // callers that end such a wait
@@ -225,7 +225,7 @@ public final class ShutdownSequence {
       }
       replicas.logLagging();
       if (quiet && !stuck) {
-        cluster.resign();
+        cluster.get().resign();
       }
       shutdownDrain.commands(quiet && !stuck ? scriptTimeoutMillis() : 0);
       if (engine.busy().isRunning()) {

@@ -70,7 +70,7 @@ class BackupSchedulerTest {
     local.engine.config().put(Settings.DIR, directory);
     local.clock.advance(later);
     scheduler = local.persistenceOn(new FaultyDisk()).backupScheduler();
-    scheduler.start(local.parts().cluster().backupSource());
+    scheduler.start(local.parts().cluster().get().backupSource());
     client = local.client();
   }
 

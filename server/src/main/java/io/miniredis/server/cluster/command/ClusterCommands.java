@@ -123,7 +123,7 @@ public final class ClusterCommands {
   private static Command onNode(BiConsumer<Call, ClusterNode> body, ServerParts server) {
     Command command = onMember(body, server);
     return call -> {
-      if (!server.cluster().hasSlots()) {
+      if (!server.cluster().get().hasSlots()) {
         throw DISABLED;
       }
       command.execute(call);

@@ -3,7 +3,7 @@ package io.miniredis.server.command.acl;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.engine.AccessControl;
 import io.miniredis.server.engine.Call;
@@ -25,9 +25,9 @@ final class AclSetUser implements Command {
 
   private final AccessControl access;
   private final Users users;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  AclSetUser(AccessControl access, Users users, ClusterMode cluster) {
+  AclSetUser(AccessControl access, Users users, CurrentMode cluster) {
     this.access = access;
     this.users = users;
     this.cluster = cluster;
@@ -57,7 +57,7 @@ final class AclSetUser implements Command {
     for (int i = 3; i < call.argc(); i++) {
       rules.add(call.arg(i).toString());
     }
-    ReplicatedConfig group = cluster.replicatedConfig();
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     try {
       if (group == null) {
         access.endForbiddenSubscribers(users.change(name, rules));

@@ -6,8 +6,8 @@ import io.miniredis.server.acl.AclFile;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ContainerErrors;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -58,14 +58,14 @@ final class AclSubcommands {
   private final CommandTable commandTable;
   private final AccessControl access;
   private final Users users;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
   AclSubcommands(
       Config config,
       CommandTable commandTable,
       AccessControl access,
       Users users,
-      ClusterMode cluster) {
+      CurrentMode cluster) {
     this.config = config;
     this.commandTable = commandTable;
     this.access = access;
@@ -165,7 +165,7 @@ final class AclSubcommands {
    */
   void load(Call call) {
     AclFile file = file();
-    ReplicatedConfig group = cluster.replicatedConfig();
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     if (group == null) {
       users
           .replace(call.offload(() -> read(file)))
@@ -202,7 +202,7 @@ final class AclSubcommands {
    */
   void save(Call call) {
     AclFile file = file();
-    ReplicatedConfig group = cluster.replicatedConfig();
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     if (group == null) {
       call.offload(Executors.callable(() -> write(file)));
     } else {
@@ -244,7 +244,7 @@ final class AclSubcommands {
     if (names.contains(Users.DEFAULT)) {
       throw DEFAULT_STAYS;
     }
-    ReplicatedConfig group = cluster.replicatedConfig();
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     call.reply().integer(group == null ? deleteHere(call, names) : group.deleteUsers(call, names));
   }
 

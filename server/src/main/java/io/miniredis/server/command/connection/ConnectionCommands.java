@@ -6,7 +6,7 @@ import static io.miniredis.server.engine.CommandDefinition.container;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
@@ -24,13 +24,13 @@ public final class ConnectionCommands {
   private final Users users;
   private final WatchedKeys watchedKeys;
   private final ClientSideCaching clientSideCaching;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
   private ConnectionCommands(
       Users users,
       WatchedKeys watchedKeys,
       ClientSideCaching clientSideCaching,
-      ClusterMode cluster) {
+      CurrentMode cluster) {
     this.users = users;
     this.watchedKeys = watchedKeys;
     this.clientSideCaching = clientSideCaching;
@@ -178,7 +178,7 @@ public final class ConnectionCommands {
   /** Selects the database of this client. */
   void select(Call call) {
     if (call.intArg(1) != 0) {
-      cluster.refuseWithSlots("ERR SELECT is not allowed in cluster mode");
+      cluster.get().refuseWithSlots("ERR SELECT is not allowed in cluster mode");
     }
     call.session().database(call.databaseArg(1));
     call.reply().simple(SharedReplies.OK);

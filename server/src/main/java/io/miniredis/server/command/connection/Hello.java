@@ -2,7 +2,7 @@ package io.miniredis.server.command.connection;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ModuleListReply;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.AccessControl;
@@ -36,9 +36,9 @@ final class Hello implements Command {
 
   private final AccessControl access;
   private final Users users;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Hello(AccessControl access, Users users, ClusterMode cluster) {
+  Hello(AccessControl access, Users users, CurrentMode cluster) {
     this.access = access;
     this.users = users;
     this.cluster = cluster;
@@ -104,8 +104,8 @@ final class Hello implements Command {
     map.put("version", call.version().text());
     map.put("proto", version);
     map.put("id", session.id());
-    map.put("mode", cluster.hasSlots() ? "cluster" : "standalone");
-    map.put("role", cluster.role().master() == null ? "master" : "replica");
+    map.put("mode", cluster.get().hasSlots() ? "cluster" : "standalone");
+    map.put("role", cluster.get().role().master() == null ? "master" : "replica");
     map.key("modules");
     ModuleListReply.write(call);
     map.end();

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.AclCategory;
@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 
 /** Replies with every key of the database that matches a pattern, in no defined order. */
 final class Keys implements Command {
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Keys(ClusterMode cluster) {
+  Keys(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -64,7 +64,7 @@ final class Keys implements Command {
   }
 
   private void forEachMatch(Call call, Slice pattern, Consumer<Slice> action) {
-    Predicate<Slice> visible = cluster.visibleKeys();
+    Predicate<Slice> visible = cluster.get().visibleKeys();
     call.databases()
         .forEach(
             call.database(),

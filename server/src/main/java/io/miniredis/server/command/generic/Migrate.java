@@ -7,7 +7,7 @@ import static io.miniredis.server.engine.spec.KeySpec.readWrite;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.generic.KeyMigration.DumpedKey;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.IpNetwork;
@@ -69,11 +69,11 @@ final class Migrate implements Command {
 
   private final Config config;
   private final MemoryBudget memoryBudget;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
   private final RespConnectionCache outbound;
 
   Migrate(
-      Config config, MemoryBudget memoryBudget, ClusterMode cluster, RespConnectionCache outbound) {
+      Config config, MemoryBudget memoryBudget, CurrentMode cluster, RespConnectionCache outbound) {
     this.config = config;
     this.memoryBudget = memoryBudget;
     this.cluster = cluster;
@@ -114,7 +114,7 @@ final class Migrate implements Command {
     Options options = new Options(call);
     long timeout = call.longArg(5);
     long database = call.longArg(4);
-    InetAddress address = cluster.hasLog() ? lookUpWithoutLocks(call, timeout) : null;
+    InetAddress address = cluster.get().hasLog() ? lookUpWithoutLocks(call, timeout) : null;
     List<DumpedKey> keys = call.isResumed() ? List.of() : existing(call, options);
     if (keys.isEmpty() && !call.isResumed()) {
       call.reply().simple("NOKEY");
@@ -122,8 +122,9 @@ final class Migrate implements Command {
     }
     KeyMigration migration = migration(call, options, database, timeout, keys, null);
     KeyMigration.Outcome outcome =
-        cluster.hasLog() ? migration.run(address) : offload(call, migration);
-    List<DumpedKey> changed = options.copy || cluster.hasLog() ? List.of() : changed(call, outcome);
+        cluster.get().hasLog() ? migration.run(address) : offload(call, migration);
+    List<DumpedKey> changed =
+        options.copy || cluster.get().hasLog() ? List.of() : changed(call, outcome);
     if (!changed.isEmpty() && outcome.broken() == null && outcome.rounds() < MAX_ROUNDS) {
       // Does not return: the command runs again after this round too.
       offload(call, migration(call, options, database, timeout, changed, outcome));
@@ -174,7 +175,7 @@ final class Migrate implements Command {
         database,
         timeout <= 0 ? USUAL_TIMEOUT : timeout,
         options.replace,
-        cluster.hasSlots(),
+        cluster.get().hasSlots(),
         keys,
         before);
   }

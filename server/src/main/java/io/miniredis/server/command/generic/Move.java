@@ -1,6 +1,6 @@
 package io.miniredis.server.command.generic;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
@@ -17,9 +17,9 @@ final class Move implements Command {
   private static final KeyspaceEvent FROM = KeyspaceEvent.generic("move_from");
   private static final KeyspaceEvent TO = KeyspaceEvent.generic("move_to");
 
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Move(ClusterMode cluster) {
+  Move(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -31,7 +31,7 @@ final class Move implements Command {
 
   @Override
   public void execute(Call call) {
-    cluster.refuseWithSlots("ERR MOVE is not allowed in cluster mode");
+    cluster.get().refuseWithSlots("ERR MOVE is not allowed in cluster mode");
     int here = call.database();
     int there = call.databaseArg(2);
     if (here == there) {

@@ -1,6 +1,6 @@
 package io.miniredis.server.command.generic;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -11,9 +11,9 @@ import java.util.random.RandomGenerator;
 
 /** Replies with a random key, or nil if the database is empty. */
 final class RandomKey implements Command {
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  RandomKey(ClusterMode cluster) {
+  RandomKey(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -32,7 +32,9 @@ final class RandomKey implements Command {
       List<byte[]> keys = new Keys(cluster).sorted(call, Slice.of("*"));
       key = keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
     } else {
-      key = call.databases().randomKey(call.database(), call.now(), random, cluster.visibleKeys());
+      key =
+          call.databases()
+              .randomKey(call.database(), call.now(), random, cluster.get().visibleKeys());
     }
     if (key == null) {
       call.reply().nil();

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.SlotLinks;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.DebugSwitches;
@@ -62,9 +62,9 @@ final class Restore implements Command {
   private final Config config;
   private final LoadingState loading;
   private final DebugSwitches debugSwitches;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Restore(Config config, LoadingState loading, DebugSwitches debugSwitches, ClusterMode cluster) {
+  Restore(Config config, LoadingState loading, DebugSwitches debugSwitches, CurrentMode cluster) {
     this.cluster = cluster;
     this.config = config;
     this.loading = loading;
@@ -121,10 +121,10 @@ final class Restore implements Command {
     Slice text = new Slice();
     Value value = read(call, text);
     if (value != null) {
-      cluster.requireFeatureVersion(call, value.featureVersion(), "This value");
+      cluster.get().requireFeatureVersion(call, value.featureVersion(), "This value");
     }
     call.permissions().requireLinks(1, value);
-    if (cluster.hasSlots() && !call.isReplayed()) {
+    if (cluster.get().hasSlots() && !call.isReplayed()) {
       SlotLinks.requireSameSlot(call.arg(1), value);
     }
     long expiry = ttl == 0 ? PackedRecord.NO_EXPIRY : absolute ? ttl : ttl + call.time();

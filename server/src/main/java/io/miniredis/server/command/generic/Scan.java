@@ -1,6 +1,6 @@
 package io.miniredis.server.command.generic;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ScanArguments;
 import io.miniredis.server.command.shared.ScanReply;
 import io.miniredis.server.engine.Call;
@@ -22,9 +22,9 @@ import java.util.function.Predicate;
  * are deleted instead. Checked in this order: the cursor, the options.
  */
 final class Scan implements Command {
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Scan(ClusterMode cluster) {
+  Scan(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -45,7 +45,8 @@ final class Scan implements Command {
     ScanReply page = new ScanReply(call.reply(), arguments);
     Databases databases = call.databases();
     List<byte[]> expired = new ArrayList<>();
-    Databases.KeyVisitor visitor = new PageVisitor(page, arguments, cluster.visibleKeys(), expired);
+    Databases.KeyVisitor visitor =
+        new PageVisitor(page, arguments, cluster.get().visibleKeys(), expired);
     page.write(cursor, from -> databases.scan(call.database(), from, call.now(), visitor));
     // Deletions come last: the table must not change during a step.
     expired.forEach(key -> databases.expireIfDue(call.database(), key, call.now()));

@@ -4,7 +4,7 @@ import static io.miniredis.server.engine.spec.KeySpec.Use.ACCESS;
 import static io.miniredis.server.engine.spec.KeySpec.Use.UPDATE;
 import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -18,9 +18,9 @@ import io.miniredis.server.engine.spec.KeySpec;
  * <p>Checked as {@link SortQuery} and {@link SortExecution} describe.
  */
 final class Sort {
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Sort(ClusterMode cluster) {
+  Sort(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -67,6 +67,6 @@ final class Sort {
   }
 
   private void run(Call call, boolean mayStore) {
-    SortExecution.run(call, SortQuery.parse(call, mayStore, cluster));
+    SortExecution.run(call, SortQuery.parse(call, mayStore, cluster.get()));
   }
 }

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -19,11 +19,11 @@ import io.miniredis.server.replication.ReplicaFeeds;
  * <p>Checked in this order: the number of replicas, the timeout.
  */
 final class Wait implements Command {
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
   private final ReplicaFeeds feeds;
 
-  Wait(ClusterMode cluster, ReplicaFeeds feeds) {
+  Wait(CurrentMode cluster, ReplicaFeeds feeds) {
     this.feeds = feeds;
     this.cluster = cluster;
   }
@@ -42,7 +42,7 @@ final class Wait implements Command {
   public void execute(Call call) {
     long replicas = call.longArg(1);
     long timeout = TimeoutArgument.millisArg(call, 2);
-    if (cluster.waitForReplicas(call, replicas, timeout, ReplyWriter::integer)) {
+    if (cluster.get().waitForReplicas(call, replicas, timeout, ReplyWriter::integer)) {
       return;
     }
     long offset = feeds.writtenOffset();

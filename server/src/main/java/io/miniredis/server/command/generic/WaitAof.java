@@ -1,7 +1,7 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -35,11 +35,11 @@ final class WaitAof implements Command {
           "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
 
   private final Persistence persistence;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
   private final ReplicaFeeds feeds;
 
-  WaitAof(Persistence persistence, ClusterMode cluster, ReplicaFeeds feeds) {
+  WaitAof(Persistence persistence, CurrentMode cluster, ReplicaFeeds feeds) {
     this.feeds = feeds;
     this.persistence = persistence;
     this.cluster = cluster;
@@ -63,7 +63,7 @@ final class WaitAof implements Command {
     }
     long replicas = call.longArg(2, 0, Long.MAX_VALUE, CommandError.MUST_BE_POSITIVE);
     long timeout = TimeoutArgument.millisArg(call, 3);
-    if (cluster.waitForReplicas(call, replicas, timeout, WaitAof::replyInCluster)) {
+    if (cluster.get().waitForReplicas(call, replicas, timeout, WaitAof::replyInCluster)) {
       return;
     }
     AppendOnlyFile local = persistence.appendOnly();

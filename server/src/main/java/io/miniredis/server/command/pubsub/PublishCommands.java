@@ -2,7 +2,7 @@ package io.miniredis.server.command.pubsub;
 
 import static io.miniredis.server.engine.spec.KeySpec.notKey;
 
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -14,10 +14,10 @@ import io.miniredis.server.replication.ReplicaFeeds;
 /** PUBLISH, SPUBLISH and PUBSUB NUMPAT. */
 final class PublishCommands {
   private final PubSub pubsub;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
   private final ReplicaFeeds replicas;
 
-  PublishCommands(PubSub pubsub, ClusterMode cluster, ReplicaFeeds replicas) {
+  PublishCommands(PubSub pubsub, CurrentMode cluster, ReplicaFeeds replicas) {
     this.replicas = replicas;
     this.pubsub = pubsub;
     this.cluster = cluster;
@@ -75,6 +75,6 @@ final class PublishCommands {
   /** Sends the message to other nodes, and returns the gate that it has to pass. */
   private MessageGate forward(Call call, boolean sharded) {
     replicas.publish(call);
-    return cluster.forward(call, sharded);
+    return cluster.get().forward(call, sharded);
   }
 }

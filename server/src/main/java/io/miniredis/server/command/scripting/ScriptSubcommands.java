@@ -1,7 +1,7 @@
 package io.miniredis.server.command.scripting;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -11,9 +11,9 @@ import io.miniredis.server.scripting.LazyScripting;
 /** The subcommands of SCRIPT but KILL. */
 final class ScriptSubcommands {
   private final LazyScripting scripting;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  ScriptSubcommands(LazyScripting scripting, ClusterMode cluster) {
+  ScriptSubcommands(LazyScripting scripting, CurrentMode cluster) {
     this.scripting = scripting;
     this.cluster = cluster;
   }
@@ -96,7 +96,7 @@ final class ScriptSubcommands {
 
   /** A group's leader logs the command, so that EVALSHA works after a failover. */
   private void replicate(Call call) {
-    if (cluster.leadsGroup()) {
+    if (cluster.get().leadsGroup()) {
       call.propagation().changedBeyondKeys();
     }
   }

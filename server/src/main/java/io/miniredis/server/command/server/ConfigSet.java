@@ -1,7 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
@@ -42,10 +42,10 @@ final class ConfigSet implements Command {
               + " over the loopback interface");
 
   private final LoadingState loading;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
   private final SettingReplication replication;
 
-  ConfigSet(LoadingState loading, ClusterMode cluster, SettingReplication replication) {
+  ConfigSet(LoadingState loading, CurrentMode cluster, SettingReplication replication) {
     this.loading = loading;
     this.cluster = cluster;
     this.replication = replication;
@@ -69,13 +69,13 @@ final class ConfigSet implements Command {
     for (int i = 2; i < call.argc(); i += 2) {
       pairs.add(new Config.Pair(text(call, i), text(call, i + 1)));
     }
-    if (cluster.hasLog()
+    if (cluster.get().hasLog()
         && names(pairs, Settings.REQUIREPASS)
         && (names(pairs, Settings.CLUSTER_SECRET)
             || names(pairs, Settings.CLUSTER_PREVIOUS_SECRET))) {
       throw SECRET_FIRST; // the new secret would cut the connections that show an open peer
     }
-    ReplicatedConfig group = cluster.replicatedConfig();
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     if (group != null && !group.hasUsers()) {
       checkOnEmptyMember(call.session(), pairs);
     }

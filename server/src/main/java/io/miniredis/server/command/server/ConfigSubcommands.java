@@ -2,7 +2,7 @@ package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -25,9 +25,9 @@ final class ConfigSubcommands {
 
   private final Engine engine;
   private final Config config;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  ConfigSubcommands(Engine engine, Config config, ClusterMode cluster) {
+  ConfigSubcommands(Engine engine, Config config, CurrentMode cluster) {
     this.engine = engine;
     this.config = config;
     this.cluster = cluster;
@@ -52,7 +52,7 @@ final class ConfigSubcommands {
     for (Config.Pair pair : found) {
       reply.bulk(SurrogateEscape.encode(pair.name()));
       boolean isHashed =
-          cluster.hasLog() && Settings.REQUIREPASS.equals(Settings.find(pair.name()));
+          cluster.get().hasLog() && Settings.REQUIREPASS.equals(Settings.find(pair.name()));
       reply.bulk(
           SurrogateEscape.encode(isHashed ? engine.users().requirepassInForce() : pair.value()));
     }
@@ -67,7 +67,7 @@ final class ConfigSubcommands {
   /** Resets the counters of INFO. */
   void resetStatistics(Call call) {
     engine.resetStats();
-    cluster.resetStats();
+    cluster.get().resetStats();
     call.reply().simple(SharedReplies.OK);
   }
 
@@ -89,8 +89,8 @@ final class ConfigSubcommands {
     rewriteFile(call, false, config, cluster);
   }
 
-  static void rewriteFile(Call call, boolean withDefaults, Config config, ClusterMode cluster) {
-    ReplicatedConfig group = cluster.replicatedConfig();
+  static void rewriteFile(Call call, boolean withDefaults, Config config, CurrentMode cluster) {
+    ReplicatedConfig group = cluster.get().replicatedConfig();
     Runnable write = () -> config.rewrite(withDefaults);
     try {
       if (group == null || config.file() == null) {

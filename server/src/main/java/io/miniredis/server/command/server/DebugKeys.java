@@ -1,7 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -34,9 +34,9 @@ final class DebugKeys {
   private static final CommandError NO_STRING = CommandError.of("ERR Not an sds encoded string.");
 
   private final Config config;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  private DebugKeys(Config config, ClusterMode cluster) {
+  private DebugKeys(Config config, CurrentMode cluster) {
     this.config = config;
     this.cluster = cluster;
   }
@@ -166,7 +166,7 @@ final class DebugKeys {
   }
 
   private void populate(Call call) {
-    cluster.refuseWithLog("DEBUG POPULATE");
+    cluster.get().refuseWithLog("DEBUG POPULATE");
     Databases databases = call.databases();
     long count = call.longArg(2, 0, Long.MAX_VALUE, CommandError.MUST_BE_POSITIVE);
     String prefix = call.argc() > 3 ? call.arg(3).toString() : "key";

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.DebugSwitches;
 import io.miniredis.server.engine.Call;
@@ -33,14 +33,14 @@ final class DebugPersistence {
   private final ChangeLog changeLog;
   private final DebugSwitches debugSwitches;
   private final Persistence persistence;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
   private DebugPersistence(
       Extensions extensions,
       ChangeLog changeLog,
       DebugSwitches debugSwitches,
       Persistence persistence,
-      ClusterMode cluster) {
+      CurrentMode cluster) {
     this.extensions = extensions;
     this.changeLog = changeLog;
     this.debugSwitches = debugSwitches;
@@ -101,7 +101,7 @@ final class DebugPersistence {
   }
 
   private void loadAppendOnly(Call call) {
-    cluster.refuseWithLog("DEBUG LOADAOF");
+    cluster.get().refuseWithLog("DEBUG LOADAOF");
     changeLog.commit(); // the earlier writes of a transaction, which the files must have
     try {
       persistence.reloadAppendOnly();
@@ -112,7 +112,7 @@ final class DebugPersistence {
   }
 
   private void reload(Call call) {
-    cluster.refuseWithLog("DEBUG RELOAD");
+    cluster.get().refuseWithLog("DEBUG RELOAD");
     boolean merge = false;
     boolean flush = true;
     boolean save = true;

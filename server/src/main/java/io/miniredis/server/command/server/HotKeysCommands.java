@@ -6,7 +6,7 @@ import static io.miniredis.server.engine.CommandDefinition.container;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
@@ -54,9 +54,9 @@ final class HotKeysCommands {
       CommandError.of("ERR SLOTS parameter cannot be used in non-cluster mode");
 
   private final HotKeys hotKeys;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  private HotKeysCommands(HotKeys hotKeys, ClusterMode cluster) {
+  private HotKeysCommands(HotKeys hotKeys, CurrentMode cluster) {
     this.hotKeys = hotKeys;
     this.cluster = cluster;
   }
@@ -120,7 +120,7 @@ final class HotKeysCommands {
       } else if (options.option("SAMPLE")) {
         ratio = (int) call.longArg(options.value(), 1, Integer.MAX_VALUE, SAMPLE);
       } else if (options.option("SLOTS")) {
-        cluster.refuseWithSlots("ERR SLOTS parameter is not supported by this server");
+        cluster.get().refuseWithSlots("ERR SLOTS parameter is not supported by this server");
         throw SLOTS;
       } else {
         throw CommandError.SYNTAX;

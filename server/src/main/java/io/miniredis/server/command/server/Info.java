@@ -95,7 +95,8 @@ final class Info implements Command {
       case THREADS -> InfoClients.writeThreads(text, engine);
       case STATS -> InfoStats.write(text, engine, server.outbound());
       case REPLICATION ->
-          InfoReplication.write(text, engine.config(), server.replication(), server.cluster());
+          InfoReplication.write(
+              text, engine.config(), server.replication(), server.cluster().get());
       case CPU -> cpu.write(text, process, engine.serverControl().mainThread());
       case HOTKEYS -> InfoCpu.writeHotKeys(text, engine.hotKeys());
       case MODULES -> InfoModules.write(text, engine.extensions(), engine.version(), withData);
@@ -103,7 +104,7 @@ final class Info implements Command {
       case COMMANDSTATS -> InfoCommandStats.writeCommands(text, engine);
       case ERRORSTATS -> InfoCommandStats.writeErrors(text, engine);
       case LATENCYSTATS -> InfoCommandStats.writeLatencies(text, engine);
-      case CLUSTER -> InfoReplication.writeCluster(text, server.cluster());
+      case CLUSTER -> InfoReplication.writeCluster(text, server.cluster().get());
       case KEYSPACE -> InfoKeyspace.write(text, call);
       case KEYSIZES -> InfoKeySizes.write(text, call, engine.serverCron().keySizes());
       case HISTORY -> InfoHistory.write(text, engine, withData);

@@ -3,7 +3,7 @@ package io.miniredis.server.command.server;
 import static io.miniredis.server.engine.CommandDefinition.command;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
@@ -36,7 +36,7 @@ public final class ReplicationCommands {
   private static final CommandError UNSUPPORTED =
       CommandError.of("ERR FAILOVER is not supported. Use CLIENT PAUSE WRITE, WAIT and REPLICAOF");
 
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
   private final Engine engine;
   private final Replication replication;
@@ -74,9 +74,11 @@ public final class ReplicationCommands {
           .docs("6.2.0", "O(1)", "Makes a replica the master.");
 
   private void failover(Call call) {
-    cluster.refuseWithSlots(
-        "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
-    if (cluster.hasLog()) {
+    cluster
+        .get()
+        .refuseWithSlots(
+            "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
+    if (cluster.get().hasLog()) {
       throw IN_GROUP;
     }
     if (call.argc() == 2 && call.argIs(1, "ABORT")) {
@@ -100,8 +102,8 @@ public final class ReplicationCommands {
    * <p>Checked in this order: that the server is not a member of a group, the port.
    */
   private void replicaOf(Call call) {
-    cluster.refuseWithSlots("ERR REPLICAOF not allowed in cluster mode.");
-    cluster.refuseWithLog("REPLICAOF");
+    cluster.get().refuseWithSlots("ERR REPLICAOF not allowed in cluster mode.");
+    cluster.get().refuseWithLog("REPLICAOF");
     List<String> before = engine.config().get(Settings.REPLICAOF);
     if (call.argIs(1, "NO") && call.argIs(2, "ONE")) {
       if (!before.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
@@ -14,9 +14,9 @@ import java.util.List;
  * Replies with the role in replication: a master with its replicas, or a replica with its master.
  */
 final class Role implements Command {
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  Role(ClusterMode cluster) {
+  Role(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -28,7 +28,7 @@ final class Role implements Command {
 
   @Override
   public void execute(Call call) {
-    ReplicationRole role = cluster.role();
+    ReplicationRole role = cluster.get().role();
     ReplicationRole.Master master = role.master();
     if (master == null) {
       masterRole(call.reply(), role);

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.AclCategory;
@@ -18,9 +18,9 @@ final class SwapDb implements Command {
   private static final CommandError INVALID_FIRST = CommandError.of("ERR invalid first DB index");
   private static final CommandError INVALID_SECOND = CommandError.of("ERR invalid second DB index");
 
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  SwapDb(ClusterMode cluster) {
+  SwapDb(CurrentMode cluster) {
     this.cluster = cluster;
   }
 
@@ -34,7 +34,7 @@ final class SwapDb implements Command {
 
   @Override
   public void execute(Call call) {
-    cluster.refuseWithSlots("ERR SWAPDB is not allowed in cluster mode");
+    cluster.get().refuseWithSlots("ERR SWAPDB is not allowed in cluster mode");
     call.longArg(1, Integer.MIN_VALUE, Integer.MAX_VALUE, INVALID_FIRST);
     call.longArg(2, Integer.MIN_VALUE, Integer.MAX_VALUE, INVALID_SECOND);
     int first = call.databaseArg(1);

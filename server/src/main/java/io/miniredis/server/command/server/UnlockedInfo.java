@@ -41,8 +41,8 @@ public final class UnlockedInfo {
           "stall_" + history.event(),
           "count=" + history.count() + ",seconds=" + history.totalMillis() / 1000.0);
     }
-    if (server.cluster().hasLog()) {
-      text.section("Cluster").putAll(server.cluster().metrics());
+    if (server.cluster().get().hasLog()) {
+      text.section("Cluster").putAll(server.cluster().get().metrics());
     }
     return text.toString();
   }

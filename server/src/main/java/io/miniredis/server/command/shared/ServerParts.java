@@ -39,8 +39,8 @@ public record ServerParts(
   }
 
   private String crashLoss() {
-    if (cluster.hasLog()) {
-      return cluster.hasLogOnDisk() ? "nothing" : "everything";
+    if (cluster.get().hasLog()) {
+      return cluster.get().hasLogOnDisk() ? "nothing" : "everything";
     }
     Config config = engine.config();
     if (persistence.hasWholeAppendOnlyFile()) {

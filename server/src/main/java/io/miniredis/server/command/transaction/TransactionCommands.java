@@ -3,7 +3,7 @@ package io.miniredis.server.command.transaction;
 import static io.miniredis.server.engine.CommandDefinition.command;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
@@ -30,9 +30,9 @@ public final class TransactionCommands {
       CommandError.of("ERR WATCH inside MULTI is not allowed");
 
   private final WatchedKeys watchedKeys;
-  private final ClusterMode cluster;
+  private final CurrentMode cluster;
 
-  private TransactionCommands(WatchedKeys watchedKeys, ClusterMode cluster) {
+  private TransactionCommands(WatchedKeys watchedKeys, CurrentMode cluster) {
     this.cluster = cluster;
     this.watchedKeys = watchedKeys;
   }
@@ -104,7 +104,7 @@ public final class TransactionCommands {
         call.reply().nilArray();
         return;
       }
-      if (cluster.hasLog() && transaction.anyIs(CommandFlag.WRITE)) {
+      if (cluster.get().hasLog() && transaction.anyIs(CommandFlag.WRITE)) {
         reserveEffects(call, transaction);
       }
       call.transaction().runQueued();
