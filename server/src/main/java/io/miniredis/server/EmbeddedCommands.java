@@ -1,5 +1,6 @@
 package io.miniredis.server;
 
+import io.miniredis.protocol.ReplyParser;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.InternalClient;
@@ -86,7 +87,7 @@ final class EmbeddedCommands {
       throw new IllegalStateException("the node is no longer the master; the outcome is unknown");
     }
     awaitDurability();
-    return Reply.read(reply);
+    return Reply.of(reply.length == 0 ? null : ReplyParser.parse(reply));
   }
 
   /** The command or subcommand that the words call; null if there is none. */

@@ -2,6 +2,7 @@ package io.miniredis.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.protocol.ReplyParser;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -109,58 +110,15 @@ public final class Reply {
   }
 
   /**
-   * Parses the whole reply to a command.
+   * Wraps a result of {@link ReplyParser}.
    *
-   * @param bytes RESP2; empty for nil
    * @throws CommandException if the reply is or contains an error
    */
-  static Reply read(byte[] bytes) {
-    return bytes.length == 0 ? new Reply(null) : new Reader(bytes).next();
-  }
-
-  private static final class Reader {
-    private final byte[] bytes;
-    private int at;
-
-    Reader(byte[] bytes) {
-      this.bytes = bytes;
+  static Reply of(@Nullable Object parsed) {
+    if (parsed instanceof ReplyParser.ErrorReply error) {
+      throw new CommandException(error.message());
     }
-
-    Reply next() {
-      byte type = bytes[at];
-      String line = line();
-      return new Reply(
-          switch (type) {
-            case '+' -> line.getBytes(UTF_8);
-            case ':' -> Long.valueOf(line);
-            case '$' -> line.equals("-1") ? null : bulk(Integer.parseInt(line));
-            case '*' -> line.equals("-1") ? null : elements(Integer.parseInt(line));
-            default -> throw new CommandException(line);
-          });
-    }
-
-    private String line() {
-      int start = at + 1;
-      int end = start;
-      while (bytes[end] != '\r') {
-        end++;
-      }
-      at = end + 2;
-      return new String(bytes, start, end - start, UTF_8);
-    }
-
-    private byte[] bulk(int length) {
-      byte[] bulk = Arrays.copyOfRange(bytes, at, at + length);
-      at += length + 2;
-      return bulk;
-    }
-
-    private List<Reply> elements(int count) {
-      List<Reply> elements = new ArrayList<>(count);
-      for (int i = 0; i < count; i++) {
-        elements.add(next());
-      }
-      return elements;
-    }
+    return new Reply(
+        parsed instanceof List<?> elements ? elements.stream().map(Reply::of).toList() : parsed);
   }
 }

@@ -2,13 +2,14 @@ package io.miniredis.standalone;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.protocol.ReplyParser;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.outbound.RemoteServer;
 import io.miniredis.server.outbound.RespConnection;
 import io.miniredis.server.tls.TlsException;
-import java.io.EOFException;
 import java.io.IOException;
+import java.io.StreamCorruptedException;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -80,34 +81,29 @@ final class AdminClient implements AutoCloseable {
     connection.write(words.stream().map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new));
     connection.flush();
     List<String> values = new ArrayList<>();
-    for (long pending = 1; pending > 0; pending--) {
-      String line = connection.readLine();
-      if (line.matches("-(NOAUTH|WRONGPASS|NOPERM) .*")) {
-        throw new IllegalArgumentException(line.substring(1) + " (check REDISCLI_AUTH and --user)");
-      } else if (line.matches("\\*\\d{1,9}")) {
-        pending += Integer.parseInt(line.substring(1));
-      } else if (line.matches("\\$\\d{1,8}")) {
-        values.add(readBulk(connection, Integer.parseInt(line.substring(1))));
-      } else if (line.startsWith("+") || line.startsWith(":")) {
-        values.add(line.substring(1));
-      } else {
-        throw new IOException(
-            line.startsWith("-") ? line.substring(1) : "unexpected reply; does it need --tls?");
-      }
+    try {
+      flatten(connection.readReply(), values);
+    } catch (StreamCorruptedException e) {
+      throw new IOException("unexpected reply; does it need --tls?", e);
     }
     return values;
   }
 
-  private static String readBulk(RespConnection connection, int length) throws IOException {
-    byte[] bytes = new byte[length + 2];
-    for (int done = 0; done < bytes.length; ) {
-      int count = connection.read(bytes, done, bytes.length - done);
-      if (count < 0) {
-        throw new EOFException("closed");
+  private static void flatten(@Nullable Object reply, List<String> values) throws IOException {
+    if (reply instanceof List<?> elements) {
+      for (Object element : elements) {
+        flatten(element, values);
       }
-      done += count;
+    } else if (reply instanceof ReplyParser.ErrorReply error) {
+      if (error.message().matches("(NOAUTH|WRONGPASS|NOPERM) .*")) {
+        throw new IllegalArgumentException(error.message() + " (check REDISCLI_AUTH and --user)");
+      }
+      throw new IOException(error.message());
+    } else if (reply == null) {
+      throw new IOException("unexpected nil reply");
+    } else {
+      values.add(reply instanceof byte[] bytes ? new String(bytes, UTF_8) : reply.toString());
     }
-    return new String(bytes, 0, length, UTF_8);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.miniredis.standalone;
 
+import io.miniredis.protocol.ReplyParser;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -13,7 +13,6 @@ import java.util.List;
 /** A connection of the {@link TrainingRun}, which sends commands and discards the replies. */
 final class TrainingClient implements Closeable {
   private static final int TIMEOUT_MILLIS = 10_000;
-  private static final int SHA_REPLY_BYTES = "$40\r\n\r\n".length() + 40;
 
   private final Socket socket;
   private final InputStream in;
@@ -51,8 +50,10 @@ final class TrainingClient implements Closeable {
   /** Loads a script, and returns its SHA-1. */
   String load(String script) throws IOException {
     write(encode(new StringBuilder(), "SCRIPT", "LOAD", script));
-    String reply = new String(in.readNBytes(SHA_REPLY_BYTES), StandardCharsets.US_ASCII);
-    return reply.substring(reply.indexOf('\n')).strip();
+    if (ReplyParser.read(in) instanceof byte[] sha) {
+      return new String(sha, StandardCharsets.US_ASCII);
+    }
+    throw new IOException("the server has refused a script");
   }
 
   private static StringBuilder encode(StringBuilder request, String... words) {
@@ -69,25 +70,7 @@ final class TrainingClient implements Closeable {
 
   /** Reads one reply or push. */
   void receive() throws IOException {
-    int type = in.read();
-    int length = 0;
-    boolean nil = false;
-    for (int c = in.read(); c != '\n'; c = in.read()) {
-      if (c < 0) {
-        throw new EOFException("the server has closed the connection");
-      }
-      nil |= c == '-';
-      length = Character.isDigit(c) && !nil ? 10 * length + c - '0' : length;
-    }
-    switch (type) {
-      case '$', '=' -> in.skipNBytes(nil ? 0 : length + 2);
-      case '*', '~', '>', '%' -> {
-        for (int i = type == '%' ? 2 * length : length; i > 0; i--) {
-          receive();
-        }
-      }
-      default -> {} // one line
-    }
+    ReplyParser.read(in);
   }
 
   /** Makes {@link #close} reset the connection. */

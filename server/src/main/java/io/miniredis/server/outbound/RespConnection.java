@@ -1,6 +1,7 @@
 package io.miniredis.server.outbound;
 
 import io.miniredis.backport.Timeouts;
+import io.miniredis.protocol.ReplyParser;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsException;
 import java.io.BufferedInputStream;
@@ -126,6 +127,11 @@ public final class RespConnection implements AutoCloseable {
   /** Reads at least one byte, and returns their number; -1 at the end of the input. */
   public int read(byte[] into, int offset, int length) throws IOException {
     return in.read(into, offset, length);
+  }
+
+  /** Reads a whole reply, as {@link ReplyParser#read} does. Its size is not limited. */
+  public @Nullable Object readReply() throws IOException {
+    return ReplyParser.read(in);
   }
 
   /** Reads the next line, without its end: a simple reply, an error or a number. */

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.host;
 
 import io.miniredis.protocol.CommandDecoder;
+import io.miniredis.protocol.ReplyParser;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
@@ -87,7 +88,11 @@ public final class InternalClient implements AutoCloseable {
    */
   public @Nullable String run(List<byte[]> words) {
     byte[] reply = reply(words);
-    return reply == null ? WAITS : ReplyErrors.first(reply);
+    if (reply == null) {
+      return WAITS;
+    }
+    boolean mayHaveError = reply.length > 0 && (reply[0] == '-' || reply[0] == '*');
+    return mayHaveError ? ReplyParser.firstError(ReplyParser.parse(reply)) : null;
   }
 
   /**
