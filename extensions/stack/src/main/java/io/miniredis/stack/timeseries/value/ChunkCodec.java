@@ -57,13 +57,14 @@ final class ChunkCodec {
     long firstValue = samples.size() == 0 ? 0 : Double.doubleToLongBits(samples.values[0]);
     long[] words =
         new long[1 + MoreMath.ceilDiv(samples.size() * RedisGorilla.MAX_BITS, Long.SIZE)];
-    RedisGorilla writer = new RedisGorilla(words, firstTimestamp, firstValue);
+    RedisGorilla writer =
+        new RedisGorilla(words, firstTimestamp, firstValue, /* compresses= */ true);
     for (int i = 1; i < samples.size(); i++) {
       writer.write(samples.timestamps[i], Double.doubleToLongBits(samples.values[i]));
     }
     int usedWords = (int) (writer.position / Long.SIZE) + 1;
     ByteBuffer data = ByteBuffer.allocate(usedWords * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    data.asLongBuffer().put(words, 0, usedWords);
+    data.asLongBuffer().put(writer.words, 0, usedWords);
     out.writeUnsigned(data.capacity());
     out.writeUnsigned(samples.size());
     out.writeUnsigned(writer.position);
@@ -121,7 +122,8 @@ final class ChunkCodec {
     for (int i = 0; i < (bits + Byte.SIZE - 1) / Byte.SIZE; i++) {
       words[i / Long.BYTES] |= Byte.toUnsignedLong(data[i]) << (i % Long.BYTES * Byte.SIZE);
     }
-    RedisGorilla reader = new RedisGorilla(words, firstTimestamp, firstValue);
+    RedisGorilla reader =
+        new RedisGorilla(words, firstTimestamp, firstValue, /* compresses= */ true);
     for (long i = 0; i < count; i++) {
       if (i > 0) {
         reader.read();

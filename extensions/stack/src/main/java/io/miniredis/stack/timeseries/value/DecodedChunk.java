@@ -15,11 +15,12 @@ final class DecodedChunk {
   }
 
   /** Decodes {@code size - 1} samples, and adds the last. */
-  DecodedChunk(GorillaCodec reader, int size, Sample last) {
+  DecodedChunk(RedisGorilla reader, int size, Sample last) {
     this(size);
     for (int i = 0; i < size - 1; i++) {
-      timestamps[i] = reader.readTimestamp();
-      values[i] = reader.readValue();
+      reader.read();
+      timestamps[i] = reader.timestamp;
+      values[i] = Double.longBitsToDouble(reader.value);
     }
     timestamps[size - 1] = last.timestamp();
     values[size - 1] = last.value();

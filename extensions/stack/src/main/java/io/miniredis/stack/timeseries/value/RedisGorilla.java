@@ -1,12 +1,14 @@
 package io.miniredis.stack.timeseries.value;
 
+import java.util.Arrays;
+
 /**
- * Writes or reads samples in Redis's variant of {@linkplain GorillaCodec Gorilla}, the lowest bit
- * of each word first.
+ * Writes or reads samples in Redis's variant of "Gorilla: A Fast, Scalable, In-Memory Time Series
+ * Database" (Pelkonen et al., 2015), the lowest bit of each word first.
  *
  * <p>A time is up to six ones, ended by a zero if there are fewer, and a signed change of the
  * interval. A value is a zero if it repeats. Otherwise it is a one, a one and a new window or a
- * zero, and the bits of the window that differ.
+ * zero, and the bits of the window that differ. Without compression, a sample is two words.
  */
 final class RedisGorilla {
   /**
@@ -21,7 +23,8 @@ final class RedisGorilla {
   /** The greatest length of a sample. */
   static final int MAX_BITS = MAX_ONES + 2 + LEADING_FIELD + WIDTH_FIELD + 2 * Long.SIZE;
 
-  private final long[] words;
+  private final boolean compresses;
+  long[] words;
   long position;
 
   // the last sample
@@ -33,16 +36,46 @@ final class RedisGorilla {
   int leading = Long.SIZE / 2;
   int trailing = Long.SIZE / 2;
 
-  /** Begins after a first sample. The words must have room for all that is written or read. */
-  RedisGorilla(long[] words, long timestamp, long value) {
+  /** Begins after a first sample. A writer replaces the words when they are full. */
+  RedisGorilla(long[] words, long timestamp, long value, boolean compresses) {
     this.words = words;
     this.timestamp = timestamp;
     this.value = value;
+    this.compresses = compresses;
+  }
+
+  /** A reader of what this writer has written since the sample that it began with. */
+  RedisGorilla reader(long firstTimestamp, long firstValue) {
+    return new RedisGorilla(words, firstTimestamp, firstValue, compresses);
+  }
+
+  /** A writer that continues independently, without spare capacity. */
+  RedisGorilla copy() {
+    RedisGorilla copy =
+        new RedisGorilla(Arrays.copyOf(words, wordsFor(position)), timestamp, value, compresses);
+    copy.position = position;
+    copy.interval = interval;
+    copy.leading = leading;
+    copy.trailing = trailing;
+    return copy;
+  }
+
+  private static int wordsFor(long bits) {
+    return (int) ((bits + Long.SIZE - 1) / Long.SIZE);
   }
 
   void write(long nextTimestamp, long nextValue) {
-    writeChange(nextTimestamp - timestamp - interval);
-    writeDifference(nextValue ^ value);
+    int needed = wordsFor(position + MAX_BITS);
+    if (needed > words.length) {
+      words = Arrays.copyOf(words, needed + words.length / 2);
+    }
+    if (compresses) {
+      writeChange(nextTimestamp - timestamp - interval);
+      writeDifference(nextValue ^ value);
+    } else {
+      put(nextTimestamp, Long.SIZE);
+      put(nextValue, Long.SIZE);
+    }
     interval = nextTimestamp - timestamp;
     timestamp = nextTimestamp;
     value = nextValue;
@@ -78,6 +111,11 @@ final class RedisGorilla {
 
   /** Moves to the next sample. */
   void read() {
+    if (!compresses) {
+      timestamp = take(Long.SIZE);
+      value = take(Long.SIZE);
+      return;
+    }
     int ones = 0;
     while (ones < MAX_ONES && take(1) == 1) {
       ones++;

@@ -13,9 +13,9 @@ public final class SampleChunk {
   static final int MAX_SAMPLES = 4096;
 
   static final int SAMPLE_BYTES = 16;
-  private static final int OVERHEAD = 152;
+  private static final int OVERHEAD = 136;
 
-  private final GorillaCodec writer;
+  private final RedisGorilla writer;
   private final long firstTimestamp;
   private long lastTimestamp;
   private double lastValue;
@@ -23,12 +23,12 @@ public final class SampleChunk {
 
   /** Makes a chunk of one sample. */
   SampleChunk(long timestamp, double value, boolean isCompressed) {
-    this(new GorillaCodec(new BitBuffer(), isCompressed), timestamp);
+    this(new RedisGorilla(new long[0], timestamp, 0, isCompressed), timestamp);
     lastTimestamp = timestamp;
     lastValue = value;
   }
 
-  private SampleChunk(GorillaCodec writer, long firstTimestamp) {
+  private SampleChunk(RedisGorilla writer, long firstTimestamp) {
     this.writer = writer;
     this.firstTimestamp = firstTimestamp;
   }
@@ -60,11 +60,11 @@ public final class SampleChunk {
 
   /** The bytes that the samples take. */
   public int dataBytes() {
-    return MoreMath.ceilDiv(writer.bits.length(), Byte.SIZE) + SAMPLE_BYTES;
+    return MoreMath.ceilDiv((int) writer.position, Byte.SIZE) + SAMPLE_BYTES;
   }
 
   long heapBytes() {
-    return OVERHEAD + HeapSize.ofContent(writer.bits.capacityBytes());
+    return OVERHEAD + HeapSize.ofContent((long) writer.words.length * Long.BYTES);
   }
 
   boolean isFull(int chunkSize) {
@@ -74,7 +74,7 @@ public final class SampleChunk {
   /** Appends a later sample, or replaces the last by one of the same time. */
   void putLast(long timestamp, double value) {
     if (timestamp > lastTimestamp) {
-      writer.write(lastTimestamp, lastValue);
+      writer.write(lastTimestamp, Double.doubleToLongBits(lastValue));
       size++;
     }
     lastTimestamp = timestamp;
@@ -86,18 +86,19 @@ public final class SampleChunk {
     if (time < firstTimestamp || time >= lastTimestamp) {
       return time == lastTimestamp ? last() : null;
     }
-    GorillaCodec reader = new GorillaCodec(writer.bits, writer.compresses);
+    RedisGorilla reader = writer.reader(firstTimestamp, 0);
     for (int i = 1; i < size; i++) {
-      long timestamp = reader.readTimestamp();
-      double value = reader.readValue();
-      if (timestamp >= time) {
-        return timestamp == time ? new Sample(time, value) : null;
+      reader.read();
+      if (reader.timestamp >= time) {
+        return reader.timestamp == time
+            ? new Sample(time, Double.longBitsToDouble(reader.value))
+            : null;
       }
     }
     return null;
   }
 
   DecodedChunk decode() {
-    return new DecodedChunk(new GorillaCodec(writer.bits, writer.compresses), size, last());
+    return new DecodedChunk(writer.reader(firstTimestamp, 0), size, last());
   }
 }
