@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Redis's layout of the chunks of a series. An uncompressed sample is a timestamp and a value,
  * little-endian. A compressed chunk has its first sample, the state of its writer, and the other
- * samples as {@link RedisGorilla} bits.
+ * samples as {@link GorillaCodec} bits.
  */
 final class ChunkCodec {
   private static final int WRITER_FIELDS = 5;
@@ -56,9 +56,9 @@ final class ChunkCodec {
     long firstTimestamp = samples.size() == 0 ? 0 : samples.timestamps[0];
     long firstValue = samples.size() == 0 ? 0 : Double.doubleToLongBits(samples.values[0]);
     long[] words =
-        new long[1 + MoreMath.ceilDiv(samples.size() * RedisGorilla.MAX_BITS, Long.SIZE)];
-    RedisGorilla writer =
-        new RedisGorilla(words, firstTimestamp, firstValue, /* compresses= */ true);
+        new long[1 + MoreMath.ceilDiv(samples.size() * GorillaCodec.MAX_BITS, Long.SIZE)];
+    GorillaCodec writer =
+        new GorillaCodec(words, firstTimestamp, firstValue, /* compresses= */ true);
     for (int i = 1; i < samples.size(); i++) {
       writer.write(samples.timestamps[i], Double.doubleToLongBits(samples.values[i]));
     }
@@ -118,12 +118,12 @@ final class ChunkCodec {
       throw in.corrupt("a chunk with a wrong number of samples");
     }
     // Spare words let a damaged last sample end beyond the data.
-    long[] words = new long[(int) ((bits + RedisGorilla.MAX_BITS) / Long.SIZE) + 2];
+    long[] words = new long[(int) ((bits + GorillaCodec.MAX_BITS) / Long.SIZE) + 2];
     for (int i = 0; i < (bits + Byte.SIZE - 1) / Byte.SIZE; i++) {
       words[i / Long.BYTES] |= Byte.toUnsignedLong(data[i]) << (i % Long.BYTES * Byte.SIZE);
     }
-    RedisGorilla reader =
-        new RedisGorilla(words, firstTimestamp, firstValue, /* compresses= */ true);
+    GorillaCodec reader =
+        new GorillaCodec(words, firstTimestamp, firstValue, /* compresses= */ true);
     for (long i = 0; i < count; i++) {
       if (i > 0) {
         reader.read();

@@ -15,7 +15,7 @@ final class DecodedChunk {
   }
 
   /** Decodes {@code size - 1} samples, and adds the last. */
-  DecodedChunk(RedisGorilla reader, int size, Sample last) {
+  DecodedChunk(GorillaCodec reader, int size, Sample last) {
     this(size);
     for (int i = 0; i < size - 1; i++) {
       reader.read();

@@ -15,7 +15,7 @@ public final class SampleChunk {
   static final int SAMPLE_BYTES = 16;
   private static final int OVERHEAD = 136;
 
-  private final RedisGorilla writer;
+  private final GorillaCodec writer;
   private final long firstTimestamp;
   private long lastTimestamp;
   private double lastValue;
@@ -23,12 +23,12 @@ public final class SampleChunk {
 
   /** Makes a chunk of one sample. */
   SampleChunk(long timestamp, double value, boolean isCompressed) {
-    this(new RedisGorilla(new long[0], timestamp, 0, isCompressed), timestamp);
+    this(new GorillaCodec(new long[0], timestamp, 0, isCompressed), timestamp);
     lastTimestamp = timestamp;
     lastValue = value;
   }
 
-  private SampleChunk(RedisGorilla writer, long firstTimestamp) {
+  private SampleChunk(GorillaCodec writer, long firstTimestamp) {
     this.writer = writer;
     this.firstTimestamp = firstTimestamp;
   }
@@ -86,7 +86,7 @@ public final class SampleChunk {
     if (time < firstTimestamp || time >= lastTimestamp) {
       return time == lastTimestamp ? last() : null;
     }
-    RedisGorilla reader = writer.reader(firstTimestamp, 0);
+    GorillaCodec reader = writer.reader(firstTimestamp, 0);
     for (int i = 1; i < size; i++) {
       reader.read();
       if (reader.timestamp >= time) {

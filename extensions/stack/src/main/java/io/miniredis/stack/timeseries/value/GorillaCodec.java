@@ -10,7 +10,7 @@ import java.util.Arrays;
  * interval. A value is a zero if it repeats. Otherwise it is a one, a one and a new window or a
  * zero, and the bits of the window that differ. Without compression, a sample is two words.
  */
-final class RedisGorilla {
+final class GorillaCodec {
   /**
    * The widths of a change of the interval. The index is the number of one bits that precede it.
    */
@@ -37,7 +37,7 @@ final class RedisGorilla {
   int trailing = Long.SIZE / 2;
 
   /** Begins after a first sample. A writer replaces the words when they are full. */
-  RedisGorilla(long[] words, long timestamp, long value, boolean compresses) {
+  GorillaCodec(long[] words, long timestamp, long value, boolean compresses) {
     this.words = words;
     this.timestamp = timestamp;
     this.value = value;
@@ -45,14 +45,14 @@ final class RedisGorilla {
   }
 
   /** A reader of what this writer has written since the sample that it began with. */
-  RedisGorilla reader(long firstTimestamp, long firstValue) {
-    return new RedisGorilla(words, firstTimestamp, firstValue, compresses);
+  GorillaCodec reader(long firstTimestamp, long firstValue) {
+    return new GorillaCodec(words, firstTimestamp, firstValue, compresses);
   }
 
   /** A writer that continues independently, without spare capacity. */
-  RedisGorilla copy() {
-    RedisGorilla copy =
-        new RedisGorilla(Arrays.copyOf(words, wordsFor(position)), timestamp, value, compresses);
+  GorillaCodec copy() {
+    GorillaCodec copy =
+        new GorillaCodec(Arrays.copyOf(words, wordsFor(position)), timestamp, value, compresses);
     copy.position = position;
     copy.interval = interval;
     copy.leading = leading;
