@@ -1,6 +1,9 @@
 package io.miniredis.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.backport.Lists;
+import io.miniredis.server.admin.ConsoleDeployment;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
@@ -21,15 +24,27 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Makes a server a member of a replication group or of a cluster's shard. */
-final class ClusterBootstrap {
-  private ClusterBootstrap() {}
+public final class ClusterBootstrap {
+  private final Server server;
+  private final StartOptions options;
+  private final Config config;
+  private final ServerParts parts;
+  private final NetworkServer network;
+
+  ClusterBootstrap(Server server, StartOptions options) {
+    this.server = server;
+    this.options = options;
+    config = options.config;
+    parts = server.parts();
+    network = server.network();
+  }
 
   /** Whether the settings describe such a member. */
-  static boolean isWanted(Config config) {
+  public static boolean isWanted(Config config) {
     return config.isOn(Settings.CLUSTER_ENABLED)
         || !config.get(Settings.CLUSTER_NODES).isEmpty()
         || !config.get(Settings.CLUSTER_JOIN).isEmpty();
@@ -60,63 +75,83 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Starts the node and listens: in this order if the port is known, so that no client comes early.
+   * Joins the group and listens: in this order if the ports are known, so that no client comes
+   * early.
    */
-  static void open(
-      ServerParts server,
-      NetworkServer network,
-      MiniRedis.Builder builder,
-      @Nullable EmbeddedCluster cluster)
-      throws IOException {
-    if (!builder.seeds.isEmpty()) {
-      throw new ConfigException(
-          "load(...) is not supported for the nodes of a cluster or a replication group");
-    }
-    Config config = server.engine().config();
-    server.persistence().useGroupLog(builder.keepsData());
-    if (cluster != null && builder.keepsData()) {
-      refuseFiles(server.persistence().initialData());
-    }
-    if (builder.freePort || builder.freeTlsPort) {
-      network.listen(builder.freePort, builder.freeTlsPort);
-      if (cluster == null) { // an embedded cluster first collects all ports
-        join(server, network, network.port(), network.tlsPort(), builder.keepsData());
-      }
-    } else if (cluster != null) {
-      cluster.join(server, config.integer(Settings.PORT));
-      network.listen(false, false);
+  void start() throws IOException {
+    parts.persistence().useGroupLog(options.keepsData());
+    if (options.cluster != null) {
+      startInLocalCluster(options.cluster);
+    } else if (options.freePort || options.freeTlsPort) {
+      startOnFreePorts();
     } else {
-      join(
-          server,
-          network,
-          config.integer(Settings.PORT),
-          config.integer(Settings.TLS_PORT),
-          builder.keepsData());
-      return; // see listenBeforeLoad
+      startOnFixedPorts();
     }
-    listenForReplicationGroup(server, network, cluster != null);
+  }
+
+  private void startInLocalCluster(LocalCluster cluster) throws IOException {
+    if (options.keepsData()) {
+      refuseFiles(parts.persistence().initialData());
+    }
+    parts.cluster().onJoin(this::answerConsoles);
+    if (!options.freePort) { // otherwise the cluster first collects all ports
+      cluster.join(parts, config.integer(Settings.PORT));
+    }
+    network.listen(options.freePort, false);
+    listenForReplicationGroup();
+    options.onListening.accept(server);
+    server.startConsole(new CountDownLatch(0));
+  }
+
+  private void startOnFreePorts() throws IOException {
+    parts.cluster().onJoin(this::answerConsoles);
+    network.listen(options.freePort, options.freeTlsPort);
+    join(network.port(), network.tlsPort());
+    listenForReplicationGroup();
+    options.onListening.accept(server);
+    server.startConsole(new CountDownLatch(0));
+  }
+
+  /** Such a member may have a snapshot to load, so its console starts first. */
+  private void startOnFixedPorts() throws IOException {
+    CountDownLatch joined = new CountDownLatch(1);
+    parts
+        .cluster()
+        .onJoin(
+            () -> {
+              answerConsoles();
+              joined.countDown();
+              listenBeforeLoad();
+            });
+    network.prepareTls();
+    server.startConsole(joined);
+    join(config.integer(Settings.PORT), config.integer(Settings.TLS_PORT));
+    options.onListening.accept(server);
+  }
+
+  private void answerConsoles() {
+    ConsoleDeployment.answerOthers(requireNonNull(MemberMode.node(parts)), parts, network);
   }
 
   /**
    * Opens the fixed ports of a node that has its users, and is about to open its log. As on a
    * single server, connections wait for the end of the start, unless a load takes long.
    */
-  static void listenBeforeLoad(ServerParts server, NetworkServer network) {
+  private void listenBeforeLoad() {
     try {
       network.delayAccepting();
       network.listen(false, false);
-      listenForReplicationGroup(server, network, false);
+      listenForReplicationGroup();
       network.acceptIfLoadingTakesLong();
     } catch (IOException e) {
       throw new UncheckedIOException(FileErrors.describe(e), e);
     }
   }
 
-  private static void listenForReplicationGroup(
-      ServerParts server, NetworkServer network, boolean freePorts) throws IOException {
-    if (!server.engine().config().isOn(Settings.CLUSTER_ENABLED)) {
-      new ReplicationGroupPorts(server.engine(), network, () -> MemberMode.node(server))
-          .open(freePorts);
+  private void listenForReplicationGroup() throws IOException {
+    if (!config.isOn(Settings.CLUSTER_ENABLED)) {
+      new ReplicationGroupPorts(parts.engine(), network, () -> MemberMode.node(parts))
+          .open(options.cluster != null);
     }
   }
 
@@ -137,12 +172,10 @@ final class ClusterBootstrap {
    *
    * @param port the plain port, or 0; likewise {@code tlsPort}
    */
-  private static void join(
-      ServerParts server, NetworkServer network, int port, int tlsPort, boolean keepsData)
-      throws IOException {
-    Config config = server.engine().config();
+  private void join(int port, int tlsPort) throws IOException {
+    boolean keepsData = options.keepsData();
     List<Integer> ports = Stream.of(port, tlsPort).filter(p -> p != 0).toList();
-    InitialData data = keepsData ? server.persistence().initialData() : null;
+    InitialData data = keepsData ? parts.persistence().initialData() : null;
     ClusterLayout layout =
         ClusterLayout.of(
                 config,
@@ -157,14 +190,14 @@ final class ClusterBootstrap {
     ClusterProvider provider = provider(layout, keepsData);
     ClusterNode node =
         MemberMode.join(
-            server,
+            parts,
             layout,
             (settings, self, members) -> {
               ClusterProvider.Services services = provider.open(settings, self, members);
-              services.bus().share(server.engine().preAuthBudget());
+              services.bus().share(parts.engine().preAuthBudget());
               return services;
             });
-    node.watch(server.engine(), network.eventLoops());
+    node.watch(parts.engine(), network.eventLoops());
   }
 
   private static ClusterProvider provider(ClusterLayout layout, boolean keepsData) {

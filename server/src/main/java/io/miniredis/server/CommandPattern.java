@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Matches the first words of a command in a {@link Journal}, which describes the syntax. */
-final class CommandPattern implements Predicate<JournalEntry> {
+/**
+ * Matches the first words of a command in the journal. The public {@code Journal} describes the
+ * syntax.
+ */
+final class CommandPattern implements Predicate<RecordedCommand> {
   private final String text;
   private final List<String> globs; // one byte per character, as the recorded words
   private final boolean allowsKeys;
@@ -97,16 +100,16 @@ final class CommandPattern implements Predicate<JournalEntry> {
   }
 
   /** Whether a command has the pattern's name, whatever its arguments. */
-  boolean matchesName(JournalEntry entry) {
-    return matchesWords(entry.recorded(), Math.min(globs.size(), entry.recorded().nameWords()));
+  boolean matchesName(RecordedCommand entry) {
+    return matchesWords(entry, Math.min(globs.size(), entry.nameWords()));
   }
 
   /**
    * @throws IllegalArgumentException if the answer depends on a password, or on what was cut
    */
   @Override
-  public boolean test(JournalEntry entry) {
-    return globs.equals(entry.shownWords()) || matchesWords(entry.recorded(), globs.size());
+  public boolean test(RecordedCommand entry) {
+    return globs.equals(entry.shownWords()) || matchesWords(entry, globs.size());
   }
 
   private boolean matchesWords(RecordedCommand command, int words) {
@@ -158,7 +161,7 @@ final class CommandPattern implements Predicate<JournalEntry> {
             + pattern
             + "' may match a part that the journal has cut: it keeps 4 KiB of an argument, and"
             + " 64 KiB of a command. Narrow the pattern, or check the stored data instead:\n  "
-            + new JournalEntry(command));
+            + command);
   }
 
   /** The answer for one word, or the reason why there is none. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * caller's thread also waits for slow work (a save, the shutdown), since that may need the event
  * loop.
  */
-final class EmbeddedCommands {
+public final class EmbeddedCommands {
   private static final long END_CHECK_MILLIS = 100;
 
   private final Engine engine;
@@ -37,9 +37,9 @@ final class EmbeddedCommands {
 
   /**
    * @param hasEnded whether the server has ended
-   * @param seeds the files of {@link MiniRedis.Builder#load}
+   * @param seeds the files with the initial data
    */
-  EmbeddedCommands(
+  public EmbeddedCommands(
       Engine engine,
       Executor eventLoop,
       BooleanSupplier hasEnded,
@@ -53,7 +53,7 @@ final class EmbeddedCommands {
   }
 
   /** Loads the initial data. */
-  void seed() {
+  public void seed() {
     if (seeds.isEmpty()) {
       return;
     }
@@ -67,8 +67,11 @@ final class EmbeddedCommands {
         });
   }
 
-  /** Runs a command in a database. The reply is empty if the command ended the server. */
-  Reply execute(int database, List<byte[]> words) {
+  /**
+   * Runs a command in a database. Returns its reply as {@link ReplyParser} does; null also if the
+   * command ended the server.
+   */
+  @Nullable Object execute(int database, List<byte[]> words) {
     CommandSpec spec = specOf(engine, words);
     if (spec != null && spec.isPerConnection()) {
       throw new IllegalArgumentException(
@@ -87,11 +90,11 @@ final class EmbeddedCommands {
       throw new IllegalStateException("the node is no longer the master; the outcome is unknown");
     }
     awaitDurability();
-    return Reply.of(reply.length == 0 ? null : ReplyParser.parse(reply));
+    return reply.length == 0 ? null : ReplyParser.parse(reply);
   }
 
   /** The command or subcommand that the words call; null if there is none. */
-  static @Nullable CommandSpec specOf(Engine engine, List<byte[]> words) {
+  public static @Nullable CommandSpec specOf(Engine engine, List<byte[]> words) {
     CommandTable table = engine.commands();
     CommandTable.Row row = null;
     for (int i = 0; i < words.size() && table != null; i++) {

@@ -149,7 +149,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   private Config config(MiniRedis node) {
-    return EmbeddedCluster.engine(node(shard.indexOf(node))).config();
+    return shard.unwrap(node).server().engine().config();
   }
 
   /** Runs a command on the leader: see {@link MiniRedis#execute(String...)}. */
@@ -301,6 +301,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     private final Map<Setting<Integer>, Ports> ports = new HashMap<>();
 
     Builder(int nodes) {
+      super(StartOptions.forTests());
       this.nodes = NodeOptions.within("nodes", nodes, 1, MAX_NODES);
     }
 
@@ -347,7 +348,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
      */
     public EmbeddedReplicationGroup start() {
       return new EmbeddedReplicationGroup(
-          new EmbeddedCluster(new NodeOptions(this, 1, nodes, false, Map.copyOf(ports))));
+          new EmbeddedCluster(new NodeOptions(options, 1, nodes, false, Map.copyOf(ports))));
     }
 
     @Override

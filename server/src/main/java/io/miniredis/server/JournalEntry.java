@@ -1,19 +1,12 @@
 package io.miniredis.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
-
 import io.miniredis.server.testserver.journal.RecordedCommand;
 import io.miniredis.server.testserver.journal.ReplySummary;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A command in a {@link Journal}, as it was when the journal was read. Immutable. */
 public final class JournalEntry {
-  private static final int MAX_SHOWN_CHARS = 160;
 
   private final RecordedCommand recorded;
 
@@ -23,7 +16,7 @@ public final class JournalEntry {
 
   /** The name in upper case, with its subcommand: {@code GET}, {@code CONFIG SET}. */
   public String command() {
-    return String.join(" ", texts(0, recorded.nameWords())).toUpperCase(Locale.ROOT);
+    return recorded.command();
   }
 
   /**
@@ -31,13 +24,7 @@ public final class JournalEntry {
    * cut after 4 KiB, and the list after about 64 KiB.
    */
   public List<String> arguments() {
-    return texts(recorded.nameWords(), recorded.words().size());
-  }
-
-  private List<String> texts(int from, int to) {
-    return recorded.words().subList(from, to).stream()
-        .map(word -> new String(word.getBytes(ISO_8859_1), UTF_8))
-        .toList();
+    return recorded.arguments();
   }
 
   /**
@@ -82,10 +69,6 @@ public final class JournalEntry {
     return recorded.origin() == RecordedCommand.Origin.SCRIPT;
   }
 
-  RecordedCommand recorded() {
-    return recorded;
-  }
-
   /** Entries are equal if the same client sent the same command, and got the same reply. */
   @Override
   public boolean equals(@Nullable Object other) {
@@ -100,37 +83,6 @@ public final class JournalEntry {
   /** One short line: {@code [shop] GET price:7 -> "120"}. */
   @Override
   public String toString() {
-    String words =
-        shownWords().stream()
-            .map(word -> ReplySummary.word(word.getBytes(ISO_8859_1)))
-            .collect(joining(" "));
-    String reply = reply();
-    return "["
-        + (clientName().isEmpty() ? "client " + clientId() : clientName())
-        + (database() == 0 ? "" : ", db " + database())
-        + (inScript() ? ", script" : inTransaction() ? ", multi" : "")
-        + "] "
-        + words
-        + " -> "
-        + (reply == null ? "(no reply)" : shortened(reply));
-  }
-
-  /** The words of {@link #toString}, which end in three dots if the command is long. */
-  List<String> shownWords() {
-    List<String> shown = new ArrayList<>();
-    int room = MAX_SHOWN_CHARS;
-    for (String word : recorded.words()) {
-      if (word.length() > room) {
-        shown.add(word.substring(0, Math.max(0, room)) + "...");
-        break;
-      }
-      shown.add(word);
-      room -= word.length() + 1;
-    }
-    return shown;
-  }
-
-  static String shortened(String text) {
-    return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "...";
+    return recorded.toString();
   }
 }

@@ -3,12 +3,13 @@ package io.miniredis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.protocol.ReplyParser;
+import io.miniredis.server.testserver.journal.RecordedCommand;
 import io.miniredis.server.testserver.journal.ReplySummary;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -18,22 +19,19 @@ final class KeyListing {
   private static final int MAX_SHOWN_KEYS = 50;
   private static final int MAX_SCANNED_KEYS = 1000;
 
-  private final BiFunction<Integer, List<byte[]>, Reply> commands;
+  private final TestSupport server;
 
-  /**
-   * @param commands runs a command in a database
-   */
-  KeyListing(BiFunction<Integer, List<byte[]>, Reply> commands) {
-    this.commands = commands;
+  KeyListing(TestSupport server) {
+    this.server = server;
   }
 
   /** Returns the lines, or the reason why a stopped, busy or paused server lists nothing. */
   String text() {
     try {
-      String info = requireNonNull(run(0, "INFO", bytes("keyspace")).text());
+      String info = string(run(0, "INFO", bytes("keyspace")));
       List<String> databases = DATABASE.matcher(info).results().map(this::database).toList();
       return databases.isEmpty() ? "No keys." : String.join("\n", databases);
-    } catch (CommandException | IllegalStateException e) {
+    } catch (IllegalStateException e) {
       return "The keys cannot be read: " + e.getMessage();
     }
   }
@@ -52,23 +50,31 @@ final class KeyListing {
     SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     String cursor = "0";
     do {
-      List<Reply> step = run(database, "SCAN", bytes(cursor)).list();
-      step.get(1).list().forEach(key -> keys.add(requireNonNull(key.bytes())));
-      cursor = requireNonNull(step.get(0).text());
+      List<?> step = (List<?>) run(database, "SCAN", bytes(cursor));
+      ((List<?>) step.get(1)).forEach(key -> keys.add((byte[]) key));
+      cursor = string(step.get(0));
     } while (!cursor.equals("0") && keys.size() < MAX_SCANNED_KEYS);
     return keys;
   }
 
   private String describe(int database, byte[] key) {
-    long millis = run(database, "PTTL", key).number();
-    return JournalEntry.shortened(ReplySummary.word(key))
+    long millis = (Long) run(database, "PTTL", key);
+    return RecordedCommand.abbreviate(ReplySummary.word(key))
         + " ("
-        + run(database, "TYPE", key).text()
+        + string(run(database, "TYPE", key))
         + (millis < 0 ? ")" : ", expires in " + millis + " ms)");
   }
 
-  private Reply run(int database, String command, byte[] argument) {
-    return commands.apply(database, List.of(bytes(command), argument));
+  private Object run(int database, String command, byte[] argument) {
+    Object reply = server.execute(database, List.of(bytes(command), argument));
+    if (reply instanceof ReplyParser.ErrorReply error) {
+      throw new IllegalStateException(error.message());
+    }
+    return requireNonNull(reply);
+  }
+
+  private static String string(Object reply) {
+    return new String((byte[]) reply, UTF_8);
   }
 
   private static byte[] bytes(String text) {

@@ -1,21 +1,14 @@
 package io.miniredis.server;
 
-import io.miniredis.server.config.Config;
-import io.miniredis.server.config.ConfigDirective;
-import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
-import io.miniredis.server.net.NettyWarmup;
 import io.miniredis.server.settings.ConfigException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A server that you hold has been started, so there is no {@code server.start()}. This type is
  * an interface so that such a call does not compile to the static method. Thread-safe.
  */
-public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, EmbeddedNode {
+public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
   /** Starts a server on a free port of the loopback address. Its data ends with it. */
   static MiniRedis start() {
     return builder().start();
@@ -37,8 +30,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
   /** Configures a server. By default it listens on a free port of the loopback address. */
   static Builder builder() {
-    NettyWarmup.begin();
-    return new Builder();
+    return new Builder(StartOptions.forTests());
   }
 
   /** Configures a cluster in this JVM, of 1 to 100 masters that share the slots evenly. */
@@ -85,7 +77,11 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
     /** Connections stay, but lose their state, as by the command RESET. */
     RESET,
     /** Connections are closed. */
-    CLOSE
+    CLOSE;
+
+    ConnectionPolicy policy() {
+      return ConnectionPolicy.valueOf(name());
+    }
   }
 
   /** Resets the server for the next test; connections {@linkplain Connections#KEEP stay}. */
@@ -328,26 +324,12 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
    * which is created on first need and deleted at the stop.
    */
   final class Builder extends ServerOptions<Builder> {
-    boolean freePort = true;
-    boolean freeTlsPort;
-    final List<Path> seeds = new ArrayList<>();
-    @Nullable MiniRedis master;
-    boolean ownConfig = true;
-    boolean hasWholeConfig;
-    Consumer<MiniRedis> onListening = server -> {};
-    Runnable onShutdown = () -> {};
-    Runnable onFailure = () -> {};
+    private @Nullable MiniRedis master;
     private boolean withoutPort;
     private boolean tls;
 
-    Builder() {
-      settings.put(Settings.PORT, 0);
-      useOneEventLoop(settings);
-    }
-
-    /** The default of an embedded server: tests rely on the order that Redis's one thread gives. */
-    private static void useOneEventLoop(Config defaults) {
-      defaults.put(Settings.IO_THREADS, 1);
+    Builder(StartOptions options) {
+      super(options);
     }
 
     @Override
@@ -355,20 +337,12 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
       return this;
     }
 
-    @Override
-    void apply(ConfigDirective directive) {
-      super.apply(directive);
-      freePort &= !directive.name().equals("port");
-      freeTlsPort &= !directive.name().equals("tls-port");
-    }
-
     /**
      * The port to listen on; 0, the default, for a free one. The setting {@code port 0} of
      * redis.conf means no port instead, for a server with only TLS or a Unix socket.
      */
     public Builder port(int port) {
-      config("port", Integer.toString(port));
-      freePort = port == 0;
+      options.port(port);
       return this;
     }
 
@@ -383,8 +357,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * and {@code tls-key-file} must be set, too.
      */
     public Builder tlsPort(int port) {
-      config("tls-port", Integer.toString(port));
-      freeTlsPort = port == 0;
+      options.tlsPort(port);
       return this;
     }
 
@@ -395,7 +368,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      */
     public Builder tls() {
       tls = true;
-      if (settings.integer(Settings.TLS_PORT) == 0) {
+      if (!options.hasTlsPort()) {
         tlsPort(0);
       }
       return config("tls-self-signed", "yes").config("tls-auth-clients", "no");
@@ -410,34 +383,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      *     file already
      */
     public Builder configFile(Path file) {
-      if (settings.file() != null) {
-        throw new ConfigException(
-            "a server has one configFile, and this one has "
-                + settings.file()
-                + ": include "
-                + file
-                + " there");
-      }
-      Config read = new Config(file.toAbsolutePath());
-      useOneEventLoop(read);
-      read.load(ConfigFile.read(file));
-      directives.forEach(directive -> read.load(List.of(directive)));
-      settings = read;
-      hasWholeConfig = true;
-      freePort &= isSet(Settings.PORT);
-      return this;
-    }
-
-    /**
-     * Replaces all settings. The server uses and changes this object, so it must not be shared
-     * between servers.
-     */
-    Builder config(Config config) {
-      settings = config;
-      hasWholeConfig = true;
-      ownConfig = false;
-      freePort = false;
-      freeTlsPort = false;
+      options.readFile(file);
       return this;
     }
 
@@ -465,7 +411,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * has it. For a JVM that runs little else.
      */
     public Builder wholeHeap() {
-      heapLimits = HeapLimits.ofWholeHeap();
+      options.heapLimits(HeapLimits.ofWholeHeap());
       return this;
     }
 
@@ -478,22 +424,13 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * <p>Only for servers that keep their data in memory: others load their own files.
      */
     public Builder load(Path file) {
-      seeds.add(Objects.requireNonNull(file, "file"));
-      return this;
-    }
-
-    /**
-     * An action to run when the server listens, before it loads its files. Clients can write before
-     * {@link #start} returns, so a signal handler needs the server now, to shut it down.
-     */
-    Builder onListening(Consumer<MiniRedis> action) {
-      this.onListening = action;
+      options.addSeed(Objects.requireNonNull(file, "file"));
       return this;
     }
 
     /** An action to run after a client's SHUTDOWN has stopped the server. */
     public Builder onShutdown(Runnable action) {
-      this.onShutdown = Objects.requireNonNull(action, "action");
+      options.onShutdown(Objects.requireNonNull(action, "action"));
       return this;
     }
 
@@ -502,25 +439,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * written while {@code appendfsync} is {@code always}.
      */
     public Builder onFailure(Runnable action) {
-      this.onFailure = Objects.requireNonNull(action, "action");
+      options.onFailure(Objects.requireNonNull(action, "action"));
       return this;
-    }
-
-    /** A copy of the settings, so that servers of one builder do not share them. */
-    Config config() {
-      return ownConfig ? settings.copy() : settings;
-    }
-
-    boolean keepsData() {
-      return hasWholeConfig
-          || isSet(Settings.DIR)
-          || isSet(Settings.DBFILENAME)
-          || (ClusterBootstrap.isWanted(settings) && asksForFiles());
-    }
-
-    private boolean asksForFiles() {
-      return settings.get(Settings.APPENDONLY)
-          || (isSet(Settings.SAVE) && !settings.get(Settings.SAVE).isEmpty());
     }
 
     /**
@@ -533,26 +453,22 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * @throws IllegalStateException if the master of {@link #replicaOf} is not running
      */
     public MiniRedis start() {
-      if (keepsData() && !seeds.isEmpty()) {
-        throw new ConfigException(
-            "load(...) is for servers that keep their data in memory; with dir or dbfilename"
-                + " a server loads its own files");
+      requireListener();
+      StartOptions own = options.copyForEmbedding();
+      if (master == null) {
+        return new EmbeddedServer(Server.start(own), null);
       }
-      if (!seeds.isEmpty() && !settings.get(Settings.REPLICAOF).isEmpty()) {
-        throw new ConfigException(
-            "a replica replaces its data by that of its master: call load(...) for the master");
-      }
-      if (master != null && !master.isRunning()) {
+      if (!master.isRunning()) {
         throw new IllegalStateException("a replica needs a running master, was " + master);
       }
-      if (ownConfig) {
-        requireListener();
-      }
-      return new EmbeddedServer(this, null);
+      Server source = EmbeddedServer.of(master);
+      own.onLoaded(replica -> new ReplicationLag(replica, source).catchUp());
+      Server replica = Server.start(own);
+      return new EmbeddedServer(replica, new ReplicationLag(replica, source));
     }
 
     private void requireListener() {
-      if (freeTlsPort || settings.integer(Settings.TLS_PORT) != 0) {
+      if (options.hasTlsPort()) {
         return;
       }
       if (tls) {
@@ -560,10 +476,9 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
             "tls() needs a TLS port, but a later call has turned it off: for TLS alone, call"
                 + " withoutPort() before tls()");
       }
-      if (!freePort
+      if (!options.hasPort()
           && !withoutPort
-          && settings.integer(Settings.PORT) == 0
-          && settings.get(Settings.UNIXSOCKET).isEmpty()) {
+          && options.config().get(Settings.UNIXSOCKET).isEmpty()) {
         throw new ConfigException(
             "the setting 'port 0' turns the port off, and the server would listen nowhere: call"
                 + " port(0) for a free port, or withoutPort() for none");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The options of the nodes of an embedded cluster or replication group, as they were at its start.
  * Refuses the settings that these nodes would ignore, or that several of them cannot share.
  */
-final class NodeOptions {
+public final class NodeOptions {
   private static final int MAX_PORT = 65_535;
   private static final String NO_BUS = "its nodes talk within this JVM, without a cluster bus";
 
@@ -25,8 +25,8 @@ final class NodeOptions {
    *
    * @param option the name of the builder's method
    */
-  record Ports(String option, List<Integer> numbers) {
-    static Ports of(String option, int... numbers) {
+  public record Ports(String option, List<Integer> numbers) {
+    public static Ports of(String option, int... numbers) {
       for (int number : numbers) {
         within(option, number, 0, MAX_PORT);
       }
@@ -38,13 +38,13 @@ final class NodeOptions {
   final int size; // the number of nodes
   final boolean hasSlots; // false for a replication group
   private final Map<Setting<Integer>, Ports> ports;
-  private final MiniRedis.Builder common = MiniRedis.builder();
+  final StartOptions common; // of all nodes
 
   /**
    * @throws ConfigException for a setting that the nodes would not honor, or for invalid ports
    */
-  NodeOptions(
-      ServerOptions<?> options,
+  public NodeOptions(
+      StartOptions options,
       int masters,
       int size,
       boolean hasSlots,
@@ -55,12 +55,14 @@ final class NodeOptions {
     this.ports = ports;
     checkSettings(options);
     checkPorts();
-    common.config("cluster-snapshot-log-size", "4mb");
-    options.copyTo(common);
-    common.config("cluster-enabled", hasSlots ? "yes" : "no");
+    common = options.copyForEmbedding();
+    if (!common.isSet(Settings.CLUSTER_SNAPSHOT_LOG_SIZE)) {
+      common.set("cluster-snapshot-log-size", "4mb");
+    }
+    common.set("cluster-enabled", hasSlots ? "yes" : "no");
   }
 
-  static int within(String name, int value, int min, int max) {
+  public static int within(String name, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
           name + " must be from " + min + " to " + max + ", was " + value);
@@ -78,19 +80,14 @@ final class NodeOptions {
     return given == null || given.numbers().isEmpty() ? 0 : given.numbers().get(node);
   }
 
-  /** The options that all nodes have. */
-  MiniRedis.Builder common() {
-    return common;
-  }
-
-  /** A builder for a node with these ports; 0 is a free one. */
-  MiniRedis.Builder node(int port, int sentinelPort, int leaderPort) {
-    MiniRedis.Builder builder = MiniRedis.builder();
-    common.copyTo(builder);
-    return builder
+  /** The options of a node with these ports; 0 is a free one. */
+  StartOptions node(LocalCluster cluster, int port, int sentinelPort, int leaderPort) {
+    StartOptions node = common.copyForEmbedding();
+    node.cluster = cluster;
+    return node.heapLimits(common.heapLimits().dividedBy(size))
         .port(port)
-        .config("sentinel-port", Integer.toString(sentinelPort))
-        .config("leader-port", Integer.toString(leaderPort));
+        .set("sentinel-port", Integer.toString(sentinelPort))
+        .set("leader-port", Integer.toString(leaderPort));
   }
 
   private void checkPorts() {
@@ -117,10 +114,10 @@ final class NodeOptions {
         });
   }
 
-  private void checkSettings(ServerOptions<?> options) {
+  private void checkSettings(StartOptions options) {
     for (var directive : options.directives) {
       Setting<?> setting = Settings.find(directive.name());
-      String reason = setting == null ? null : refusal(setting.name(), options.settings);
+      String reason = setting == null ? null : refusal(setting.name(), options.config);
       if (reason != null) {
         throw new ConfigException(
             "an embedded " + kind() + " does not take " + directive.name() + ": " + reason);

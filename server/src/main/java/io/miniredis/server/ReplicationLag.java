@@ -25,9 +25,9 @@ public final class ReplicationLag {
   private final Replication replica;
   private final Replication master;
 
-  ReplicationLag(Replication replica, Replication master) {
-    this.replica = replica;
-    this.master = master;
+  ReplicationLag(Server replica, Server master) {
+    this.replica = replica.parts().replication();
+    this.master = master.parts().replication();
   }
 
   /** Applies none of the master's later writes until {@link #resume}. The link stays up. */

@@ -5,7 +5,6 @@ import io.miniredis.server.testserver.ClockAdvancer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 
 /**
  * The clock of one server. It follows real time, or the clock that the server was built with, until
@@ -23,22 +22,19 @@ import java.time.temporal.ChronoUnit;
  * withZone} makes a {@link java.time.Clock} of it. Thread-safe.
  */
 public final class ServerClock implements InstantSource {
-  private static final Duration FARTHEST = Duration.ofDays(36_500);
 
   private final AdjustableClock clock;
   private final ClockAdvancer clockAdvancer;
 
-  ServerClock(AdjustableClock clock, ClockAdvancer clockAdvancer) {
-    this.clock = clock;
-    this.clockAdvancer = clockAdvancer;
+  ServerClock(TestContext context) {
+    clock = context.time();
+    clockAdvancer = context.clockAdvancer();
   }
 
   /** The server's current time, to the microsecond. */
   @Override
   public Instant instant() {
-    long micros = clock.micros();
-    return Instant.ofEpochSecond(
-        Math.floorDiv(micros, 1_000_000L), Math.floorMod(micros, 1_000_000L) * 1000);
+    return clockAdvancer.instant();
   }
 
   /** The server's current time, in milliseconds since the epoch. */
@@ -66,14 +62,7 @@ public final class ServerClock implements InstantSource {
    * @throws IllegalStateException if an event loop of the server calls this
    */
   public void advance(Duration duration) {
-    if (duration.isNegative()) {
-      throw new IllegalArgumentException("time cannot go back, was " + duration);
-    }
-    if (duration.compareTo(FARTHEST) > 0) {
-      throw new IllegalArgumentException(
-          "time can be advanced by 100 years at a time, was " + duration);
-    }
-    clockAdvancer.advance(duration.toNanos());
+    clockAdvancer.advance(duration);
   }
 
   /**
@@ -93,15 +82,7 @@ public final class ServerClock implements InstantSource {
    * @throws IllegalArgumentException if it is before 1970, or more than 100 years ahead
    */
   public void set(Instant moment) {
-    if (moment.isBefore(Instant.EPOCH)) {
-      throw new IllegalArgumentException("time cannot be set before 1970, was " + moment);
-    }
-    Duration ahead = Duration.between(instant(), moment);
-    if (ahead.isNegative()) {
-      clockAdvancer.setBackTo(ChronoUnit.MICROS.between(Instant.EPOCH, moment));
-    } else {
-      advance(ahead);
-    }
+    clockAdvancer.set(moment);
   }
 
   /** Stops the clock: nothing falls due any more. */

@@ -1,21 +1,15 @@
 package io.miniredis.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 
-import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.ConfigFile;
-import io.miniredis.server.config.table.Setting;
-import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SettingNumbers;
 import io.miniredis.server.engine.clock.Clock;
-import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
 import java.io.ByteArrayInputStream;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -30,13 +24,11 @@ import java.util.Locale;
  */
 public abstract sealed class ServerOptions<B extends ServerOptions<B>>
     permits MiniRedis.Builder, EmbeddedCluster.Builder, EmbeddedReplicationGroup.Builder {
-  Config settings = new Config();
-  final List<ConfigDirective> directives = new ArrayList<>(); // of the calls, in their order
-  HeapLimits heapLimits = HeapLimits.ofHalfTheHeap();
-  Environment environment = Environment.system();
-  boolean freeConsolePort;
+  final StartOptions options;
 
-  ServerOptions() {}
+  ServerOptions(StartOptions options) {
+    this.options = options;
+  }
 
   abstract B self();
 
@@ -62,25 +54,8 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
    *     this builder could not honor, such as {@code logfile}, or {@code port} for a cluster
    */
   public B config(String name, String... values) {
-    Setting<?> setting = Settings.find(name);
-    if (setting != null && setting.has(Setting.Trait.STANDALONE)) {
-      throw new ConfigException(
-          setting
-              + " would have no effect in an embedded server: your program owns the process, and"
-              + " the log goes to SLF4J. Remove the setting");
-    }
-    apply(new ConfigDirective("builder", name, List.of(values)));
+    options.set(name, values);
     return self();
-  }
-
-  void apply(ConfigDirective directive) {
-    settings.load(List.of(directive));
-    directives.add(directive);
-  }
-
-  /** Whether a call has named the setting. */
-  boolean isSet(Setting<?> setting) {
-    return directives.stream().anyMatch(each -> setting.equals(Settings.find(each.name())));
   }
 
   /** The password that clients must authenticate with; none if it is empty. */
@@ -146,7 +121,7 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
    * The console needs {@code io.miniredis:mini-redis-console} on the class path.
    */
   public B console() {
-    freeConsolePort = true;
+    options.enableConsole();
     return self();
   }
 
@@ -170,7 +145,7 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
               max,
               bytes));
     }
-    heapLimits = HeapLimits.ofEmbedded(bytes);
+    options.heapLimits(HeapLimits.ofEmbedded(bytes));
     return self();
   }
 
@@ -194,25 +169,12 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
    * once.
    */
   public B clock(InstantSource clock) {
-    environment = environment.withClock(Clock.of(clock));
+    options.changeEnvironment(environment -> environment.withClock(Clock.of(clock)));
     return self();
-  }
-
-  /** Gives all these options to another builder, after its own. */
-  void copyTo(ServerOptions<?> other) {
-    directives.forEach(other::apply);
-    other.heapLimits = heapLimits;
-    other.environment = environment;
-    other.freeConsolePort = freeConsolePort;
   }
 
   /** Names the settings of the calls. Their values may be secrets. */
   String describe(String what) {
-    return "builder of "
-        + what
-        + directives.stream()
-            .map(ConfigDirective::name)
-            .distinct()
-            .collect(joining(", ", " with the settings [", "]"));
+    return "builder of " + what + " with the settings " + options.changedSettings();
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.server;
 
 import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
+import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.persistence.AofReplacement;
@@ -30,20 +31,16 @@ final class ServerReset {
    * @param awaitQuiescence returns when the event loops are idle
    */
   ServerReset(
-      Engine engine,
+      ServerParts parts,
       ServerState initial,
       ClockAdvancer time,
       Runnable awaitQuiescence,
-      EmbeddedCommands commands,
-      Persistence persistence,
-      LazyScripting scripting,
-      CurrentMode cluster,
-      Replication replication) {
-    this.replication = replication;
-    this.persistence = persistence;
-    this.scripting = scripting;
-    this.cluster = cluster;
-    this.engine = engine;
+      EmbeddedCommands commands) {
+    replication = parts.replication();
+    persistence = parts.persistence();
+    scripting = parts.scripting();
+    cluster = parts.cluster();
+    engine = parts.engine();
     this.time = time;
     this.awaitQuiescence = awaitQuiescence;
     this.commands = commands;
@@ -55,7 +52,7 @@ final class ServerReset {
    * Returns to the state after the server's start. A follower gets the removal of the data from its
    * log: one of its own would also take what the leader has written since.
    */
-  void reset(MiniRedis.Connections connections) {
+  void reset(ConnectionPolicy connections) {
     boolean isFollower =
         cluster.get().hasLog() && engine.conditions().has(ServerConditions.REPLICA);
     AofReplacement replacement =
@@ -66,7 +63,7 @@ final class ServerReset {
   }
 
   /** Returns to a state. The data stays as it is if the state has none. */
-  void restore(MiniRedis.Connections connections, ServerState state) {
+  void restore(ConnectionPolicy connections, ServerState state) {
     DatasetImage data = state.data();
     AofReplacement replacement =
         change(connections, state, data == null ? () -> {} : () -> restoreData(data));
@@ -79,8 +76,8 @@ final class ServerReset {
    * Loses the state that a restart loses, on a server without clients: cached scripts and
    * statistics; and perhaps data, and changes of settings and users.
    */
-  void restart(MiniRedis.Data data) {
-    if (data == MiniRedis.Data.DISCARD) {
+  void restart(boolean discardsData) {
+    if (discardsData) {
       replaceState(
           initial,
           () -> {
@@ -95,11 +92,11 @@ final class ServerReset {
 
   /** Ends the running script, and closes all connections. */
   void disconnectClients() {
-    interruptibly(() -> endClientWork(MiniRedis.Connections.CLOSE));
+    interruptibly(() -> endClientWork(ConnectionPolicy.CLOSE));
   }
 
   private AofReplacement change(
-      MiniRedis.Connections connections, ServerState state, Runnable dataChange) {
+      ConnectionPolicy connections, ServerState state, Runnable dataChange) {
     engineReset.check();
     interruptibly(() -> endClientWork(connections));
     ReplicatedConfig group = cluster.get().replicatedConfig();
@@ -111,21 +108,21 @@ final class ServerReset {
         replaceState(
             state,
             () -> {
-              if (connections != MiniRedis.Connections.KEEP) {
+              if (connections != ConnectionPolicy.KEEP) {
                 scripting.clearScripts(); // clients that stay as they are still know the SHA-1s
               }
               // First, since limits decide the encodings.
               state.restoreConfiguration(engine, true, scripting, initial);
               dataChange.run();
             });
-    interruptibly(() -> engineReset.renewSessions(connections == MiniRedis.Connections.RESET));
+    interruptibly(() -> engineReset.renewSessions(connections == ConnectionPolicy.RESET));
     return replacement;
   }
 
-  private void endClientWork(MiniRedis.Connections connections) throws InterruptedException {
+  private void endClientWork(ConnectionPolicy connections) throws InterruptedException {
     engineReset.endScript();
     awaitQuiescence.run();
-    if (connections == MiniRedis.Connections.CLOSE) {
+    if (connections == ConnectionPolicy.CLOSE) {
       engineReset.closeAll();
     } else {
       engineReset.closeLaggingClients();

@@ -1,7 +1,7 @@
 package io.miniredis.server;
 
-import io.miniredis.server.cluster.topology.SlotSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a {@linkplain MiniRedis#snapshot server}, a {@linkplain
@@ -18,26 +18,24 @@ import java.util.List;
  * <p>It lacks connections, statistics, faults and the position of the clock.
  */
 public final class ServerSnapshot {
-  /**
-   * A shard of a cluster.
-   *
-   * @param master the index of its node
-   */
-  record Shard(int master, SlotSet slots) {}
 
   static final String SINGLE = "a single server";
 
   final List<ServerState> nodes;
-  final List<Shard> shards; // empty for a single server
+  final List<LocalCluster.Shard> shards; // empty for a single server
   private final String shape;
 
   /**
    * @param shape describes the form and the number of nodes
    */
-  ServerSnapshot(List<ServerState> nodes, List<Shard> shards, String shape) {
+  ServerSnapshot(List<ServerState> nodes, List<LocalCluster.Shard> shards, String shape) {
     this.nodes = List.copyOf(nodes);
     this.shards = List.copyOf(shards);
     this.shape = shape;
+  }
+
+  static ServerSnapshot of(ServerState single) {
+    return new ServerSnapshot(List.of(single), List.of(), SINGLE);
   }
 
   /**
@@ -49,6 +47,17 @@ public final class ServerSnapshot {
     if (!shape.equals(wanted)) {
       throw new IllegalArgumentException("a " + this + " cannot be restored on " + wanted);
     }
+  }
+
+  /** Snapshots are equal if they come from the same capture. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ServerSnapshot snapshot && nodes.equals(snapshot.nodes);
+  }
+
+  @Override
+  public int hashCode() {
+    return nodes.hashCode();
   }
 
   @Override

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param settings a copy that does not change
  * @param scripts the sources of the cached scripts
  * @param listeners the commands that clients were blocked in without a timeout
- * @param data null in the initial state, which has the data of {@link MiniRedis.Builder#load}; and
- *     in that of a replica, which gets the data of its master
+ * @param data null in the initial state, whose data comes from the seed files; and in that of a
+ *     replica, which gets the data of its master
  */
-record ServerState(
+public record ServerState(
     String runId,
     Config settings,
     List<User> users,
@@ -35,7 +35,7 @@ record ServerState(
     @Nullable DatasetImage data) {
 
   /** The settings and users of a server that is starting. */
-  static ServerState initial(Engine engine) {
+  public static ServerState initial(Engine engine) {
     return new ServerState(
         engine.identity().runId(),
         engine.config().copy(),
@@ -49,7 +49,7 @@ record ServerState(
    * This initial state of a member, with the ports that it has taken since. It leaves out the
    * settings and users that the member has learned from its group meanwhile.
    */
-  ServerState withPortsOf(Engine engine) {
+  public ServerState withPortsOf(Engine engine) {
     Config current = engine.config().copy();
     current.restore(settings, Settings::isShared);
     return new ServerState(runId, current, users, scripts, listeners, data);
@@ -69,7 +69,7 @@ record ServerState(
                 withData ? new DatasetImage(engine, scripting) : null));
   }
 
-  ServerState withoutData() {
+  public ServerState withoutData() {
     return new ServerState(runId, settings, users, scripts, listeners, null);
   }
 

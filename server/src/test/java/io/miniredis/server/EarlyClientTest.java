@@ -19,12 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class EarlyClientTest {
   @TempDir Path folder;
 
-  private MiniRedis start(Consumer<MiniRedis> beforeLoading) {
-    return MiniRedis.builder()
-        .port(0)
-        .config("dir", folder.toString())
-        .onListening(beforeLoading)
-        .start();
+  private MiniRedis start(Consumer<Server> beforeLoading) {
+    MiniRedis.Builder builder = MiniRedis.builder().config("dir", folder.toString());
+    return EngineAccess.onListening(builder, beforeLoading).start();
   }
 
   @Test

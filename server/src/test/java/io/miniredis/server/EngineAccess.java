@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 public final class EngineAccess {
   private EngineAccess() {}
 
-  /** A builder whose server uses and changes this very object. */
+  /** A builder with all these settings. */
   public static MiniRedis.Builder builder(Config config) {
-    return MiniRedis.builder().config(config);
+    return new MiniRedis.Builder(StartOptions.of(config));
   }
 
   /** Gives the builder's servers other timers and background threads. */
   public static <B extends ServerOptions<B>> B scheduler(B builder, Scheduler scheduler) {
-    builder.environment = builder.environment.withScheduler(scheduler);
+    builder.options.changeEnvironment(environment -> environment.withScheduler(scheduler));
     return builder;
   }
 
@@ -36,9 +36,9 @@ public final class EngineAccess {
   }
 
   /** Adds an action that runs when the server listens, before it loads its files. */
-  public static MiniRedis.Builder onListening(
-      MiniRedis.Builder builder, Consumer<MiniRedis> action) {
-    return builder.onListening(action);
+  public static MiniRedis.Builder onListening(MiniRedis.Builder builder, Consumer<Server> action) {
+    builder.options.onListening(action);
+    return builder;
   }
 
   /** Shuts the server down as a signal does; false if it runs on. */

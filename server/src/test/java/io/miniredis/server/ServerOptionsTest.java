@@ -50,9 +50,9 @@ class ServerOptionsTest {
 
   @Test
   void aHeapLimitIsASize() {
-    assertThat(MiniRedis.builder().heapLimit("64mb").heapLimits)
+    assertThat(MiniRedis.builder().heapLimit("64mb").options.heapLimits())
         .usingRecursiveComparison()
-        .isEqualTo(MiniRedis.builder().heapLimit(64 << 20).heapLimits);
+        .isEqualTo(MiniRedis.builder().heapLimit(64 << 20).options.heapLimits());
     assertThatThrownBy(() -> MiniRedis.builder().heapLimit("much"))
         .hasMessage("heapLimit must be a size such as 64mb, was 'much'");
   }

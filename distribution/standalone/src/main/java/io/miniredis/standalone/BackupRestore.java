@@ -1,6 +1,6 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.StandaloneAccess;
+import io.miniredis.server.ClusterBootstrap;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
@@ -62,7 +62,7 @@ final class BackupRestore {
       throw new IOException(USAGE);
     }
     config = line.configure(System.in, environment);
-    isMember = StandaloneAccess.isMember(config);
+    isMember = ClusterBootstrap.isWanted(config);
     dir = config.get(Settings.DIR).toAbsolutePath().normalize();
   }
 

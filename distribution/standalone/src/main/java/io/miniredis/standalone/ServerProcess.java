@@ -1,7 +1,7 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.MiniRedis;
-import io.miniredis.server.StandaloneAccess;
+import io.miniredis.server.Server;
+import io.miniredis.server.StartOptions;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -44,7 +44,7 @@ final class ServerProcess {
   private final byte[] exhausted; // an exhausted heap has no room to build this line
   private final String pidFile;
   private final AtomicBoolean ending = new AtomicBoolean();
-  private volatile @Nullable MiniRedis server;
+  private volatile @Nullable Server server;
   private volatile boolean ready;
 
   private ServerProcess(Config config, Supervisor supervisor, HeapLimits limits) {
@@ -85,7 +85,7 @@ final class ServerProcess {
     Runtime.getRuntime()
         .addShutdownHook(hook); // for a Windows service, and if signals cannot be handled
     supervisor.loading();
-    MiniRedis started = start();
+    Server started = start();
     Thread.setDefaultUncaughtExceptionHandler(this::threadFailed);
     HeapWatchdog.start(this::heapExhausted);
     ready = true;
@@ -100,8 +100,8 @@ final class ServerProcess {
         "Ready to accept connections {} (Mini-Redis {}, {}, {} event loops, pid {})",
         ListenAddresses.of(config),
         MiniRedisVersion.own(),
-        StandaloneAccess.transport(started),
-        StandaloneAccess.eventLoops(started),
+        started.transport(),
+        started.eventLoops(),
         ProcessHandle.current().pid());
     PidFile.write(pidFile, pidFile.equals(Daemon.DEFAULT_PID_FILE) ? log::warn : this::warnCaller);
     supervisor.ready();
@@ -142,18 +142,20 @@ final class ServerProcess {
     }
   }
 
-  private void listens(MiniRedis listening) {
+  private void listens(Server listening) {
     server = listening;
-    StandaloneAccess.supervisor(listening, supervisor.name());
+    listening.engine().identity().supervisor(supervisor.name());
     log.info("PID: {}, Server initialized", ProcessHandle.current().pid());
   }
 
-  private MiniRedis start() {
+  private Server start() {
     try {
-      return StandaloneAccess.builder(config, limits, this::listens)
-          .onShutdown(this::ended)
-          .onFailure(() -> exit(FAILURE))
-          .start();
+      return Server.start(
+          StartOptions.of(config)
+              .heapLimits(limits)
+              .onListening(this::listens)
+              .onShutdown(this::ended)
+              .onFailure(() -> exit(FAILURE)));
     } catch (UncheckedIOException e) {
       log.error("Fatal error, can't start: {}", e.getMessage());
       throw e;
@@ -208,7 +210,7 @@ final class ServerProcess {
   /** Returns false if the server runs on. */
   private boolean end(String reason) {
     log.info("Received {} scheduling shutdown...", reason);
-    MiniRedis running = server;
+    Server running = server;
     if (running == null) { // no client has written yet: there is nothing to save
       log.warn("The server is still starting, exiting now.");
       exit(0);
@@ -220,7 +222,7 @@ final class ServerProcess {
     supervisor.status("Shutting down");
     boolean ends = false;
     try {
-      ends = StandaloneAccess.shutDown(running, options);
+      ends = running.shutDown(options);
     } catch (RuntimeException e) {
       log.error("The shutdown failed", e);
       exit(FAILURE);

@@ -2,10 +2,12 @@ package io.miniredis.standalone;
 
 import io.miniredis.server.Journal;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.StandaloneAccess;
+import io.miniredis.server.Server;
+import io.miniredis.server.StartOptions;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
 import java.util.ArrayList;
@@ -38,25 +40,25 @@ final class TestServerProcess {
     if (line.file() != null || line.standardInput()) {
       throw new ConfigException("test-server takes only --setting value, see --help");
     }
-    MiniRedis.Builder builder =
-        MiniRedis.builder()
-            .wholeHeap()
-            .config("enable-test-commands", "yes")
-            .journal(Journal.DEFAULT_LENGTH)
+    StartOptions options =
+        StartOptions.forTests()
+            .heapLimits(HeapLimits.ofWholeHeap())
+            .set("enable-test-commands", "yes")
+            .set("journal-max-len", Integer.toString(Journal.DEFAULT_LENGTH))
             .onShutdown(() -> exit(0))
             .onFailure(() -> exit(1));
     List<ConfigDirective> logging =
         new ArrayList<>(List.of(new ConfigDirective("", "loglevel", List.of("warning"))));
     for (ConfigDirective option : line.options()) {
-      if (option.name().startsWith("log")) { // the builder leaves the log to its program
+      if (option.name().startsWith("log")) { // set() leaves the log to its program
         logging.add(option);
       } else if (option.name().equals("port") && option.args().equals(List.of("0"))) {
-        builder.port(0);
+        options.port(0);
       } else {
-        builder.config(option.name(), option.args().toArray(String[]::new));
+        options.set(option.name(), option.args().toArray(String[]::new));
       }
     }
-    Config config = StandaloneAccess.config(builder);
+    Config config = options.config();
     List<String> warnings = config.embeddedWarnings();
     config.load(logging);
     if (LoggerFactory.getILoggerFactory() instanceof ServerLoggerFactory logs) {
@@ -64,7 +66,7 @@ final class TestServerProcess {
       logs.configure(config);
     }
     warnings.forEach(LoggerFactory.getLogger(TestServerProcess.class)::warn);
-    MiniRedis server = builder.start();
+    Server server = Server.start(options);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
     System.out.println(server.uri());
     // A parent that has exited before the JVM began shows as a closed pipe.
@@ -85,10 +87,10 @@ final class TestServerProcess {
                     : Optional.of(parent));
   }
 
-  private static void stop(MiniRedis server) {
+  private static void stop(Server server) {
     int status = 1;
     try {
-      server.stop();
+      server.close();
       status = 0;
     } finally {
       exit(status);

@@ -3,8 +3,8 @@ package io.miniredis.standalone;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.MiniRedis;
-import io.miniredis.server.StandaloneAccess;
+import io.miniredis.server.Server;
+import io.miniredis.server.StartOptions;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -45,12 +45,12 @@ class ConsoleOnRaftTest {
     config.put(Settings.CLUSTER_NODES, List.of(node.toString()));
     config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 400);
     config.put(Settings.CLUSTER_SNAPSHOT_LOG_SIZE, 1L);
-    try (MiniRedis first = start(config.copy())) {
+    try (Server first = start(config.copy())) {
       Await.patiently("a snapshot has the key", () -> write(first) && isInSnapshot("saved-key"));
     }
 
     config.put(Settings.KEY_LOAD_DELAY, Integer.MAX_VALUE);
-    CompletableFuture<MiniRedis> starting = CompletableFuture.supplyAsync(() -> start(config));
+    CompletableFuture<Server> starting = CompletableFuture.supplyAsync(() -> start(config));
     try {
       Await.patiently("the console listens", () -> !signIn().isEmpty());
       assertThat(token).as("a request during the start waits").matches("[\\w-]+");
@@ -71,15 +71,15 @@ class ConsoleOnRaftTest {
   }
 
   /** A member without a leader closes the connection. */
-  private static boolean write(MiniRedis server) {
+  private static boolean write(Server server) {
     try (TestClient client = new TestClient(server.port())) {
       return client.send("SET", "saved-key", "1").equals("+OK");
     }
   }
 
   /** The server reads its settings from this very object. */
-  private static MiniRedis start(Config config) {
-    return StandaloneAccess.builder(config, HeapLimits.ofWholeHeap(), listening -> {}).start();
+  private static Server start(Config config) {
+    return Server.start(StartOptions.of(config).heapLimits(HeapLimits.ofWholeHeap()));
   }
 
   private String get(String path) {

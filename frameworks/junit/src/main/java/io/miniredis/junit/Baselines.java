@@ -118,7 +118,7 @@ final class Baselines {
 
   private ServerSnapshot first() {
     ServerSnapshot set = deployment.get().baseline().orElse(null);
-    if (set != null && set != lastSet) {
+    if (set != null && !set.equals(lastSet)) {
       first = set;
       lastSet = set;
     }

@@ -5,6 +5,20 @@ import io.netty.channel.Channel;
 
 /** Sees each new client connection before its first command. */
 public interface ConnectionInterceptor {
+  /** Leaves all connections alone. */
+  final class None implements ConnectionInterceptor {
+    @Override
+    public void accepted() {}
+
+    @Override
+    public boolean refuse(Channel channel) {
+      return false;
+    }
+
+    @Override
+    public void intercept(Session session) {}
+  }
+
   /** Any port has accepted a connection. Only this method may run outside its event loop. */
   void accepted();
 

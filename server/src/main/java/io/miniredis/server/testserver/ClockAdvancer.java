@@ -4,6 +4,9 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.value.PinnedValue;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,6 +24,7 @@ import java.util.function.Supplier;
  * idle clients. While a script runs long, time passes and nothing else happens, as always.
  */
 public final class ClockAdvancer {
+  private static final Duration FARTHEST = Duration.ofDays(36_500);
   private static final long NEVER = Long.MAX_VALUE;
   private static final long MILLIS_PER_SECOND = 1000;
   private static final int MILLIS_FOR_WORKERS = 250;
@@ -41,8 +45,39 @@ public final class ClockAdvancer {
     this.settle = settle;
   }
 
-  /** Moves the clock forward by a non-negative number of nanoseconds. For no event loop. */
-  public void advance(long nanos) {
+  /** The time that the clock shows, to the microsecond. */
+  public Instant instant() {
+    long micros = clock.micros();
+    return Instant.ofEpochSecond(
+        Math.floorDiv(micros, 1_000_000L), Math.floorMod(micros, 1_000_000L) * 1000);
+  }
+
+  /** Advances the clock to a later moment, or sets it back to an earlier one. */
+  public void set(Instant moment) {
+    if (moment.isBefore(Instant.EPOCH)) {
+      throw new IllegalArgumentException("time cannot be set before 1970, was " + moment);
+    }
+    Duration ahead = Duration.between(instant(), moment);
+    if (ahead.isNegative()) {
+      setBackTo(ChronoUnit.MICROS.between(Instant.EPOCH, moment));
+    } else {
+      advance(ahead);
+    }
+  }
+
+  /** Moves the clock forward by up to 100 years. For no event loop. */
+  public void advance(Duration duration) {
+    if (duration.isNegative()) {
+      throw new IllegalArgumentException("time cannot go back, was " + duration);
+    }
+    if (duration.compareTo(FARTHEST) > 0) {
+      throw new IllegalArgumentException(
+          "time can be advanced by 100 years at a time, was " + duration);
+    }
+    advance(duration.toNanos());
+  }
+
+  private void advance(long nanos) {
     one.lock();
     boolean stopped = clock.isStopped();
     try {
@@ -101,7 +136,7 @@ public final class ClockAdvancer {
   }
 
   /** Sets the time of day back to the given microseconds since the epoch. Timers are unaffected. */
-  public void setBackTo(long micros) {
+  private void setBackTo(long micros) {
     one.lock();
     try {
       settle.run();

@@ -301,7 +301,7 @@ class SaveAndLoadTest {
     MiniRedis ended =
         EngineAccess.onListening(
                 MiniRedis.builder().config("dir", directory.toString()),
-                server -> EngineAccess.shutDown(server, List.of("save")))
+                server -> server.shutDown(List.of("save")))
             .start();
     assertThat(ended.isRunning()).isFalse();
     assertThat(client(start()).send("GET", "k")).isEqualTo("v");

@@ -2,18 +2,22 @@ package io.miniredis.server.testserver.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.server.JournalView;
+import io.miniredis.server.TestControls;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.testserver.TestControls;
+import io.miniredis.server.testserver.journal.RecordedCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The subcommands of TEST.JOURNAL. Each checks {@code enable-test-commands} first. */
 final class TestJournal {
@@ -32,10 +36,10 @@ final class TestJournal {
   void list(Call call) {
     access.require(call);
     Map<String, String> options = named(call.options(2), "MATCH", "CLIENT", "KEY");
-    List<TestControls.Entry> entries =
-        access.offload(call, controls -> controls.journal(view(options), options.get("MATCH")));
+    List<RecordedCommand> entries =
+        access.offload(call, controls -> entries(view(controls, options), options.get("MATCH")));
     call.reply().array(entries.size());
-    for (TestControls.Entry entry : entries) {
+    for (RecordedCommand entry : entries) {
       ReplyMap map = new ReplyMap(call.reply());
       map.put("command", utf8(entry.command()));
       map.key("arguments").array(entry.arguments().size());
@@ -45,7 +49,7 @@ final class TestJournal {
       map.put("client-id", entry.clientId());
       map.put("client-name", entry.clientName());
       map.put("db", entry.database());
-      map.put("origin", entry.origin());
+      map.put("origin", entry.origin().name().toLowerCase(Locale.ROOT));
       map.end();
     }
   }
@@ -62,8 +66,8 @@ final class TestJournal {
     OptionReader options = call.options(2);
     int count = (int) options.integer("count", 0, Integer.MAX_VALUE);
     String pattern = SurrogateEscape.decode(options.nextBytes());
-    TestControls.View view = view(named(options, "CLIENT", "KEY"));
-    access.run(call, controls -> controls.assertCount(view, count, pattern));
+    Map<String, String> filters = named(options, "CLIENT", "KEY");
+    access.run(call, controls -> view(controls, filters).assertCount(count, pattern));
   }
 
   static final CommandSpec TEST_JOURNAL_ASSERTORDER =
@@ -80,8 +84,8 @@ final class TestJournal {
     for (long left = options.integer("numpatterns", 1, call.argc() - 3); left > 0; left--) {
       patterns.add(SurrogateEscape.decode(options.nextBytes()));
     }
-    TestControls.View view = view(named(options, "CLIENT", "KEY"));
-    access.run(call, controls -> controls.assertOrder(view, patterns));
+    Map<String, String> filters = named(options, "CLIENT", "KEY");
+    access.run(call, controls -> view(controls, filters).assertOrder(patterns));
   }
 
   static final CommandSpec TEST_JOURNAL_DROPPED =
@@ -93,7 +97,7 @@ final class TestJournal {
 
   void dropped(Call call) {
     access.require(call);
-    long dropped = access.offload(call, TestControls::droppedFromJournal);
+    long dropped = access.offload(call, controls -> controls.journal().dropped());
     call.reply().integer(dropped);
   }
 
@@ -103,7 +107,7 @@ final class TestJournal {
 
   void clear(Call call) {
     access.require(call);
-    access.run(call, TestControls::clearJournal);
+    access.run(call, controls -> controls.journal().clear());
   }
 
   /** Reads the remaining arguments as options with a value, in any order, each at most once. */
@@ -118,8 +122,16 @@ final class TestJournal {
     return values;
   }
 
-  private static TestControls.View view(Map<String, String> options) {
-    return new TestControls.View(options.get("CLIENT"), options.get("KEY"));
+  /** The part of the journal that the options CLIENT and KEY select. */
+  private static JournalView view(TestControls controls, Map<String, String> options) {
+    String client = options.get("CLIENT");
+    String key = options.get("KEY");
+    JournalView ofClient = client == null ? controls.journal() : controls.journal().client(client);
+    return key == null ? ofClient : ofClient.key(key);
+  }
+
+  private static List<RecordedCommand> entries(JournalView view, @Nullable String pattern) {
+    return pattern == null ? view.entries() : view.entries(pattern);
   }
 
   static byte[] utf8(String text) {

@@ -1,12 +1,12 @@
 package io.miniredis.server.testserver.command;
 
+import io.miniredis.server.ConnectionPolicy;
+import io.miniredis.server.TestControls;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.testserver.TestControls;
-import io.miniredis.server.testserver.TestControls.Connections;
 
 /**
  * TEST.RESET, TEST.ASSERTUSED, TEST.REPORT and the subcommands of TEST.SNAPSHOT and TEST.OUTAGE.
@@ -34,9 +34,9 @@ final class TestState {
   void reset(Call call) {
     access.require(call);
     OptionReader options = call.options(1);
-    Connections given = options.accept(Connections.values());
+    ConnectionPolicy given = options.accept(ConnectionPolicy.values());
     options.requireEnd();
-    access.run(call, controls -> controls.reset(given == null ? Connections.KEEP : given));
+    access.run(call, controls -> controls.reset(given == null ? ConnectionPolicy.KEEP : given));
   }
 
   static final CommandSpec TEST_ASSERTUSED =

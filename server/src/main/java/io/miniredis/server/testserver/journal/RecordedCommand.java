@@ -1,13 +1,17 @@
 package io.miniredis.server.testserver.journal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.value.bytes.Slice;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,7 @@ public record RecordedCommand(
   /** Stands for a password. */
   public static final String REDACTED = "(redacted)";
 
+  private static final int MAX_SHOWN_CHARS = 160;
   private static final int MAX_WORD_BYTES = 4096;
   private static final int MAX_BYTES = 64 * 1024;
   private static final int OVERHEAD_PER_WORD = 48;
@@ -113,7 +118,7 @@ public record RecordedCommand(
 
   private static String shortened(Slice word) {
     int kept = Math.min(word.length(), MAX_WORD_BYTES);
-    String text = new String(word.array(), word.offset(), kept, StandardCharsets.ISO_8859_1);
+    String text = new String(word.array(), word.offset(), kept, ISO_8859_1);
     return kept == word.length() ? text : text + "... (" + (word.length() - kept) + " more bytes)";
   }
 
@@ -138,5 +143,56 @@ public record RecordedCommand(
       bytes += OVERHEAD_PER_WORD + word.length();
     }
     return bytes + (long) OVERHEAD_PER_KEY * keyIndexes.size();
+  }
+
+  public String command() {
+    return String.join(" ", texts(0, nameWords)).toUpperCase(Locale.ROOT);
+  }
+
+  public List<String> arguments() {
+    return texts(nameWords, words.size());
+  }
+
+  private List<String> texts(int from, int to) {
+    return words.subList(from, to).stream()
+        .map(word -> new String(word.getBytes(ISO_8859_1), UTF_8))
+        .toList();
+  }
+
+  /** One short line: {@code [shop] GET price:7 -> "120"}. */
+  @Override
+  public String toString() {
+    String shown =
+        shownWords().stream()
+            .map(word -> ReplySummary.word(word.getBytes(ISO_8859_1)))
+            .collect(joining(" "));
+    return "["
+        + (clientName().isEmpty() ? "client " + clientId() : clientName())
+        + (database() == 0 ? "" : ", db " + database())
+        + (origin == Origin.SCRIPT ? ", script" : origin == Origin.TRANSACTION ? ", multi" : "")
+        + "] "
+        + shown
+        + " -> "
+        + (reply == null ? "(no reply)" : abbreviate(reply));
+  }
+
+  /** The words of {@link #toString}, which end in three dots if the command is long. */
+  public List<String> shownWords() {
+    List<String> shown = new ArrayList<>();
+    int room = MAX_SHOWN_CHARS;
+    for (String word : words) {
+      if (word.length() > room) {
+        shown.add(word.substring(0, Math.max(0, room)) + "...");
+        break;
+      }
+      shown.add(word);
+      room -= word.length() + 1;
+    }
+    return shown;
+  }
+
+  /** Cuts a text to the length that a report shows. */
+  public static String abbreviate(String text) {
+    return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "...";
   }
 }

@@ -1,89 +1,93 @@
 package io.miniredis.server;
 
-import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
-import io.miniredis.server.testserver.TestControls;
+import io.miniredis.server.testserver.ClockAdvancer;
 import io.miniredis.server.testserver.net.FaultTracker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** Runs the TEST.* commands by the methods that a Java test calls. Thread-safe. */
-final class ServerTestControls implements TestControls {
-  private final EmbeddedServer server;
+/**
+ * The {@link TestSupport} of a server as the TEST.* commands use it, with their named snapshots and
+ * numbered faults. Thread-safe. Event loops must not call it, since it waits for them.
+ *
+ * <p>All methods throw {@link IllegalArgumentException} for an invalid argument, and {@link
+ * IllegalStateException} if this server cannot do it. The message is for the client.
+ */
+public final class TestControls {
+  private final TestSupport server;
   private final boolean hasOwnClock;
-  private final Map<String, ServerSnapshot> snapshots = new ConcurrentHashMap<>();
+  private final BooleanSupplier hasPeers;
+  private final Map<String, ServerState> snapshots = new ConcurrentHashMap<>();
   private final Map<Long, Fault> addedFaults = new ConcurrentSkipListMap<>();
   private final AtomicLong lastFaultId = new AtomicLong();
   private final AtomicReference<OpenCheck> openCheck = new AtomicReference<>(new OpenCheck());
 
   /**
    * @param hasOwnClock false for the nodes of an embedded cluster, which share one
+   * @param hasPeers whether the server knows other nodes
    */
-  ServerTestControls(EmbeddedServer server, boolean hasOwnClock) {
+  public TestControls(TestSupport server, boolean hasOwnClock, BooleanSupplier hasPeers) {
     this.server = server;
     this.hasOwnClock = hasOwnClock;
+    this.hasPeers = hasPeers;
   }
 
-  @Override
+  /** Notes that a connection has turned out to be the test's control, and not a client. */
   public void addControlConnection() {
-    server.usage().becameControl();
+    server.context().usage().becameControl();
   }
 
-  @Override
+  /** Throws an {@link AssertionError} if no client has ever connected. */
   public void assertUsed() {
-    server.assertUsed();
+    server.context().assertUsed();
   }
 
-  @Override
+  /** Advances the clock, and returns when everything that was due has happened. */
   public void advanceClock(Duration duration) {
     clock().advance(duration);
   }
 
-  @Override
+  /** Sets the clock, to the future or the past. */
   public void setClock(Instant moment) {
-    if (hasOwnClock && moment.isBefore(server.clock().instant())) {
+    if (hasOwnClock && moment.isBefore(server.context().clockAdvancer().instant())) {
       requireSingle("clock that can be set back");
     }
     clock().set(moment);
   }
 
-  @Override
+  /** Stops the clock, or lets it run again. */
   public void freezeClock(boolean frozen) {
     if (frozen) {
-      clock().freeze();
+      clock().stop(true);
     } else {
-      server.clock().unfreeze();
+      server.context().clockAdvancer().stop(false);
     }
   }
 
-  private ServerClock clock() {
-    ClusterNode node = MemberMode.node(server.parts());
-    if (hasOwnClock && node != null && node.topology().nodes().size() > 1) {
+  private ClockAdvancer clock() {
+    if (hasOwnClock && hasPeers.getAsBoolean()) {
       throw new IllegalStateException(
           "nodes in separate processes have no test clock, since they must agree on the time: use"
               + " a single server");
     }
-    return server.clock();
+    return server.context().clockAdvancer();
   }
 
-  @Override
   public Faults faults() {
     return server.faults(openCheck.get().tracker);
   }
 
-  @Override
+  /** Sets a fault, and returns its ID. */
   public long addFault(Function<Faults, Fault> fault) {
     Fault added = fault.apply(faults());
     long id = lastFaultId.incrementAndGet();
@@ -91,12 +95,12 @@ final class ServerTestControls implements TestControls {
     return id;
   }
 
-  @Override
+  /** The faults that were added since the last reset, also the closed ones, in the order of ID. */
   public Map<Long, Fault> addedFaults() {
     return Collections.unmodifiableMap(addedFaults);
   }
 
-  @Override
+  /** Throws an {@link AssertionError} if a fault since the last call or reset has never fired. */
   public void assertFaultsFired() {
     openCheck.getAndSet(new OpenCheck()).check.close();
   }
@@ -107,126 +111,87 @@ final class ServerTestControls implements TestControls {
     final FaultCheck check = tracker.openCheck();
   }
 
-  @Override
-  public void reset(Connections connections) {
+  /** Ends an outage, and returns to the baseline. */
+  public void reset(ConnectionPolicy connections) {
     requireSingle("reset");
-    server.endOutage();
+    server.outage().endIfActive();
     openCheck.set(new OpenCheck());
     addedFaults.clear();
-    server.reset(MiniRedis.Connections.valueOf(connections.name()));
+    server.reset(connections);
   }
 
-  @Override
+  /** Captures the state under a name, in place of an earlier snapshot of that name. */
   public void saveSnapshot(String name) {
     requireSingle("test snapshots");
     requireUp();
-    snapshots.put(name, server.snapshot());
+    snapshots.put(name, server.capture(true));
   }
 
-  @Override
   public void restoreSnapshot(String name) {
     requireUp();
-    server.restore(snapshot(name));
+    server.restore(ConnectionPolicy.KEEP, snapshot(name));
   }
 
-  @Override
+  /** Sets the state that {@link #reset} returns to. */
   public void setBaseline(String name) {
     server.setBaseline(snapshot(name));
   }
 
-  @Override
+  /** Returns whether the snapshot existed. */
   public boolean deleteSnapshot(String name) {
     return snapshots.remove(name) != null;
   }
 
-  private ServerSnapshot snapshot(String name) {
+  private ServerState snapshot(String name) {
     requireSingle("test snapshots");
-    ServerSnapshot snapshot = snapshots.get(name);
+    ServerState snapshot = snapshots.get(name);
     if (snapshot == null) {
       throw new IllegalArgumentException("no such snapshot: create it with TEST.SNAPSHOT SAVE");
     }
+    server.requireFits(snapshot);
     return snapshot;
   }
 
-  @Override
+  /**
+   * Begins an outage, which ends after a real time.
+   *
+   * @param discard whether the server comes back in its initial state
+   */
   public void startOutage(long millis, boolean discard) {
     requireSingle("simulated outages");
     requireUp();
-    server.takeDownFor(
-        millis, discard ? MiniRedis.Data.DISCARD : MiniRedis.Data.KEEP, openCheck.get().tracker);
+    server.outage().beginTimed(millis, discard, openCheck.get().tracker);
   }
 
-  @Override
+  /** Ends the outage early; returns whether there was one. */
   public boolean stopOutage() {
     requireSingle("simulated outages");
-    return server.endOutage();
+    return server.outage().endIfActive();
   }
 
   private void requireUp() {
-    if (server.isDown()) {
+    if (server.outage().isActive()) {
       throw new IllegalStateException("the server is down: send TEST.OUTAGE STOP first");
     }
   }
 
   private void requireSingle(String feature) {
-    if (server.engine().cluster() != null) {
+    if (server.isMember()) {
       throw new IllegalStateException(
           "a node of a cluster or a replication group has no " + feature + ": use a single server");
     }
   }
 
-  @Override
-  public List<Entry> journal(View view, @Nullable String pattern) {
-    Journal journal = journal(view);
-    return (pattern == null ? journal.entries() : journal.entries(pattern))
-        .stream().map(ServerTestControls::entry).toList();
-  }
-
-  private static Entry entry(JournalEntry entry) {
-    return new Entry(
-        entry.command(),
-        entry.arguments(),
-        entry.reply(),
-        entry.clientId(),
-        entry.clientName(),
-        entry.database(),
-        entry.inScript() ? "script" : entry.inTransaction() ? "transaction" : "client");
-  }
-
-  @Override
-  public void assertCount(View view, int expected, String pattern) {
-    journal(view).assertCount(expected, pattern);
-  }
-
-  @Override
-  public void assertOrder(View view, List<String> patterns) {
-    journal(view).assertOrder(patterns.get(0), patterns.stream().skip(1).toArray(String[]::new));
-  }
-
-  @Override
-  public long droppedFromJournal() {
-    return journal().dropped();
-  }
-
-  @Override
-  public void clearJournal() {
-    journal().clear();
-  }
-
-  private Journal journal(View view) {
-    Journal ofClient = view.client() == null ? journal() : journal().client(view.client());
-    return view.key() == null ? ofClient : ofClient.key(view.key());
-  }
-
-  private Journal journal() {
-    if (!server.hasJournal()) {
+  public JournalView journal() {
+    if (server.context().journal() == null) {
       throw new IllegalStateException(
-          "the journal is off: start the server with --journal-max-len " + Journal.DEFAULT_LENGTH);
+          "the journal is off: start the server with --journal-max-len "
+              + JournalView.DEFAULT_LENGTH);
     }
     return server.journal();
   }
 
-  @Override
+  /** The keys and the last commands, for a person. */
   public String report() {
     return server.report();
   }

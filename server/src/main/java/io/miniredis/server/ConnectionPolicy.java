@@ -1,0 +1,8 @@
+package io.miniredis.server;
+
+/** What a reset does with the connections of clients: see {@code MiniRedis.Connections}. */
+public enum ConnectionPolicy {
+  KEEP,
+  RESET,
+  CLOSE
+}

@@ -1,0 +1,233 @@
+package io.miniredis.server;
+
+import static java.util.stream.Collectors.joining;
+
+import io.miniredis.server.engine.CommandTable;
+import io.miniredis.server.testserver.journal.CommandJournal;
+import io.miniredis.server.testserver.journal.RecordedCommand;
+import io.miniredis.server.testserver.usage.ClientUsage;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A filtered, live view of the journal, with its assertions. The public {@code Journal} specifies
+ * each method. Thread-safe.
+ */
+public final class JournalView {
+  public static final int DEFAULT_LENGTH = 10_000;
+
+  private static final int MAX_SHOWN_COMMANDS = 20;
+
+  private final CommandJournal journal;
+  private final CommandTable commands;
+  private final ClientUsage usage;
+  private final String scope; // for messages
+  private final Predicate<RecordedCommand> filter;
+  private final List<String> clientPatterns;
+  private final boolean needsKey;
+
+  private JournalView(
+      CommandJournal journal,
+      CommandTable commands,
+      ClientUsage usage,
+      String scope,
+      Predicate<RecordedCommand> filter,
+      List<String> clientPatterns,
+      boolean needsKey) {
+    this.usage = usage;
+    this.needsKey = needsKey;
+    this.clientPatterns = clientPatterns;
+    this.journal = journal;
+    this.commands = commands;
+    this.scope = scope;
+    this.filter = filter;
+  }
+
+  public static JournalView of(
+      @Nullable CommandJournal journal, CommandTable commands, ClientUsage usage) {
+    if (journal == null) {
+      throw new IllegalStateException(
+          "the journal is off: call journal() on the builder, or set journal-max-len");
+    }
+    return new JournalView(journal, commands, usage, "", entry -> true, List.of(), false);
+  }
+
+  /** Returns the view of one node of a cluster. */
+  public JournalView node(Predicate<String> runIds) {
+    return only(" on this node", entry -> runIds.test(entry.runId()));
+  }
+
+  public JournalView client(String namePattern) {
+    return new JournalView(
+        journal,
+        commands,
+        usage,
+        scope + " from client " + namePattern,
+        filter.and(entry -> CommandPattern.matchesClient(namePattern, entry.clientName())),
+        Stream.concat(clientPatterns.stream(), Stream.of(namePattern)).toList(),
+        needsKey);
+  }
+
+  public JournalView key(String keyPattern) {
+    return new JournalView(
+        journal,
+        commands,
+        usage,
+        scope + " on key " + keyPattern,
+        filter.and(entry -> CommandPattern.matchesKey(keyPattern, entry)),
+        clientPatterns,
+        true);
+  }
+
+  public JournalView where(Predicate<RecordedCommand> condition) {
+    return only(" with the given condition", condition);
+  }
+
+  private JournalView only(String words, Predicate<RecordedCommand> condition) {
+    return new JournalView(
+        journal, commands, usage, scope + words, filter.and(condition), clientPatterns, needsKey);
+  }
+
+  public List<RecordedCommand> entries() {
+    requireKnownClients("Expected commands" + scope);
+    return withoutHandshakes(entries(journal.contents()));
+  }
+
+  public List<RecordedCommand> entries(String pattern) {
+    requireKnownClients("Expected commands" + scope);
+    return entries(journal.contents()).stream().filter(parse(pattern)).toList();
+  }
+
+  private List<RecordedCommand> entries(CommandJournal.Contents contents) {
+    return contents.commands().stream().filter(filter).toList();
+  }
+
+  private static List<RecordedCommand> withoutHandshakes(List<RecordedCommand> entries) {
+    return entries.stream().filter(entry -> !entry.handshake()).toList();
+  }
+
+  public long dropped() {
+    return journal.contents().dropped();
+  }
+
+  public void clear() {
+    journal.clear();
+  }
+
+  public void assertCount(int expected, String pattern) {
+    if (expected < 0) {
+      throw new IllegalArgumentException("the count must not be negative, was " + expected);
+    }
+    CommandPattern wanted = parse(pattern);
+    CommandJournal.Contents contents = journal.contents();
+    List<RecordedCommand> all = entries(contents);
+    List<RecordedCommand> found = all.stream().filter(wanted).toList();
+    String claim = "Expected '" + pattern + "'" + scope + " " + times(expected);
+    if (found.size() > expected) {
+      throw new AssertionError(
+          claim + ", but found it " + times(found.size()) + ":" + lines(found));
+    }
+    if (contents.dropped() > 0) {
+      throw new AssertionError(claim + ", but cannot count it." + incompleteness(contents));
+    }
+    requireUse(claim);
+    requireKnownClients(claim);
+    if (found.size() < expected) {
+      List<RecordedCommand> similar = all.stream().filter(wanted::matchesName).toList();
+      throw new AssertionError(
+          claim
+              + (found.isEmpty()
+                  ? ", but did not find it"
+                  : ", but found it " + times(found.size()))
+              + (similar.isEmpty()
+                  ? ". The last commands:" + lines(withoutHandshakes(all))
+                  : ". Commands of that name:" + lines(similar)));
+    }
+  }
+
+  private CommandPattern parse(String text) {
+    CommandPattern pattern = new CommandPattern(text, commands);
+    if (needsKey && !pattern.allowsKeys()) {
+      throw new IllegalArgumentException(
+          "the pattern '" + text + "' names no command with keys, so it cannot match" + scope);
+    }
+    return pattern;
+  }
+
+  private void requireUse(String claim) {
+    if (usage.isMissing()) {
+      throw new AssertionError(
+          claim + ", but no client has ever connected to the test server." + ClientUsage.ADVICE);
+    }
+  }
+
+  /** The view of a misspelled name is empty, so "never" would always hold. */
+  private void requireKnownClients(String claim) {
+    Set<String> names = journal.clientNames();
+    for (String pattern : clientPatterns) {
+      if (names != null
+          && !CommandPattern.matchesClient(pattern, "")
+          && names.stream().noneMatch(name -> CommandPattern.matchesClient(pattern, name))) {
+        throw new AssertionError(
+            claim
+                + ", but no client has had such a name. The names so far (CLIENT SETNAME): "
+                + names.stream().sorted().limit(MAX_SHOWN_COMMANDS).toList());
+      }
+    }
+  }
+
+  public void assertOrder(List<String> texts) {
+    List<CommandPattern> patterns = texts.stream().map(text -> parse(text)).toList();
+    CommandJournal.Contents contents = journal.contents();
+    List<RecordedCommand> all = entries(contents);
+    int found = 0;
+    for (RecordedCommand entry : all) {
+      found += found < patterns.size() && patterns.get(found).test(entry) ? 1 : 0;
+    }
+    if (found < patterns.size()) {
+      requireUse("Expected '" + texts.get(found) + "'" + scope);
+      List<RecordedCommand> similar =
+          all.stream().filter(e -> patterns.stream().anyMatch(p -> p.matchesName(e))).toList();
+      throw new AssertionError(
+          String.format(
+              Locale.ROOT,
+              "Expected the order %s%s, but found no '%s'%s.%s %s",
+              texts.stream().collect(joining("', '", "'", "'")),
+              scope,
+              texts.get(found),
+              found == 0 ? "" : " after '" + texts.get(found - 1) + "'",
+              incompleteness(contents),
+              similar.isEmpty()
+                  ? "The last commands:" + lines(withoutHandshakes(all))
+                  : "Commands of these names:" + lines(similar)));
+    }
+  }
+
+  private static String times(int count) {
+    return count == 0 ? "never" : count == 1 ? "once" : count + " times";
+  }
+
+  private static String incompleteness(CommandJournal.Contents contents) {
+    return contents.dropped() == 0
+        ? ""
+        : " The journal has dropped its oldest "
+            + contents.dropped()
+            + " commands: clear() it earlier, or raise journal-max-len and journal-max-bytes.";
+  }
+
+  private static String lines(List<RecordedCommand> entries) {
+    int hidden = Math.max(0, entries.size() - MAX_SHOWN_COMMANDS);
+    return (entries.isEmpty() ? "\n  (none)" : hidden > 0 ? "\n  (" + hidden + " earlier)" : "")
+        + entries.stream().skip(hidden).map(entry -> "\n  " + entry).collect(joining());
+  }
+
+  /** The last 20 commands, one on each line. */
+  @Override
+  public String toString() {
+    return "Last commands" + scope + ":" + lines(withoutHandshakes(entries(journal.contents())));
+  }
+}
