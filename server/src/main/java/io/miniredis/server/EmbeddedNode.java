@@ -1,6 +1,8 @@
 package io.miniredis.server;
 
 import io.miniredis.server.faults.Faults;
+import io.miniredis.server.testserver.Outage;
+import io.miniredis.server.wiring.LocalCluster;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,12 +1,14 @@
 package io.miniredis.server;
 
-import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.wiring.NodeOptions;
+import io.miniredis.server.wiring.NodeOptions.Ports;
+import io.miniredis.server.wiring.StartOptions;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;

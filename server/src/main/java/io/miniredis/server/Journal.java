@@ -1,5 +1,6 @@
 package io.miniredis.server;
 
+import io.miniredis.server.testserver.journal.JournalView;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

@@ -3,6 +3,7 @@ package io.miniredis.server;
 import io.miniredis.server.replication.MasterLink;
 import io.miniredis.server.replication.Replication;
 import io.miniredis.server.replication.StreamDelay;
+import io.miniredis.server.wiring.Server;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

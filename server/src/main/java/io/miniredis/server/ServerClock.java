@@ -2,6 +2,7 @@ package io.miniredis.server;
 
 import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.testserver.ClockAdvancer;
+import io.miniredis.server.testserver.TestContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -8,6 +8,7 @@ import io.miniredis.server.config.type.SettingNumbers;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.wiring.StartOptions;
 import java.io.ByteArrayInputStream;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.miniredis.server;
 
+import io.miniredis.server.testserver.ServerState;
+import io.miniredis.server.wiring.LocalCluster;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

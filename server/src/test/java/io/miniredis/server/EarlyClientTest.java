@@ -2,6 +2,7 @@ package io.miniredis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.wiring.Server;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.nio.file.Path;

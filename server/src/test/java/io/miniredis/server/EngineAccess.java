@@ -5,6 +5,8 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.wiring.Server;
+import io.miniredis.server.wiring.StartOptions;
 import java.util.Collection;
 import java.util.function.Consumer;
 

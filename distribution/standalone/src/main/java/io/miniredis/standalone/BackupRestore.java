@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.ClusterBootstrap;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
@@ -11,6 +10,7 @@ import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.backup.StoredBackup;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.wiring.ClusterBootstrap;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

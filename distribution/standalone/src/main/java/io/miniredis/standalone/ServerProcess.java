@@ -1,13 +1,13 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.Server;
-import io.miniredis.server.StartOptions;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.persistence.TemporarySnapshots;
+import io.miniredis.server.wiring.Server;
+import io.miniredis.server.wiring.StartOptions;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,13 +2,13 @@ package io.miniredis.standalone;
 
 import io.miniredis.server.Journal;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.Server;
-import io.miniredis.server.StartOptions;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.wiring.Server;
+import io.miniredis.server.wiring.StartOptions;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.miniredis.standalone;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.Server;
-import io.miniredis.server.StartOptions;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.wiring.Server;
+import io.miniredis.server.wiring.StartOptions;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;

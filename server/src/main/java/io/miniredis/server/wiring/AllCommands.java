@@ -1,6 +1,5 @@
 package io.miniredis.server.wiring;
 
-import io.miniredis.server.TestControls;
 import io.miniredis.server.cluster.command.ClusterCommands;
 import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
@@ -14,6 +13,7 @@ import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.testserver.TestControls;
 import io.miniredis.server.testserver.command.TestingCommands;
 import java.util.Collection;
 import java.util.List;

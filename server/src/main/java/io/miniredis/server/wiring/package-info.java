@@ -1,4 +1,4 @@
-/** The wiring that other modules need too, so that it cannot be private to the root package. */
+/** Assembles a server from the core and its features, and starts it: see {@code Server.start}. */
 @NullMarked
 package io.miniredis.server.wiring;
 

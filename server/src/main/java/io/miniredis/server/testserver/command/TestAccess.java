@@ -1,7 +1,6 @@
 package io.miniredis.server.testserver.command;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.TestControls;
 import io.miniredis.server.command.shared.ProtectedCommand;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -10,6 +9,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.testserver.TestControls;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 import java.util.function.Function;

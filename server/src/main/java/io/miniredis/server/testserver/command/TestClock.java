@@ -1,9 +1,9 @@
 package io.miniredis.server.testserver.command;
 
-import io.miniredis.server.TestControls;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.testserver.TestControls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;

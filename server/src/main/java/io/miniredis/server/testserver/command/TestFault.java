@@ -1,12 +1,12 @@
 package io.miniredis.server.testserver.command;
 
-import io.miniredis.server.TestControls;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
+import io.miniredis.server.testserver.TestControls;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

@@ -2,14 +2,14 @@ package io.miniredis.server.testserver.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.server.JournalView;
-import io.miniredis.server.TestControls;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.testserver.TestControls;
+import io.miniredis.server.testserver.journal.JournalView;
 import io.miniredis.server.testserver.journal.RecordedCommand;
 import java.util.ArrayList;
 import java.util.HashMap;

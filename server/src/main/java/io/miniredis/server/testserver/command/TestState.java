@@ -1,12 +1,12 @@
 package io.miniredis.server.testserver.command;
 
-import io.miniredis.server.ConnectionPolicy;
-import io.miniredis.server.TestControls;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.testserver.ConnectionPolicy;
+import io.miniredis.server.testserver.TestControls;
 
 /**
  * TEST.RESET, TEST.ASSERTUSED, TEST.REPORT and the subcommands of TEST.SNAPSHOT and TEST.OUTAGE.

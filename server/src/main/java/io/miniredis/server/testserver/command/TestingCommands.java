@@ -4,12 +4,12 @@ import static io.miniredis.server.command.shared.HelpCommand.help;
 import static io.miniredis.server.engine.CommandDefinition.command;
 import static io.miniredis.server.engine.CommandDefinition.container;
 
-import io.miniredis.server.TestControls;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.testserver.TestControls;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -177,7 +177,7 @@ public record RecordedCommand(
   }
 
   /** The words of {@link #toString}, which end in three dots if the command is long. */
-  public List<String> shownWords() {
+  List<String> shownWords() {
     List<String> shown = new ArrayList<>();
     int room = MAX_SHOWN_CHARS;
     for (String word : words) {

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ReplicatedConfig;
@@ -11,8 +11,6 @@ import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.replication.Replication;
 import io.miniredis.server.scripting.LazyScripting;
-import io.miniredis.server.testserver.ClockAdvancer;
-import io.miniredis.server.testserver.EngineReset;
 
 /** Returns a server to an earlier state, between tests. */
 final class ServerReset {

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;

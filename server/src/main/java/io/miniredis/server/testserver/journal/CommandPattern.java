@@ -1,11 +1,10 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver.journal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.CommandTable;
-import io.miniredis.server.testserver.journal.RecordedCommand;
 import io.miniredis.server.value.bytes.GlobPattern;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.wiring;
 
 import static java.util.Objects.requireNonNull;
 
@@ -27,8 +27,12 @@ import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.shutdown.ShutdownSequence;
+import io.miniredis.server.testserver.EmbeddedCommands;
+import io.miniredis.server.testserver.ServerState;
+import io.miniredis.server.testserver.TestContext;
+import io.miniredis.server.testserver.TestControls;
+import io.miniredis.server.testserver.TestSupport;
 import io.miniredis.server.testserver.net.FaultInjector;
-import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.wiring;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.protocol.ReplyParser;
 import io.miniredis.server.engine.CommandTable;

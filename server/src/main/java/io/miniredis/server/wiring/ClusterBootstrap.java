@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.wiring;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,10 +1,8 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver.journal;
 
 import static java.util.stream.Collectors.joining;
 
 import io.miniredis.server.engine.CommandTable;
-import io.miniredis.server.testserver.journal.CommandJournal;
-import io.miniredis.server.testserver.journal.RecordedCommand;
 import io.miniredis.server.testserver.usage.ClientUsage;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.config.Config;
@@ -9,7 +9,6 @@ import io.miniredis.server.engine.blocking.EndlessWait;
 import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.scripting.LazyScripting;
 import io.miniredis.server.settings.ConfigException;
-import io.miniredis.server.testserver.EngineReset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.testserver.journal.CommandJournal;
+import io.miniredis.server.testserver.journal.JournalView;
 import io.miniredis.server.testserver.net.FaultInjector;
 import io.miniredis.server.testserver.net.FaultTracker;
 import java.util.List;

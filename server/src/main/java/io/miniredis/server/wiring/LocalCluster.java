@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.wiring;
 
 import static java.util.Objects.requireNonNull;
 
@@ -18,6 +18,11 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.net.PortReservation;
+import io.miniredis.server.testserver.ConnectionPolicy;
+import io.miniredis.server.testserver.ServerState;
+import io.miniredis.server.testserver.TestContext;
+import io.miniredis.server.testserver.TestSupport;
+import io.miniredis.server.testserver.journal.JournalView;
 import io.miniredis.server.testserver.usage.ClientUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;

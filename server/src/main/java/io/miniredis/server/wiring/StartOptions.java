@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.wiring;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;

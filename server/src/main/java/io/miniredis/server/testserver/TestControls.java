@@ -1,9 +1,9 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
-import io.miniredis.server.testserver.ClockAdvancer;
+import io.miniredis.server.testserver.journal.JournalView;
 import io.miniredis.server.testserver.net.FaultTracker;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 /** What a reset does with the connections of clients: see {@code MiniRedis.Connections}. */
 public enum ConnectionPolicy {

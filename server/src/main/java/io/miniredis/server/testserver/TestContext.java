@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.testserver;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.CommandTable;
@@ -6,7 +6,6 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.engine.clock.Clock;
-import io.miniredis.server.testserver.ClockAdvancer;
 import io.miniredis.server.testserver.journal.CommandJournal;
 import io.miniredis.server.testserver.journal.JournalRecorder;
 import io.miniredis.server.testserver.net.FaultTracker;
