@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Cluster mode is <b>experimental</b>: a minor release may change how the nodes behave.
  */
-public final class EmbeddedCluster implements AutoCloseable {
+public final class EmbeddedCluster implements Deployment {
   private final LocalCluster cluster;
   private final List<MiniRedis> nodes;
   private volatile @Nullable ServerSnapshot baseline;
@@ -63,6 +63,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   /**
    * All nodes, also those that are down: first the initial masters, in the order of their slots.
    */
+  @Override
   public List<MiniRedis> nodes() {
     return nodes;
   }
@@ -77,7 +78,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return cluster.addresses();
   }
 
-  /** The address that the nodes listen on: see {@link MiniRedis#host}. */
+  @Override
   public String host() {
     return node(0).host();
   }
@@ -87,6 +88,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @throws IllegalStateException if no node is running
    */
+  @Override
   public int port() {
     return firstRunning().port();
   }
@@ -96,6 +98,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @throws IllegalStateException if no node is running
    */
+  @Override
   public String uri() {
     return firstRunning().uri();
   }
@@ -104,7 +107,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return running().findFirst().orElseThrow(() -> new IllegalStateException("no node is running"));
   }
 
-  /** Whether any node runs: false while all are down, and after {@link #stop}. */
+  @Override
   public boolean isRunning() {
     return running().findAny().isPresent();
   }
@@ -139,11 +142,12 @@ public final class EmbeddedCluster implements AutoCloseable {
    * @throws IllegalArgumentException also for a command on all keys, such as KEYS or FLUSHALL, if
    *     there are several masters: run it on each of {@link #masters}
    */
+  @Override
   public Reply execute(String... words) {
     return execute(Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new));
   }
 
-  /** Runs a command with binary arguments: see {@link #execute(String...)}. */
+  @Override
   public Reply execute(byte[]... words) {
     requireOpen();
     CommandSpec spec = EmbeddedCommands.specOf(cluster.node(0).server().engine(), List.of(words));
@@ -177,28 +181,27 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * The commands that clients have sent to any node, in one order. A command that was redirected is
-   * there twice.
-   *
-   * @throws IllegalStateException if the cluster has no {@linkplain ServerOptions#journal()
-   *     journal}
-   */
+  @Override
   public Journal journal() {
     return new Journal(cluster.node(0).tests().sharedJournal());
   }
 
-  /** Opens a check that the faults of all nodes fire: see {@link MiniRedis#checkFaults}. */
+  @Override
   public FaultCheck checkFaults() {
     return node(0).checkFaults();
   }
 
-  /** Describes the keys of each master and the last commands: see {@link MiniRedis#report}. */
+  @Override
+  public void assertUsed() {
+    node(0).assertUsed();
+  }
+
+  @Override
   public String report() {
     return cluster.report();
   }
 
-  /** The clock that all nodes share. */
+  @Override
   public ServerClock clock() {
     return node(0).clock();
   }
@@ -247,11 +250,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @throws IllegalStateException if the cluster is closed
    */
-  public void reset() {
-    reset(MiniRedis.Connections.KEEP);
-  }
-
-  /** As {@link #reset()}, with a choice for the connections of clients. */
+  @Override
   public void reset(MiniRedis.Connections connections) {
     requireNonNull(connections, "connections");
     ServerSnapshot target = baseline;
@@ -268,6 +267,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @throws IllegalStateException if the cluster is closed, or a slot has no master
    */
+  @Override
   public ServerSnapshot snapshot() {
     LocalCluster.State state = cluster.snapshot();
     return new ServerSnapshot(state.nodes(), state.shards(), cluster.shape());
@@ -281,6 +281,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *     other numbers of masters or replicas; nothing changes then
    * @throws IllegalStateException if the cluster is closed
    */
+  @Override
   public void restore(ServerSnapshot snapshot) {
     restore(snapshot, MiniRedis.Connections.KEEP);
   }
@@ -290,17 +291,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     cluster.restore(new LocalCluster.State(snapshot.nodes, snapshot.shards), connections.policy());
   }
 
-  /**
-   * Sets the state that {@link #reset()} returns to from now on: see {@link MiniRedis#setBaseline}.
-   *
-   * @throws IllegalArgumentException if {@link #restore} would refuse the snapshot
-   */
+  @Override
   public void setBaseline(ServerSnapshot snapshot) {
     requireFits(snapshot);
     baseline = snapshot;
   }
 
-  /** The state that {@link #reset()} returns to; empty if that is the initial state. */
+  @Override
   public Optional<ServerSnapshot> baseline() {
     return Optional.ofNullable(baseline);
   }
@@ -314,12 +311,6 @@ public final class EmbeddedCluster implements AutoCloseable {
     cluster.requireOpen();
   }
 
-  /** Stops all nodes for good, and frees everything. Has no effect if the cluster has stopped. */
-  public void stop() {
-    close();
-  }
-
-  /** The same as {@link #stop}, for try-with-resources. */
   @Override
   public void close() {
     cluster.close();

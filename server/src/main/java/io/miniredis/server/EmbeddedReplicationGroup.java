@@ -35,7 +35,7 @@ import java.util.Optional;
  * these, while any number of clients work. They throw {@link IllegalArgumentException} for a server
  * that is not a node of this replication group.
  */
-public final class EmbeddedReplicationGroup implements AutoCloseable {
+public final class EmbeddedReplicationGroup implements Deployment {
   private final EmbeddedCluster shard;
 
   private EmbeddedReplicationGroup(EmbeddedCluster shard) {
@@ -43,6 +43,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   /** All nodes, also those that are down. The first is the initial leader. */
+  @Override
   public List<MiniRedis> nodes() {
     return shard.nodes();
   }
@@ -80,11 +81,12 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    *
    * @throws IllegalStateException if no node is running
    */
+  @Override
   public String uri() {
     return ConnectionUri.of(config(lastRunning()), port(), 0);
   }
 
-  /** The address that the nodes listen on: see {@link MiniRedis#host}. */
+  @Override
   public String host() {
     return shard.host();
   }
@@ -94,6 +96,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    *
    * @throws IllegalStateException if no node is running
    */
+  @Override
   public int port() {
     return leaderPort(lastRunning());
   }
@@ -105,7 +108,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
         .orElseThrow(() -> new IllegalStateException("no node is running"));
   }
 
-  /** Whether any node runs: false while all are down, and after {@link #stop}. */
+  @Override
   public boolean isRunning() {
     return shard.isRunning();
   }
@@ -155,6 +158,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   /** Runs a command on the leader: see {@link MiniRedis#execute(String...)}. */
+  @Override
   public Reply execute(String... words) {
     return leader().execute(words);
   }
@@ -164,32 +168,32 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     return leader().execute(database, words);
   }
 
-  /** Runs a command with binary arguments. */
+  @Override
   public Reply execute(byte[]... words) {
     return leader().execute(words);
   }
 
-  /**
-   * The commands that clients have sent to any node, in one order.
-   *
-   * @throws IllegalStateException if the replication group has no {@linkplain
-   *     ServerOptions#journal() journal}
-   */
+  @Override
   public Journal journal() {
     return shard.journal();
   }
 
-  /** Opens a check that the faults of all nodes fire: see {@link MiniRedis#checkFaults}. */
+  @Override
   public FaultCheck checkFaults() {
     return shard.checkFaults();
   }
 
-  /** Describes the keys and the last commands: see {@link MiniRedis#report}. */
+  @Override
+  public void assertUsed() {
+    node(0).assertUsed();
+  }
+
+  @Override
   public String report() {
     return shard.report();
   }
 
-  /** The clock that all nodes share. */
+  @Override
   public ServerClock clock() {
     return shard.clock();
   }
@@ -230,11 +234,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    *
    * @throws IllegalStateException if the replication group is closed
    */
-  public void reset() {
-    shard.reset();
-  }
-
-  /** As {@link #reset()}, with a choice for the connections of clients. */
+  @Override
   public void reset(MiniRedis.Connections connections) {
     shard.reset(connections);
   }
@@ -244,6 +244,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    *
    * @throws IllegalStateException if the replication group is closed, or has no leader
    */
+  @Override
   public ServerSnapshot snapshot() {
     return shard.snapshot();
   }
@@ -256,30 +257,21 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    *     nothing changes then
    * @throws IllegalStateException if the replication group is closed
    */
+  @Override
   public void restore(ServerSnapshot snapshot) {
     shard.restore(snapshot);
   }
 
-  /**
-   * Sets the state that {@link #reset()} returns to from now on: see {@link MiniRedis#setBaseline}.
-   *
-   * @throws IllegalArgumentException if {@link #restore} would refuse the snapshot
-   */
+  @Override
   public void setBaseline(ServerSnapshot snapshot) {
     shard.setBaseline(snapshot);
   }
 
-  /** The state that {@link #reset()} returns to; empty if that is the initial state. */
+  @Override
   public Optional<ServerSnapshot> baseline() {
     return shard.baseline();
   }
 
-  /** Stops all nodes for good, and frees everything. Has no effect if they have stopped. */
-  public void stop() {
-    close();
-  }
-
-  /** The same as {@link #stop}, for try-with-resources. */
   @Override
   public void close() {
     shard.close();

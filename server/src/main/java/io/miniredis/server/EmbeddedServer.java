@@ -53,6 +53,11 @@ sealed class EmbeddedServer implements MiniRedis permits EmbeddedNode {
   }
 
   @Override
+  public List<MiniRedis> nodes() {
+    return List.of(this);
+  }
+
+  @Override
   public int port() {
     return server.get().port();
   }

@@ -2,7 +2,6 @@ package io.miniredis.server;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.HeapLimits;
-import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.testserver.ConnectionPolicy;
@@ -11,7 +10,6 @@ import io.miniredis.server.wiring.StartOptions;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A server that you hold has been started, so there is no {@code server.start()}. This type is
  * an interface so that such a call does not compile to the static method. Thread-safe.
  */
-public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
+public sealed interface MiniRedis extends Deployment permits EmbeddedServer {
   /** Starts a server on a free port of the loopback address. Its data ends with it. */
   static MiniRedis start() {
     return builder().start();
@@ -50,13 +48,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
   }
 
   /** The TCP port that the server listens on; 0 if it listens on none. */
+  @Override
   int port();
-
-  /**
-   * The address that clients connect to, as a number: the first that the server listens on, or the
-   * loopback address if it listens on all.
-   */
-  String host();
 
   /**
    * The server's URI: {@code redis://127.0.0.1:6379}, or {@code redis://:password@127.0.0.1:6379}
@@ -64,6 +57,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    *
    * @throws IllegalStateException if the server has neither a port nor a Unix socket
    */
+  @Override
   String uri();
 
   /**
@@ -87,11 +81,6 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
     }
   }
 
-  /** Resets the server for the next test; connections {@linkplain Connections#KEEP stay}. */
-  default void reset() {
-    reset(Connections.KEEP);
-  }
-
   /**
    * Resets the server for the next test: it {@linkplain #restore restores} its {@linkplain
    * #setBaseline baseline}. Without one it returns to its initial state: no keys but those of
@@ -111,6 +100,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    * @throws IllegalStateException if the server is not running, is a node of a cluster, or an event
    *     loop of it calls this
    */
+  @Override
   void reset(Connections connections);
 
   /**
@@ -120,6 +110,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    * @throws IllegalStateException if the server is not running, is a node of a cluster, is busy
    *     with a script, or is a replica that may not serve reads
    */
+  @Override
   ServerSnapshot snapshot();
 
   /**
@@ -135,6 +126,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    *     {@code databases} or {@code rename-command}, or does not fit the heap; nothing changes then
    * @throws IllegalStateException if the server is not running, or is a node of a cluster
    */
+  @Override
   void restore(ServerSnapshot snapshot);
 
   /**
@@ -144,10 +136,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    * @throws IllegalArgumentException if {@link #restore} would refuse the snapshot
    * @throws IllegalStateException if the server is a node of a cluster
    */
+  @Override
   void setBaseline(ServerSnapshot snapshot);
-
-  /** The state that {@link #reset()} returns to; empty if that is the initial state. */
-  Optional<ServerSnapshot> baseline();
 
   /**
    * Begins an outage, until {@link #bringUp}: the server closes its ports and all connections, and
@@ -194,6 +184,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    * #stop}, SHUTDOWN or a fatal failure. After the last two, its ports and files may still be in
    * use; {@link #stop} waits until they are free.
    */
+  @Override
   boolean isRunning();
 
   /**
@@ -214,6 +205,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    *     with this call: SELECT, MULTI, WATCH, SUBSCRIBE, AUTH, CLIENT SETNAME and the like
    * @throws IllegalStateException if the server is not running
    */
+  @Override
   default Reply execute(String... words) {
     return execute(0, words);
   }
@@ -226,12 +218,6 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    */
   Reply execute(int database, String... words);
 
-  /** Runs a command with binary arguments: see {@link #execute(String...)}. */
-  Reply execute(byte[]... words);
-
-  /** The server's clock, which tests can advance. */
-  ServerClock clock();
-
   /**
    * Controls how far this replica lags behind its master.
    *
@@ -241,35 +227,6 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
 
   /** The faults to inject into this server. */
   Faults faults();
-
-  /**
-   * Opens a check that fails when it is closed if a fault has never fired. The JUnit and Spring
-   * integrations do this for each test. The check of a node covers all nodes.
-   */
-  FaultCheck checkFaults();
-
-  /**
-   * Asserts that a client has connected since the start, to any node. The test's own {@link
-   * #execute} and TEST.* commands do not count. The JUnit integrations call this after a test
-   * class. It also works after the server has stopped.
-   *
-   * @throws AssertionError if none has, unless the server has the setting {@code allow-unused yes}
-   */
-  void assertUsed();
-
-  /**
-   * The commands that clients have sent since the start or the last reset.
-   *
-   * @throws IllegalStateException if the server has no {@linkplain Builder#journal() journal}
-   */
-  Journal journal();
-
-  /**
-   * Describes the server for a person who looks at a failed test: up to 50 keys of each database
-   * with type and time to live, and the last 20 commands of the journal. It also works after the
-   * server has stopped.
-   */
-  String report();
 
   /** The number of clients that wait in a blocking command. */
   int blockedClients();
@@ -310,13 +267,10 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer {
    * @throws UncheckedIOException if not all data could be saved. The server has stopped
    *     nevertheless; the log has the cause.
    */
+  @Override
   default void stop() {
     close();
   }
-
-  /** The same as {@link #stop}, for try-with-resources. */
-  @Override
-  void close();
 
   /**
    * Configures and starts a server.

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,32 @@ class LifeCycleTest {
           .contains("start")
           .doesNotContain("build");
     }
+  }
+
+  @Test
+  void oneHelperTakesAnyDeployment() {
+    try (Deployment server = MiniRedis.start();
+        Deployment group = MiniRedis.replicationGroup(3).start();
+        Deployment cluster = MiniRedis.cluster(2).start()) {
+      assertThat(List.of(server, group, cluster))
+          .allSatisfy(LifeCycleTest::expiresAndResets)
+          .extracting(redis -> redis.nodes().size())
+          .containsExactly(1, 3, 2);
+    }
+  }
+
+  private static void expiresAndResets(Deployment redis) {
+    redis.execute("SET", "session", "anna", "EX", "60");
+    ServerSnapshot snapshot = redis.snapshot();
+    redis.setBaseline(snapshot);
+
+    redis.clock().advance(Duration.ofSeconds(61));
+    assertThat(redis.execute("GET", "session").isNil()).isTrue();
+    redis.reset();
+
+    assertThat(redis.execute("GET", "session").text()).isEqualTo("anna");
+    assertThat(redis.baseline().orElseThrow()).isEqualTo(snapshot).isNotEqualTo(redis.snapshot());
+    assertThatThrownBy(redis::assertUsed).hasMessageContaining("No client has ever connected");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;

@@ -95,12 +95,12 @@ public final class ApplicationServer {
 
   /** The {@code MiniRedis}, {@code EmbeddedCluster} or {@code EmbeddedReplicationGroup}. */
   public Object instance() {
-    return running.deployment().instance();
+    return running.deployment();
   }
 
   /** The address of the server, of the cluster's first node, or of the group's single endpoint. */
   public MiniRedisAddress address() {
-    return running.deployment().address();
+    return MiniRedisAddress.of(running.deployment());
   }
 
   /** The server of an application that outlives a test class. */

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.ServerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +131,9 @@ final class Baselines {
 
   private void reset(ServerSnapshot snapshot) {
     lastSet = snapshot;
-    deployment.get().resetTo(snapshot);
+    Deployment running = deployment.get();
+    running.setBaseline(snapshot);
+    running.reset();
   }
 
   private @Nullable OfClass find(ExtensionContext testClass) {

@@ -31,7 +31,7 @@ final class ContextServerLookup {
    */
   static RunningDeployment running(ExtensionContext context) {
     RunningDeployment running = of(context);
-    if (running.deployment().hasEnded()) {
+    if (running.hasEnded()) {
       throw new IllegalStateException(
           "an earlier test closed the server of this Spring context, which its tests share: that test"
               + " needs @DirtiesContext");
@@ -49,7 +49,7 @@ final class ContextServerLookup {
     ApplicationContext application = SpringExtension.getApplicationContext(context);
     RunningDeployment running =
         application.getBeanProvider(RunningDeployment.class).getIfAvailable();
-    return running == null || running.deployment().hasEnded() ? null : running.baselines();
+    return running == null || running.hasEnded() ? null : running.baselines();
   }
 
   /** Whether Spring has the context of this test in its cache. It is not loaded by this. */

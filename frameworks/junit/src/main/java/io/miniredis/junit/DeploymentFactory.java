@@ -1,7 +1,9 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -9,13 +11,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * How to start a deployment for tests.
  *
  * @param type the type of the parameter that gets it
- * @param starter starts it, and finds its initial data in the given files
+ * @param starter finds its initial data in the given files. The result starts it, each time on the
+ *     same ports
  * @param reset whether it is reset before each test
  * @param systemProperties set while it runs
  */
 record DeploymentFactory(
     Class<?> type,
-    Function<DataFiles, Deployment> starter,
+    Function<DataFiles, Supplier<Deployment>> starter,
     boolean reset,
     Map<String, Function<Deployment, String>> systemProperties) {
 

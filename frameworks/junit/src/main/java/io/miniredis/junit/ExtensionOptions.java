@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.Journal;
 import io.miniredis.server.ServerOptions;
 import java.time.InstantSource;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The options that the builders of the three extensions have in common. They have the names and the
@@ -159,7 +161,7 @@ public abstract sealed class ExtensionOptions<B extends ExtensionOptions<B>>
     return calls;
   }
 
-  DeploymentFactory factoryOf(Class<?> type, Function<DataFiles, Deployment> starter) {
+  DeploymentFactory factoryOf(Class<?> type, Function<DataFiles, Supplier<Deployment>> starter) {
     return new DeploymentFactory(type, starter, reset, new LinkedHashMap<>(systemProperties));
   }
 }

@@ -1,7 +1,9 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.MiniRedis;
 import java.util.Arrays;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
@@ -12,24 +14,33 @@ import org.opentest4j.TestAbortedException;
 final class FailureReport extends Exception {
   private static final long serialVersionUID = 1;
 
-  private final transient Object server;
+  private final transient Deployment server;
 
-  private FailureReport(Object server, String text) {
+  private FailureReport(Deployment server, String text) {
     super(text, null, false, false);
     this.server = server;
   }
 
   /** Adds a report to the failure of a test, unless the test has passed or has one already. */
-  static void attach(ExtensionContext context, Object server, Supplier<String> text) {
-    context.getExecutionException().ifPresent(failure -> attach(failure, server, text));
+  static void attach(ExtensionContext context, Deployment server) {
+    context.getExecutionException().ifPresent(failure -> attach(failure, server));
   }
 
-  static void attach(Throwable failure, Object server, Supplier<String> text) {
+  static void attach(Throwable failure, Deployment server) {
     if (!(failure instanceof TestAbortedException)
         && Arrays.stream(failure.getSuppressed())
             .noneMatch(
                 other -> other instanceof FailureReport report && server.equals(report.server))) {
-      failure.addSuppressed(new FailureReport(server, text.get()));
+      failure.addSuppressed(new FailureReport(server, textOf(server)));
     }
+  }
+
+  /** The keys and the last commands, with a heading. */
+  static String textOf(Deployment deployment) {
+    String kind =
+        deployment instanceof MiniRedis
+            ? "server"
+            : deployment instanceof EmbeddedCluster ? "cluster" : "replication group";
+    return "the " + kind + " after the failure\n" + deployment.report();
   }
 }

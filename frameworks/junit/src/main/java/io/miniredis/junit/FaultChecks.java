@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.faults.FaultCheck;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -40,7 +41,7 @@ final class FaultChecks implements ExtensionContext.Store.CloseableResource, Aut
         check.getValue().close();
       } catch (AssertionError e) {
         if (withReport) {
-          FailureReport.attach(e, check.getKey().instance(), check.getKey()::report);
+          FailureReport.attach(e, check.getKey());
         }
         if (first == null) {
           first = e;

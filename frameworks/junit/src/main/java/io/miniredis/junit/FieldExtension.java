@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
@@ -37,17 +38,17 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
    * @throws IllegalStateException if the extension has not started, or has ended
    */
   public String uri() {
-    return deployment().address().uri();
+    return deployment().uri();
   }
 
   /** The IP address in {@code uri()}. */
   public String host() {
-    return deployment().address().host();
+    return deployment().host();
   }
 
   /** The TCP port in {@code uri()}. */
   public int port() {
-    return deployment().address().port();
+    return MiniRedisAddress.of(deployment()).port();
   }
 
   /** Names the extension, and what it is running. */
@@ -55,7 +56,7 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
   public String toString() {
     RunningDeployment running = provider.running;
     return getClass().getSimpleName()
-        + (running == null ? ", not running" : " with " + running.deployment().instance());
+        + (running == null ? ", not running" : " with " + running.deployment());
   }
 
   Deployment deployment() {

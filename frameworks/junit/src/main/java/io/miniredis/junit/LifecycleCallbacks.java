@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import java.lang.reflect.Constructor;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +109,7 @@ abstract class LifecycleCallbacks
       } catch (RuntimeException e) {
         continue; // the failure is that the deployment or its Spring context has not started
       }
-      FailureReport.attach(context, deployment.instance(), deployment::report);
+      FailureReport.attach(context, deployment);
     }
   }
 
@@ -126,8 +127,8 @@ abstract class LifecycleCallbacks
         providerOf(parameter, providers(contextOf(parameter, context))).orElseThrow();
     Deployment deployment = provider.running(context).deployment();
     return parameter.getParameter().getType() == MiniRedisAddress.class
-        ? deployment.address()
-        : deployment.instance();
+        ? MiniRedisAddress.of(deployment)
+        : deployment;
   }
 
   static Optional<Provider> providerOf(ParameterContext parameter, List<Provider> providers) {

@@ -1,7 +1,6 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedReplicationGroup;
+import io.miniredis.server.Deployment;
 import io.miniredis.server.MiniRedis;
 import java.net.InetSocketAddress;
 
@@ -16,21 +15,14 @@ import java.net.InetSocketAddress;
  */
 public record MiniRedisAddress(String host, int port, String uri) {
 
-  /** Returns the address of {@code server}: that for TLS, if it has no other port. */
-  public static MiniRedisAddress of(MiniRedis server) {
-    String uri = server.uri();
-    return new MiniRedisAddress(
-        server.host(), uri.startsWith("rediss:") ? server.tlsPort() : server.port(), uri);
-  }
-
-  /** Returns the address of the first running node, from which a client discovers the others. */
-  public static MiniRedisAddress of(EmbeddedCluster cluster) {
-    return new MiniRedisAddress(cluster.host(), cluster.port(), cluster.uri());
-  }
-
-  /** Returns the address of the single endpoint. */
-  public static MiniRedisAddress of(EmbeddedReplicationGroup group) {
-    return new MiniRedisAddress(group.host(), group.port(), group.uri());
+  /** Returns the address in {@link Deployment#uri}: that for TLS, if a server has no other port. */
+  public static MiniRedisAddress of(Deployment deployment) {
+    String uri = deployment.uri();
+    int port =
+        deployment instanceof MiniRedis server && uri.startsWith("rediss:")
+            ? server.tlsPort()
+            : deployment.port();
+    return new MiniRedisAddress(deployment.host(), port, uri);
   }
 
   /** Returns the host and port as a socket address. */

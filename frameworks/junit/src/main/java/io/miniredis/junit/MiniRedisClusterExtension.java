@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerOptions;
@@ -41,7 +42,7 @@ public final class MiniRedisClusterExtension extends FieldExtension {
    * @throws IllegalStateException if the extension has not started, or has ended
    */
   public EmbeddedCluster cluster() {
-    return (EmbeddedCluster) deployment().instance();
+    return (EmbeddedCluster) deployment();
   }
 
   /** Configures the extension of a field. */
@@ -81,8 +82,14 @@ public final class MiniRedisClusterExtension extends FieldExtension {
           files -> {
             EmbeddedCluster.Builder cluster = MiniRedis.cluster(count);
             calls.accept(cluster);
-            return Deployment.Cluster.start(cluster);
+            return () -> startAndKeepPorts(cluster);
           });
+    }
+
+    private static Deployment startAndKeepPorts(EmbeddedCluster.Builder builder) {
+      EmbeddedCluster cluster = builder.start();
+      builder.ports(cluster.nodes().stream().mapToInt(MiniRedis::port).toArray());
+      return cluster;
     }
 
     /**
@@ -91,8 +98,7 @@ public final class MiniRedisClusterExtension extends FieldExtension {
      * @param value computes the value, for example {@code EmbeddedCluster::uri}
      */
     public Builder systemProperty(String name, Function<EmbeddedCluster, String> value) {
-      return computedProperty(
-          name, deployment -> value.apply((EmbeddedCluster) deployment.instance()));
+      return computedProperty(name, deployment -> value.apply((EmbeddedCluster) deployment));
     }
 
     /** Returns the extension for the field. JUnit starts it. */

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.spring.RedisPropertySource;
@@ -46,8 +47,8 @@ final class MiniRedisContextCustomizer implements ContextCustomizer {
     Deployment deployment = running.deployment();
     var beans = context.getBeanFactory();
     String kind = descriptor.name().replaceAll("^@MiniRedis(Test)?", "");
-    beans.registerSingleton(BEAN + kind, deployment.instance());
-    beans.registerSingleton(BEAN + "Address", deployment.address());
+    beans.registerSingleton(BEAN + kind, deployment);
+    beans.registerSingleton(BEAN + "Address", MiniRedisAddress.of(deployment));
     beans.registerSingleton(BEAN + "OfTest", running);
     if (beans instanceof DefaultSingletonBeanRegistry registry) {
       registry.registerDisposableBean(BEAN + "OfTest", running::close);
@@ -65,20 +66,19 @@ final class MiniRedisContextCustomizer implements ContextCustomizer {
 
   private static RedisPropertySource address(
       ConfigurableEnvironment environment, Deployment deployment) {
-    String uri = deployment.address().uri();
-    if (deployment.instance() instanceof EmbeddedReplicationGroup group) {
+    String uri = deployment.uri();
+    if (deployment instanceof EmbeddedReplicationGroup group) {
       return RedisPropertySource.ofReplicationGroup(
           environment,
           new ServerAddress(URI.create(uri), group.sentinels()),
           group.masterName(),
           group.sentinelPassword());
     }
-    if (deployment.instance() instanceof EmbeddedCluster cluster) {
+    if (deployment instanceof EmbeddedCluster cluster) {
       return RedisPropertySource.ofCluster(
           environment, new ServerAddress(URI.create(uri), cluster.addresses()));
     }
-    return RedisPropertySource.ofServer(
-        environment, () -> ServerAddress.of(deployment.address().uri()));
+    return RedisPropertySource.ofServer(environment, () -> ServerAddress.of(deployment.uri()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerOptions;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ public final class MiniRedisExtension extends FieldExtension {
    * @throws IllegalStateException if the extension has not started, or has ended
    */
   public MiniRedis server() {
-    return (MiniRedis) deployment().instance();
+    return (MiniRedis) deployment();
   }
 
   /** Configures the extension of a field. */
@@ -97,8 +98,19 @@ public final class MiniRedisExtension extends FieldExtension {
             MiniRedis.Builder server = MiniRedis.builder();
             calls.accept(server);
             names.forEach(name -> server.load(files.find(name)));
-            return Deployment.Server.start(server);
+            return () -> startAndKeepPorts(server);
           });
+    }
+
+    private static Deployment startAndKeepPorts(MiniRedis.Builder builder) {
+      MiniRedis server = builder.start();
+      if (server.port() != 0) {
+        builder.port(server.port());
+      }
+      if (server.tlsPort() != 0) {
+        builder.tlsPort(server.tlsPort());
+      }
+      return server;
     }
 
     /**
@@ -107,7 +119,7 @@ public final class MiniRedisExtension extends FieldExtension {
      * @param value computes the value, for example {@code MiniRedis::uri}
      */
     public Builder systemProperty(String name, Function<MiniRedis, String> value) {
-      return computedProperty(name, deployment -> value.apply((MiniRedis) deployment.instance()));
+      return computedProperty(name, deployment -> value.apply((MiniRedis) deployment));
     }
 
     /** Returns the extension for the field. JUnit starts it. */

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerOptions;
@@ -41,7 +42,7 @@ public final class MiniRedisReplicationGroupExtension extends FieldExtension {
    * @throws IllegalStateException if the extension has not started, or has ended
    */
   public EmbeddedReplicationGroup replicationGroup() {
-    return (EmbeddedReplicationGroup) deployment().instance();
+    return (EmbeddedReplicationGroup) deployment();
   }
 
   /** Configures the extension of a field. */
@@ -98,8 +99,17 @@ public final class MiniRedisReplicationGroupExtension extends FieldExtension {
           files -> {
             EmbeddedReplicationGroup.Builder group = MiniRedis.replicationGroup(count);
             calls.accept(group);
-            return Deployment.Group.start(group);
+            return () -> startAndKeepPorts(group);
           });
+    }
+
+    private static Deployment startAndKeepPorts(EmbeddedReplicationGroup.Builder builder) {
+      EmbeddedReplicationGroup group = builder.start();
+      builder
+          .ports(group.nodes().stream().mapToInt(MiniRedis::port).toArray())
+          .sentinelPorts(group.nodes().stream().mapToInt(group::sentinelPort).toArray())
+          .leaderPorts(group.nodes().stream().mapToInt(group::leaderPort).toArray());
+      return group;
     }
 
     /**
@@ -109,7 +119,7 @@ public final class MiniRedisReplicationGroupExtension extends FieldExtension {
      */
     public Builder systemProperty(String name, Function<EmbeddedReplicationGroup, String> value) {
       return computedProperty(
-          name, deployment -> value.apply((EmbeddedReplicationGroup) deployment.instance()));
+          name, deployment -> value.apply((EmbeddedReplicationGroup) deployment));
     }
 
     /** Returns the extension for the field. JUnit starts it. */

@@ -32,7 +32,7 @@ import org.junit.runners.model.TestClass;
  */
 public final class MiniRedisRule implements TestRule {
   private final MiniRedis.Builder builder;
-  private volatile @Nullable Deployment deployment;
+  private volatile @Nullable MiniRedis deployment;
   private boolean hasUnfinishedTest;
 
   /** Creates a rule for a server on a free port, with a journal. */
@@ -54,26 +54,26 @@ public final class MiniRedisRule implements TestRule {
    * @throws IllegalStateException if the rule has not started, or has ended
    */
   public MiniRedis server() {
-    return (MiniRedis) running().instance();
+    return running();
   }
 
   /** The URI for clients: {@code redis://127.0.0.1:41234}, with the password if there is one. */
   public String uri() {
-    return running().address().uri();
+    return running().uri();
   }
 
   /** The IP address in {@link #uri}. */
   public String host() {
-    return running().address().host();
+    return running().host();
   }
 
   /** The TCP port in {@link #uri}. */
   public int port() {
-    return running().address().port();
+    return MiniRedisAddress.of(running()).port();
   }
 
-  private Deployment running() {
-    Deployment running = deployment;
+  private MiniRedis running() {
+    MiniRedis running = deployment;
     if (running == null) {
       throw new IllegalStateException(
           "Mini-Redis is not running. The field needs @ClassRule or @Rule, and starts after the"
@@ -101,7 +101,7 @@ public final class MiniRedisRule implements TestRule {
   }
 
   private void runOnNewServer(Statement tests, Description description) throws Throwable {
-    Deployment started = new Deployment.Server(builder.start(), builder);
+    MiniRedis started = builder.start();
     deployment = started;
     hasUnfinishedTest = false;
     try {
@@ -116,9 +116,12 @@ public final class MiniRedisRule implements TestRule {
   }
 
   private void reset() {
-    Deployment running = running();
-    running.bringUp();
-    running.resetTo(running.baseline().orElseGet(running::snapshot));
+    MiniRedis running = running();
+    if (running.isDown()) {
+      running.bringUp();
+    }
+    running.setBaseline(running.baseline().orElseGet(running::snapshot));
+    running.reset();
   }
 
   private void run(Statement tests) throws Throwable {
@@ -127,7 +130,7 @@ public final class MiniRedisRule implements TestRule {
       tests.evaluate();
     } catch (Throwable failure) {
       hasUnfinishedTest = true;
-      failure.addSuppressed(new AssertionError(running().report()));
+      failure.addSuppressed(new AssertionError(FailureReport.textOf(running())));
       throw failure;
     }
   }

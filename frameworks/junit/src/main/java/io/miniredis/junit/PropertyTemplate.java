@@ -1,5 +1,10 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.EmbeddedReplicationGroup;
+import io.miniredis.server.MiniRedis;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -52,10 +57,7 @@ record PropertyTemplate(String name, String value) {
    * @throws IllegalArgumentException if it has no such placeholder
    */
   String fill(Deployment deployment) {
-    Map<String, Supplier<String>> values = new TreeMap<>(deployment.placeholders());
-    values.put("uri", () -> deployment.address().uri());
-    values.put("host", () -> deployment.address().host());
-    values.put("port", () -> Integer.toString(deployment.address().port()));
+    Map<String, Supplier<String>> values = placeholders(deployment);
     return PLACEHOLDER
         .matcher(value)
         .replaceAll(
@@ -73,5 +75,23 @@ record PropertyTemplate(String name, String value) {
               }
               return Matcher.quoteReplacement(text.get());
             });
+  }
+
+  private static Map<String, Supplier<String>> placeholders(Deployment deployment) {
+    Map<String, Supplier<String>> values = new TreeMap<>();
+    values.put("uri", deployment::uri);
+    values.put("host", deployment::host);
+    values.put("port", () -> Integer.toString(MiniRedisAddress.of(deployment).port()));
+    if (deployment instanceof MiniRedis server) {
+      values.put("tlsUri", server::tlsUri);
+      values.put("tlsPort", () -> Integer.toString(URI.create(server.tlsUri()).getPort()));
+    } else if (deployment instanceof EmbeddedCluster cluster) {
+      values.put("nodes", () -> String.join(",", cluster.addresses()));
+    } else if (deployment instanceof EmbeddedReplicationGroup group) {
+      values.put("sentinelUri", group::sentinelUri);
+      values.put("sentinels", () -> String.join(",", group.sentinels()));
+      values.put("masterName", group::masterName);
+    }
+    return values;
   }
 }

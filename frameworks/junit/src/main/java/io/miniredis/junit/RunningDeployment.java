@@ -1,9 +1,12 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
+import io.miniredis.server.MiniRedis;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -11,6 +14,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 /** A deployment with its baselines, its system properties, and the test that currently uses it. */
 final class RunningDeployment {
   private final DataFiles dataFiles = new DataFiles();
+  private final Supplier<Deployment> starter;
   private final boolean forOneTest;
   private final @Nullable Baselines baselines;
   private final Map<String, @Nullable String> replacedProperties = new LinkedHashMap<>();
@@ -20,7 +24,8 @@ final class RunningDeployment {
   RunningDeployment(DeploymentFactory factory, boolean forOneTest) {
     this.forOneTest = forOneTest;
     try {
-      deployment = factory.starter().apply(dataFiles);
+      starter = factory.starter().apply(dataFiles);
+      deployment = starter.get();
     } catch (RuntimeException e) {
       dataFiles.close();
       throw e;
@@ -48,8 +53,15 @@ final class RunningDeployment {
 
   /** The deployment, after an outage that a test has left behind has ended. */
   Deployment broughtUp() {
-    deployment.bringUp();
+    if (deployment instanceof MiniRedis server && server.isDown()) {
+      server.bringUp(); // nodes are brought up by the reset
+    }
     return deployment;
+  }
+
+  /** Whether a test has stopped the deployment for good. */
+  boolean hasEnded() {
+    return deployment.nodes().stream().noneMatch(node -> node.isRunning() || node.isDown());
   }
 
   /** The baselines; null if the deployment is not reset. */
@@ -96,13 +108,17 @@ final class RunningDeployment {
 
   /** Leaves a running deployment at the same address to the next test, whatever this one did. */
   synchronized void recover() {
-    if (forOneTest || !broughtUp().hasEnded()) {
+    if (forOneTest) {
+      return;
+    }
+    broughtUp();
+    if (!hasEnded()) {
       return;
     }
     try {
       deployment.close(); // returns when a SHUTDOWN has finished, and the ports are free
     } finally {
-      deployment = deployment.replace();
+      deployment = starter.get();
     }
   }
 

@@ -200,7 +200,7 @@ class OptionsTest {
 
     RunningDeployment running = factory.start();
     try {
-      assertThat(running.deployment().address().uri()).doesNotContain("later");
+      assertThat(running.deployment().uri()).doesNotContain("later");
       assertThat(System.getProperty("options.later")).isNull();
     } finally {
       running.close();

@@ -37,6 +37,7 @@ class ApiBorderTest {
     assertThat(API)
         .extracting(type -> type.getName().substring(SERVER.length() + 1))
         .containsExactlyInAnyOrder(
+            "Deployment",
             "MiniRedis",
             "MiniRedis$Builder",
             "MiniRedis$Connections",
