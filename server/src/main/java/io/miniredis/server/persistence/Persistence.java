@@ -5,10 +5,10 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
-import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.persistence.PersistenceLifecycle.State;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +27,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The persistence of one server: loads the data at the start, and writes snapshots and the
  * append-only file while the server runs and when it ends.
+ *
+ * <p>A server starts in one of three ways: {@link #prepare} and {@link #start} with its own files,
+ * {@link #startTemporary} without a directory, or {@link #useGroupLog} as a member of a group.
+ * {@link PersistenceLifecycle} has the states, and {@link PersistenceCron} starts the jobs.
  */
 public final class Persistence {
   private static final Logger LOG = LoggerFactory.getLogger(Persistence.class);
@@ -50,23 +53,13 @@ public final class Persistence {
   private final DataReplacer replacer;
   final FunctionStore functionStore;
   final PersistenceJobs jobs;
-  private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
-
-  private volatile @Nullable AppendOnlyFile appendOnly;
-  private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
+  private final PersistenceLifecycle lifecycle = new PersistenceLifecycle();
+  private final PersistenceCron cron;
   private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
-  private volatile boolean appends; // set after CONFIG SET has begun its rewrite, for the ticks
-  private volatile @Nullable TemporaryDirectory temporary;
-  private volatile boolean running;
-  private volatile boolean savesAtEnd;
-  private volatile boolean finalSaveStuck; // the final snapshot, because the disk is stuck
 
-  private enum Stage {
-    NEW,
-    STARTING,
-    STARTED,
-    ENDED
-  }
+  // Each is set at most once, by the way in which the server starts.
+  private volatile @Nullable AppendOnlyFile appendOnly;
+  private volatile @Nullable TemporaryDirectory temporary;
 
   public Persistence(Engine engine, Disk disk, FunctionStore functionStore) {
     this.functionStore = functionStore;
@@ -86,6 +79,7 @@ public final class Persistence {
     snapshots =
         new SnapshotJobs(
             engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard, versions);
+    cron = new PersistenceCron(engine, this, lifecycle, saveStatus);
   }
 
   /** The online backups. */
@@ -135,15 +129,15 @@ public final class Persistence {
     Config config = engine.config();
     useTemporaryDirectory(
         () -> {
-          appendOnly = newAppendOnlyFile();
+          openAppendOnlyFile();
           beginWriting();
+          lifecycle.runWithoutLoading();
         });
     if (!hasSavePoints) {
       config.put(Settings.SAVE, List.of());
     }
     config.follow(Settings.SAVE, points -> createDirectoryIf(!points.isEmpty()));
     config.follow(Settings.APPENDONLY, this::createDirectoryIf);
-    config.onChange(Settings.APPENDONLY, this::append);
     if (appendOnly != null) {
       LOG.warn(
           "No 'dir' is set, so the data files are temporary, and deleted when the server stops."
@@ -155,8 +149,8 @@ public final class Persistence {
       } finally {
         jobs.release();
       }
-      appends = true;
     }
+    cron.followAppendOnly();
   }
 
   private void useTemporaryDirectory(Runnable onCreation) {
@@ -194,7 +188,7 @@ public final class Persistence {
     if (!hasDirectory) {
       useTemporaryDirectory(() -> {});
     }
-    engine.serverCron().alsoAtEachTick(this::saveIfScheduled);
+    engine.serverCron().alsoAtEachTick(cron::saveIfScheduled);
     engine.config().put(Settings.APPENDONLY, false);
     engine.config().put(Settings.SAVE, List.of());
     engine.config().onChange(Settings.SAVE, points -> refuseFiles(!points.isEmpty()));
@@ -232,17 +226,6 @@ public final class Persistence {
         disk,
         DataDirectory.ofMember(engine.config(), disk, locks, engine.limits(), appendsAtStart),
         appendsAtStart);
-  }
-
-  private void saveIfScheduled() {
-    if ((jobs.nextScheduled() == PersistenceJobs.Kind.SAVE || isTimeToRetrySaving()) && mayRead()) {
-      saveInBackground(false);
-    }
-  }
-
-  /** A snapshot that is due waits until the server may serve reads again. */
-  private boolean mayRead() {
-    return engine.readGate().refusal() == null;
   }
 
   /**
@@ -287,7 +270,7 @@ public final class Persistence {
 
   /** Notes the result of a load, for INFO. */
   void loaded(RdbLoader.Outcome outcome) {
-    lastLoad = outcome;
+    saveStatus.loaded(outcome);
   }
 
   private boolean isDefault(Setting<?> setting) {
@@ -310,67 +293,69 @@ public final class Persistence {
    *     contains it
    */
   public void start() throws IOException {
-    if (!stage.compareAndSet(Stage.NEW, Stage.STARTING)) {
+    if (!lifecycle.beginLoading()) {
       return; // the server has ended
     }
-    AppendOnlyFile aof = newAppendOnlyFile();
-    appendOnly = aof;
-    engine.loading().begin(engine.clock().millis());
+    boolean succeeded = false;
     try {
-      DataDirectory found =
-          DataDirectory.ofServer(engine.config(), disk, locks, engine.limits(), appendsAtStart);
-      DataDirectory.Source source = found.forServer(appendsAtStart);
-      boolean hasEvicted;
-      try {
-        hasEvicted = load(found, source, aof);
-      } catch (DataException e) {
-        throw e.withAdvice(found.howToStartWithout(source));
-      }
-      if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
-        found.keepSnapshotThatIsAhead();
-      }
-      versions.loaded(found.data.highestVersion(), found.data.versionOf(source), engine.changes());
-      if (source == DataDirectory.Source.PRELOAD_FILE) {
-        versions.replaced();
-      }
-      if (appendsAtStart && stage.get() != Stage.ENDED) {
-        startAppending(aof, source == DataDirectory.Source.APPEND_ONLY_FILE);
-        if (hasEvicted && source == DataDirectory.Source.APPEND_ONLY_FILE) {
-          // A command on an evicted key, appended to these files, would be replayed on its old
-          // value.
-          aof.stopUntilNewBase(new IOException("the file must be rewritten without evicted keys"));
-        }
-      }
-      if (!aof.isWanted()) { // the setting may have changed while loading
-        aof.end();
-      } else if ((!aof.isOn() || found.needsNewBase()) && stage.get() != Stage.ENDED) {
-        rewriteNow();
-      }
-
-      appends = engine.config().get(Settings.APPENDONLY);
-      engine.config().onChange(Settings.APPENDONLY, this::append);
+      engine.loading().begin(engine.clock().millis());
+      loadFiles(openAppendOnlyFile());
+      cron.followAppendOnly();
       beginWriting();
+      succeeded = true;
     } finally {
-      if (!stage.compareAndSet(Stage.STARTING, Stage.STARTED)) {
-        disableSaveAtEnd();
-        endNow();
+      if (!lifecycle.endLoading(succeeded)) {
+        closeFiles(State.LOADING);
       }
     }
-    if (stage.get() == Stage.STARTED) {
+    if (lifecycle.state().runsJobs()) {
       engine.loading().end();
     }
   }
 
-  private AppendOnlyFile newAppendOnlyFile() {
-    return new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
+  private void loadFiles(AppendOnlyFile aof) throws IOException {
+    DataDirectory found =
+        DataDirectory.ofServer(engine.config(), disk, locks, engine.limits(), appendsAtStart);
+    DataDirectory.Source source = found.forServer(appendsAtStart);
+    boolean hasEvicted;
+    try {
+      hasEvicted = load(found, source, aof);
+    } catch (DataException e) {
+      throw e.withAdvice(found.howToStartWithout(source));
+    }
+    if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
+      found.keepSnapshotThatIsAhead();
+    }
+    versions.loaded(found.data.highestVersion(), found.data.versionOf(source), engine.changes());
+    if (source == DataDirectory.Source.PRELOAD_FILE) {
+      versions.replaced();
+    }
+    if (appendsAtStart && lifecycle.state() == State.LOADING) {
+      startAppending(aof, source == DataDirectory.Source.APPEND_ONLY_FILE);
+      if (hasEvicted && source == DataDirectory.Source.APPEND_ONLY_FILE) {
+        // A command on an evicted key, appended to these files, would be replayed on its old
+        // value.
+        aof.stopUntilNewBase(new IOException("the file must be rewritten without evicted keys"));
+      }
+    }
+    if (!aof.isWanted()) { // the setting may have changed while loading
+      aof.end();
+    } else if ((!aof.isOn() || found.needsNewBase()) && lifecycle.state() == State.LOADING) {
+      rewriteNow();
+    }
+  }
+
+  private AppendOnlyFile openAppendOnlyFile() {
+    AppendOnlyFile aof =
+        new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
+    appendOnly = aof;
+    return aof;
   }
 
   private void beginWriting() {
     backups.enable(disk, jobs, bases());
     misconfGuard.followSettings();
-    savesAtEnd = true;
-    running = true;
-    engine.serverCron().alsoAtEachTick(this::tick);
+    engine.serverCron().alsoAtEachTick(cron::tick);
   }
 
   private long syncedBytes() {
@@ -386,7 +371,7 @@ public final class Persistence {
           jobs.cancelBy(snapshot::cancel);
           snapshot.dataVersion(versions.next(snapshot.changes()));
         },
-        outcome -> lastLoad = outcome);
+        saveStatus::loaded);
   }
 
   /** Returns whether keys were evicted. */
@@ -420,33 +405,6 @@ public final class Persistence {
     saveStatus.changesPersisted(engine.changes());
   }
 
-  /** Applies a change of the setting {@code appendonly}. */
-  private void append(boolean on) {
-    AppendOnlyFile aof = appendOnly;
-    if (aof == null || !running) {
-      return;
-    }
-    if (on) {
-      String refusal = aof.isOn() ? null : engine.writeRefusal().lineForReads();
-      if (refusal != null) { // its first base would replace the old files
-        throw new ConfigException("this replica may not serve reads (" + refusal + ")");
-      }
-      LOG.info("AOF was enabled: the AOF background was scheduled");
-      jobs.unschedule(PersistenceJobs.Kind.END);
-      if (!jobs.start(PersistenceJobs.Kind.REWRITE, this::rewriteNow)) {
-        jobs.schedule(PersistenceJobs.Kind.REWRITE);
-      }
-      appends = true;
-    } else {
-      appends = false;
-      jobs.unschedule(PersistenceJobs.Kind.REWRITE);
-      jobs.cancel(PersistenceJobs.Kind.REWRITE);
-      if (!jobs.start(PersistenceJobs.Kind.END, this::endAppending)) {
-        jobs.schedule(PersistenceJobs.Kind.END);
-      }
-    }
-  }
-
   void endAppending() {
     AppendOnlyFile aof = appendOnly;
     if (aof != null) {
@@ -476,7 +434,7 @@ public final class Persistence {
   private void load(RdbLoader.Kind kind, LoadLimit limit) throws IOException {
     long begin = engine.ticker().nanos();
     RdbLoader.Outcome outcome = RdbLoader.load(engine, functionStore, disk, file(), kind, limit);
-    lastLoad = outcome;
+    saveStatus.loaded(outcome);
     saveStatus.changesPersisted(engine.changes());
     LOG.info(
         "DB loaded from disk: {} seconds", SnapshotSaver.seconds(engine.ticker().nanos() - begin));
@@ -540,7 +498,10 @@ public final class Persistence {
   /** Whether the append-only file is on, and useless until its first base is written. */
   public boolean isWritingFirstAppendOnlyFile() {
     AppendOnlyFile aof = appendOnly;
-    return aof != null && running && !engine.loading().isOn() && aof.lacksFirstBase();
+    return aof != null
+        && lifecycle.state().runsJobs()
+        && !engine.loading().isOn()
+        && aof.lacksFirstBase();
   }
 
   /** Waits until all changes so far are written to the append-only file, if it is on. */
@@ -606,7 +567,9 @@ public final class Persistence {
    */
   public void datasetFlushed(boolean isNested) {
     jobs.cancel(PersistenceJobs.Kind.SAVE);
-    if (!running || engine.loading().isOn() || engine.config().get(Settings.SAVE).isEmpty()) {
+    if (!lifecycle.state().runsJobs()
+        || engine.loading().isOn()
+        || engine.config().get(Settings.SAVE).isEmpty()) {
       return;
     }
     if (!isNested && jobs.reserve(PersistenceJobs.Kind.SAVE)) {
@@ -657,60 +620,11 @@ public final class Persistence {
     return new AofReplacement(snapshots, appendOnly);
   }
 
-  private void rewriteNow() {
+  void rewriteNow() {
     AppendOnlyFile aof = appendOnly;
     if (aof != null) {
       snapshots.rewrite(aof);
     }
-  }
-
-  // ---- while it runs
-
-  private void tick() {
-    AppendOnlyFile aof = appendOnly;
-    if (aof == null || !running) {
-      return;
-    }
-    aof.tick();
-    PersistenceJobs.Kind wanted = jobs.nextScheduled();
-    if (wanted == PersistenceJobs.Kind.END || (aof.isOn() && !aof.isWanted())) {
-      jobs.start(PersistenceJobs.Kind.END, this::endAppending);
-    } else if (wanted == PersistenceJobs.Kind.SAVE && mayRead()) {
-      saveInBackground(false);
-    } else if (wanted == PersistenceJobs.Kind.REWRITE
-        || isTimeToRewrite(aof)
-        || isTimeToRetryRewriting()) {
-      rewriteInBackground();
-    } else if (mayRead() && (isTimeToRetrySaving() || isTimeToSave())) {
-      saveInBackground(false);
-    }
-  }
-
-  /** Whether the append-only file has grown enough, or a failed one can be retried. */
-  private boolean isTimeToRewrite(AppendOnlyFile aof) {
-    boolean failed = aof.failure() != null || !aof.isOn();
-    return appends
-        && jobs.current() == PersistenceJobs.Kind.NONE
-        && (failed
-            ? saveStatus.shouldRetryAppending()
-            : aof.isToBeRewritten() && saveStatus.shouldRewriteAgain());
-  }
-
-  private boolean isTimeToRetryRewriting() {
-    return jobs.current() == PersistenceJobs.Kind.NONE && saveStatus.shouldRetryRewriting();
-  }
-
-  private boolean isTimeToRetrySaving() {
-    return jobs.current() == PersistenceJobs.Kind.NONE && saveStatus.shouldRetrySaving();
-  }
-
-  private boolean isTimeToSave() {
-    SavePoint point = saveStatus.reached(engine.config().get(Settings.SAVE), engine.changes());
-    if (point == null || jobs.current() != PersistenceJobs.Kind.NONE) {
-      return false;
-    }
-    LOG.info("{} changes in {} seconds. Saving...", point.changes(), point.seconds());
-    return true;
   }
 
   /** Reacts to failures of the append-only file. */
@@ -741,7 +655,7 @@ public final class Persistence {
 
   /** Whether the server saves when it ends, unless SHUTDOWN has an option for it. */
   public boolean savesAtEnd() {
-    return savesAtEnd
+    return lifecycle.state().savesAtEnd()
         && !engine.config().get(Settings.SAVE).isEmpty()
         && !engine.config().hasTemporaryDirectory();
   }
@@ -773,7 +687,7 @@ public final class Persistence {
 
   /** Disables the final save: the caller has saved already, or must not. */
   public void disableSaveAtEnd() {
-    savesAtEnd = false;
+    lifecycle.skipFinalSave();
   }
 
   /**
@@ -785,17 +699,18 @@ public final class Persistence {
    * @return whether all data is written; failures are logged
    */
   public boolean end(long patienceMillis) {
-    running = false;
-    if (stage.getAndSet(Stage.ENDED) == Stage.STARTING) {
+    State last = lifecycle.end();
+    if (last == State.LOADING) {
       return true;
     }
     TemporaryDirectory directory = temporary;
     try {
-      if (appendOnly == null && !savesAtEnd() && (directory == null || !directory.exists())) {
+      if (appendOnly == null && (directory == null || !directory.exists())) {
         locks.release();
         return true; // nothing to write, so no thread is needed
       }
-      return stallDetector.runWithTimeout(this::endNow, "The final save failed", patienceMillis)
+      return stallDetector.runWithTimeout(
+              () -> closeFiles(last), "The final save failed", patienceMillis)
           == FinalSaveResult.DONE;
     } finally {
       if (directory != null) {
@@ -809,14 +724,15 @@ public final class Persistence {
     return end(TimeUnit.MINUTES.toMillis(1));
   }
 
-  private boolean endNow() {
-    boolean whole = !finalSaveStuck;
-    if (!finalSaveStuck && jobs.takeOver(PersistenceJobs.Kind.SAVE)) {
+  /** Writes what is left to write after the given state. Returns whether all data is on disk. */
+  private boolean closeFiles(State last) {
+    boolean whole = last != State.STUCK;
+    if (last != State.STUCK && jobs.takeOver(PersistenceJobs.Kind.SAVE)) {
       try {
-        whole = !savesAtEnd || completeAppendOnlyFile();
+        whole = !lifecycle.state().savesAtEnd() || completeAppendOnlyFile();
         whole &= !savesAtEnd() || snapshots.save();
       } finally {
-        savesAtEnd = false;
+        lifecycle.finishEnding();
         jobs.end();
       }
     }
@@ -854,15 +770,13 @@ public final class Persistence {
       return FinalSaveResult.FAILED;
     }
     LOG.info("Saving the final RDB snapshot before exiting.");
-    boolean was = running;
-    running = false;
+    lifecycle.beginFinalSave();
     FinalSaveResult saved =
         stallDetector.runWithTimeout(
             () -> jobs.takeOver(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease(),
             "The final snapshot failed",
             patienceMillis);
-    running = was;
-    finalSaveStuck = saved == FinalSaveResult.STUCK;
+    lifecycle.endFinalSave(saved);
     return saved;
   }
 
@@ -871,8 +785,7 @@ public final class Persistence {
    * stopped, and whose changes must not be saved half done.
    */
   public void abandon(long patienceMillis) {
-    running = false;
-    savesAtEnd = false;
+    lifecycle.abandon();
     AppendOnlyFile aof = appendOnly;
     if (aof != null) {
       stallDetector.runWithTimeout(
@@ -889,7 +802,7 @@ public final class Persistence {
   public PersistenceInfo info() {
     AppendOnlyFile aof = appendOnly;
     boolean follows = aof != null && (aof.isOn() || aof.failure() != null);
-    return saveStatus.info(jobs, lastLoad, engine.changes(), follows ? aof : null);
+    return saveStatus.info(jobs, engine.changes(), follows ? aof : null);
   }
 
   /** The usable bytes in {@code dir}; empty unless the server writes data files by itself. */

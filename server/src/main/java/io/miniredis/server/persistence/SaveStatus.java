@@ -23,6 +23,7 @@ final class SaveStatus {
   private static final long NEVER = -1;
 
   private final Clock clock;
+  private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
   private volatile long lastSaveMillis;
   private volatile long lastSaveTryMillis;
   private volatile long lastRewriteTryMillis;
@@ -169,17 +170,17 @@ final class SaveStatus {
     return lastSaveMillis / MILLIS;
   }
 
+  void loaded(RdbLoader.Outcome outcome) {
+    lastLoad = outcome;
+  }
+
   /**
    * Collects the current state.
    *
    * @param changes the number of changes since the start
    * @param aof the append-only file, null if it is off
    */
-  PersistenceInfo info(
-      PersistenceJobs jobs,
-      RdbLoader.Outcome lastLoad,
-      long changes,
-      @Nullable AppendOnlyFile aof) {
+  PersistenceInfo info(PersistenceJobs jobs, long changes, @Nullable AppendOnlyFile aof) {
     // In the order of a job's life, so that a job that seems to have ended has its result here.
     boolean isRewriteScheduled = jobs.isScheduled(PersistenceJobs.Kind.REWRITE);
     PersistenceJobs.Kind running = jobs.current();

@@ -1,0 +1,126 @@
+package io.miniredis.server.persistence;
+
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.SavePoint;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.settings.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the saves and rewrites that are due: by save points, growth, retries and CONFIG SET. */
+final class PersistenceCron {
+  private static final Logger LOG = LoggerFactory.getLogger(PersistenceCron.class);
+
+  private final Engine engine;
+  private final Persistence persistence;
+  private final PersistenceLifecycle lifecycle;
+  private final PersistenceJobs jobs;
+  private final SaveStatus saveStatus;
+  private volatile boolean appends; // as the setting, but only once its first rewrite has begun
+
+  PersistenceCron(
+      Engine engine,
+      Persistence persistence,
+      PersistenceLifecycle lifecycle,
+      SaveStatus saveStatus) {
+    this.engine = engine;
+    this.persistence = persistence;
+    this.lifecycle = lifecycle;
+    this.saveStatus = saveStatus;
+    jobs = persistence.jobs;
+  }
+
+  /** Follows the setting {@code appendonly}, whose current value the start has applied. */
+  void followAppendOnly() {
+    appends = engine.config().get(Settings.APPENDONLY);
+    engine.config().onChange(Settings.APPENDONLY, this::setAppendOnly);
+  }
+
+  /** Applies a change of the setting {@code appendonly}. */
+  private void setAppendOnly(boolean on) {
+    AppendOnlyFile aof = persistence.appendOnly();
+    if (aof == null || !lifecycle.state().runsJobs()) {
+      return;
+    }
+    if (on) {
+      String refusal = aof.isOn() ? null : engine.writeRefusal().lineForReads();
+      if (refusal != null) { // its first base would replace the old files
+        throw new ConfigException("this replica may not serve reads (" + refusal + ")");
+      }
+      LOG.info("AOF was enabled: the AOF background was scheduled");
+      jobs.unschedule(PersistenceJobs.Kind.END);
+      if (!jobs.start(PersistenceJobs.Kind.REWRITE, persistence::rewriteNow)) {
+        jobs.schedule(PersistenceJobs.Kind.REWRITE);
+      }
+      appends = true;
+    } else {
+      appends = false;
+      jobs.unschedule(PersistenceJobs.Kind.REWRITE);
+      jobs.cancel(PersistenceJobs.Kind.REWRITE);
+      if (!jobs.start(PersistenceJobs.Kind.END, persistence::endAppending)) {
+        jobs.schedule(PersistenceJobs.Kind.END);
+      }
+    }
+  }
+
+  /** The tick of a server with its own files. */
+  void tick() {
+    AppendOnlyFile aof = persistence.appendOnly();
+    if (aof == null || !lifecycle.state().runsJobs()) {
+      return;
+    }
+    aof.tick();
+    PersistenceJobs.Kind wanted = jobs.nextScheduled();
+    if (wanted == PersistenceJobs.Kind.END || (aof.isOn() && !aof.isWanted())) {
+      jobs.start(PersistenceJobs.Kind.END, persistence::endAppending);
+    } else if (wanted == PersistenceJobs.Kind.SAVE && mayRead()) {
+      persistence.saveInBackground(false);
+    } else if (wanted == PersistenceJobs.Kind.REWRITE
+        || isTimeToRewrite(aof)
+        || isTimeToRetryRewriting()) {
+      persistence.rewriteInBackground();
+    } else if (mayRead() && (isTimeToRetrySaving() || isTimeToSave())) {
+      persistence.saveInBackground(false);
+    }
+  }
+
+  /** The tick of a member of a group, which saves only on request. */
+  void saveIfScheduled() {
+    if ((jobs.nextScheduled() == PersistenceJobs.Kind.SAVE || isTimeToRetrySaving()) && mayRead()) {
+      persistence.saveInBackground(false);
+    }
+  }
+
+  /** A snapshot that is due waits until the server may serve reads again. */
+  private boolean mayRead() {
+    return engine.readGate().refusal() == null;
+  }
+
+  /** Whether the append-only file has grown enough, or a failed one can be retried. */
+  private boolean isTimeToRewrite(AppendOnlyFile aof) {
+    boolean failed = aof.failure() != null || !aof.isOn();
+    return appends
+        && jobs.current() == PersistenceJobs.Kind.NONE
+        && (failed
+            ? saveStatus.shouldRetryAppending()
+            : aof.isToBeRewritten() && saveStatus.shouldRewriteAgain());
+  }
+
+  private boolean isTimeToRetryRewriting() {
+    return jobs.current() == PersistenceJobs.Kind.NONE && saveStatus.shouldRetryRewriting();
+  }
+
+  private boolean isTimeToRetrySaving() {
+    return jobs.current() == PersistenceJobs.Kind.NONE && saveStatus.shouldRetrySaving();
+  }
+
+  private boolean isTimeToSave() {
+    SavePoint point = saveStatus.reached(engine.config().get(Settings.SAVE), engine.changes());
+    if (point == null || jobs.current() != PersistenceJobs.Kind.NONE) {
+      return false;
+    }
+    LOG.info("{} changes in {} seconds. Saving...", point.changes(), point.seconds());
+    return true;
+  }
+}
