@@ -48,7 +48,8 @@ final class Resharding {
    * Runs a program to its end.
    *
    * @param words its name and its arguments
-   * @throws IOException if the named node does not answer, or failures outlast the timeout
+   * @throws IOException if the named node does not answer, an import is canceled, or failures
+   *     outlast the timeout
    * @throws IllegalArgumentException if the arguments or the credentials are wrong
    */
   static void run(List<String> words, Map<String, String> environment, Consumer<String> out)
@@ -63,6 +64,8 @@ final class Resharding {
     for (boolean isDone = false; !isDone; ) {
       try {
         isDone = round();
+      } catch (CanceledException | InterruptedIOException e) {
+        throw e;
       } catch (IOException e) {
         if (failingSinceMillis == null) {
           failingSinceMillis = ticker.millis();
@@ -233,7 +236,7 @@ final class Resharding {
       }
     } while (!hasEnded(task));
     if (field(task, "state").equals("canceled")) {
-      throw new IllegalArgumentException(
+      throw new CanceledException(
           "the import was canceled on " + target + ". Run the command again to continue");
     } else if (field(task, "state").equals("failed")) {
       throw new IOException(
@@ -241,12 +244,16 @@ final class Resharding {
     }
   }
 
-  private static boolean hasEnded(List<String> task) {
+  private static boolean hasEnded(List<String> task) throws IOException {
     return field(task, "state").matches("completed|failed|canceled");
   }
 
-  private static String field(List<String> task, String name) {
-    return task.get(task.indexOf(name) + 1);
+  private static String field(List<String> task, String name) throws IOException {
+    int index = task.indexOf(name);
+    if (index < 0) {
+      throw new IOException("CLUSTER MIGRATION STATUS has no field " + name);
+    }
+    return task.get(index + 1);
   }
 
   private void progress(String line) {
@@ -267,6 +274,13 @@ final class Resharding {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
+    }
+  }
+
+  /** An operator has canceled an import, so it is not retried as other failures are. */
+  private static final class CanceledException extends IOException {
+    CanceledException(String message) {
+      super(message);
     }
   }
 }

@@ -45,12 +45,10 @@ final class RestoredConfiguration {
   private static final String WAY_OUT = ", or restore the keys alone with --data-only";
 
   private final Config config;
-  private final Map<String, String> users;
+  private final Map<String, String> aclLines; // by user
   private final Set<String> returning = new TreeSet<>(); // only the backup has them
   private final Set<String> replaced = new TreeSet<>(); // the files define them differently
   private final Set<String> closed = new TreeSet<>(); // the files have no password for them
-  private final boolean usersDiffer;
-  private final boolean defaultIsOfRequirepass;
   private final boolean restrictsAccess;
   private final Map<Setting<?>, String> settings; // those that differ
 
@@ -69,6 +67,7 @@ final class RestoredConfiguration {
       defined.put(Users.DEFAULT, defaultUser);
     }
     Map<String, String> ofBackup = backup.users();
+    Map<String, String> users;
     try {
       users = UsersOfFiles.afterRestore(configured, ofBackup, defined);
       for (String line : users.values()) {
@@ -86,11 +85,17 @@ final class RestoredConfiguration {
             replaced.add(name);
           }
         });
-    usersDiffer = !returning.isEmpty() || !closed.isEmpty();
-    defaultIsOfRequirepass = !hasDefaultLine && defaultUser.equals(users.get(Users.DEFAULT));
+    aclLines = new TreeMap<>(users);
+    if (!hasDefaultLine) { // a line would override every later requirepass
+      aclLines.remove(Users.DEFAULT, defaultUser);
+    }
     restrictsAccess = !users.values().stream().allMatch(configured.unconfiguredLine()::equals);
     settings = new LinkedHashMap<>(backup.settings());
     settings.entrySet().removeIf(each -> each.getValue().equals(config.text(each.getKey())));
+  }
+
+  private boolean usersDiffer() {
+    return !returning.isEmpty() || !closed.isEmpty();
   }
 
   private @Nullable Path aclFile() {
@@ -142,7 +147,7 @@ final class RestoredConfiguration {
 
   /** Checks that a single server with this command line would read what {@link #write} writes. */
   void requirePlace(CommandLine line, Map<String, String> environment) throws IOException {
-    if (usersDiffer && aclFile() == null) {
+    if (usersDiffer() && aclFile() == null) {
       throw new IOException(
           "the backup has other users than this configuration, and a single server keeps them in"
               + " a file. Add --aclfile FILE here and to the server"
@@ -169,7 +174,7 @@ final class RestoredConfiguration {
   List<Path> changedFiles() {
     List<Path> files = new ArrayList<>();
     Path aclFile = aclFile();
-    if (usersDiffer && aclFile != null && Files.exists(aclFile)) {
+    if (usersDiffer() && aclFile != null && Files.exists(aclFile)) {
       files.add(aclFile);
     }
     if (!settings.isEmpty() && config.file() != null) {
@@ -186,13 +191,9 @@ final class RestoredConfiguration {
       out.accept("Kept a copy of " + file + " as " + copy);
     }
     Path aclFile = aclFile();
-    if (aclFile != null && (usersDiffer || !Files.exists(aclFile))) {
-      Map<String, String> lines = new TreeMap<>(users);
-      if (defaultIsOfRequirepass) { // a line would override every later password
-        lines.remove(Users.DEFAULT);
-      }
+    if (aclFile != null && (usersDiffer() || !Files.exists(aclFile))) {
       AtomicFileWriter.replaceOwnerOnly(
-          aclFile, (String.join("\n", lines.values()) + "\n").getBytes(ISO_8859_1));
+          aclFile, (String.join("\n", aclLines.values()) + "\n").getBytes(ISO_8859_1));
     }
     Path file = config.file();
     if (!settings.isEmpty() && file != null) {
