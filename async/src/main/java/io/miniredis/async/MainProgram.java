@@ -11,17 +11,17 @@ final class MainProgram {
   /** Docker waits as long before it kills a container. */
   private static final Duration MAX_SHUTDOWN_TIME = Duration.ofSeconds(10);
 
-  private final Duration patience;
+  private final Duration gracePeriod;
   private final Thread caller = Thread.currentThread();
   private final Runner runner = new Runner();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean shuttingDown;
 
   /**
-   * Creates a program whose loop is stopped if it has not ended {@code patience} after a signal.
+   * Creates a program whose loop is stopped if it has not ended {@code gracePeriod} after a signal.
    */
-  MainProgram(Duration patience) {
-    this.patience = patience;
+  MainProgram(Duration gracePeriod) {
+    this.gracePeriod = gracePeriod;
   }
 
   void run(AsyncRunnable main) {
@@ -63,11 +63,11 @@ final class MainProgram {
     }
     ErrorReporter log = runner.getLoop().errorReporter;
     try {
-      if (endsAfterInterrupt(patience)) {
+      if (endsAfterInterrupt(gracePeriod)) {
         return;
       }
       log.warn("the program has not exited yet; stopping its event loop");
-      if (!endsAfterInterrupt(MAX_SHUTDOWN_TIME.minus(patience))) {
+      if (!endsAfterInterrupt(MAX_SHUTDOWN_TIME.minus(gracePeriod))) {
         log.warn("exiting although coroutines are still running");
       }
     } catch (InterruptedException hurry) {

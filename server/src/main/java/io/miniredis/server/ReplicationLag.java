@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * }</pre>
  */
 public final class ReplicationLag {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final long POLL_NANOS = 200_000;
 
   private final Replication replica;
@@ -84,7 +84,7 @@ public final class ReplicationLag {
       if (link.isUp() && replica.id().equals(master.id()) && replica.offset() >= offset) {
         return;
       }
-      if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)
+      if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)
           || (!link.hasBeenUp() && link.failure().contains("AUTH"))) {
         throw new IllegalStateException("the replica cannot catch up: " + link.failure());
       }

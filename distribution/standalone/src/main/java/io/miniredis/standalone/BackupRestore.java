@@ -90,7 +90,7 @@ final class BackupRestore {
       if (configuration != null && isMember) {
         configuration.requireClosedBus();
       } else if (configuration != null) {
-        configuration.requirePlace(line, environment);
+        configuration.requirePersistable(line, environment);
         requireConsent(configuration.changedFiles());
       }
       requireConsent(oldData());

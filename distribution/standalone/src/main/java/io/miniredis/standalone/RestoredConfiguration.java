@@ -146,7 +146,7 @@ final class RestoredConfiguration {
   }
 
   /** Checks that a single server with this command line would read what {@link #write} writes. */
-  void requirePlace(CommandLine line, Map<String, String> environment) throws IOException {
+  void requirePersistable(CommandLine line, Map<String, String> environment) throws IOException {
     if (usersDiffer() && aclFile() == null) {
       throw new IOException(
           "the backup has other users than this configuration, and a single server keeps them in"

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsoleTunnel implements ConsoleConnection {
   private static final int PIECE_BYTES = 256 << 10;
   private static final long POLL_MILLIS = 1000;
-  private static final long PATIENCE_MILLIS = 4000;
+  private static final long TIMEOUT_MILLIS = 4000;
 
   private final ClusterRpc rpc;
   private final NodeAddress node;
@@ -55,7 +55,7 @@ final class ConsoleTunnel implements ConsoleConnection {
   /** Waits for the response of another node. */
   static <T> T await(Future<T> response) throws IOException {
     try {
-      return response.get(PATIENCE_MILLIS, MILLISECONDS);
+      return response.get(TIMEOUT_MILLIS, MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("the node does not answer", e);
     } catch (InterruptedException e) {
@@ -99,7 +99,7 @@ final class ConsoleTunnel implements ConsoleConnection {
       try {
         WireReader in =
             request(Request.CONSOLE_RECEIVE, out -> out.number(millis))
-                .get(millis + PATIENCE_MILLIS, MILLISECONDS);
+                .get(millis + TIMEOUT_MILLIS, MILLISECONDS);
         byte[] bytes = in.bytes();
         if (in.flag()) {
           ended = true;

@@ -200,7 +200,7 @@ public final class ClusterNode {
     Config config = engine.config();
     MemoryBudget memory = engine.memory();
     loop = new ControlLoop(engine.scheduler(), engine.shards(), engine.entropy());
-    ticks = new NodeTicks(loop, this::tick, this::doChores);
+    ticks = new NodeTicks(loop, this::tick, this::runMaintenance);
     messageThread = engine.scheduler().newLoop("mini-redis-cluster-messages");
     rpc = new ClusterRpc(services.bus(), loop);
 
@@ -877,7 +877,7 @@ public final class ClusterNode {
     public CompletableFuture<Void> maintain() {
       raiseFeatureVersion.run();
       return editor
-          .commitNews()
+          .commitUpdates()
           .thenCompose(done -> slots.takeInitialShare())
           .thenCompose(done -> slots.closeOrphans());
     }
@@ -904,7 +904,7 @@ public final class ClusterNode {
   }
 
   private void react() {
-    ticks.hurry();
+    ticks.speedUp();
     pausedCommands.release();
     reportLeader();
     readIndex.tick();
@@ -965,7 +965,7 @@ public final class ClusterNode {
     writeRefusal.goodMembers(role.goodReplicas());
     reportLeader();
     if (!isSettled()) {
-      ticks.hurry();
+      ticks.speedUp();
     }
   }
 
@@ -975,11 +975,11 @@ public final class ClusterNode {
         && hasUsers()
         && migrations.areSettled()
         && !member.needsAttention()
-        && diskLimits.isAmple()
+        && diskLimits.hasAmpleSpace()
         && heartbeats.areRoutine();
   }
 
-  private void doChores() {
+  private void runMaintenance() {
     features.tick();
     if (isCaughtUp()) {
       checkBus.run();

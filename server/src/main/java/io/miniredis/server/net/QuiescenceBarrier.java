@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class QuiescenceBarrier {
   private static final int MAX_ROUNDS = 1000;
-  private static final long PATIENCE_SECONDS = 10; // a loop may be busy with a very slow command
+  private static final long TIMEOUT_SECONDS = 10; // a loop may be busy with a very slow command
 
   private final List<ReentrantEventLoop> loops;
   private final LongAdder given = new LongAdder();
@@ -54,7 +54,7 @@ final class QuiescenceBarrier {
       for (ReentrantEventLoop loop : loops) {
         loop.execute(done::countDown);
       }
-      return done.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {
       return false; // the server is shutting down
     } catch (InterruptedException e) {

@@ -53,7 +53,7 @@ public final class BackupScheduler {
   private static final long END_SECONDS = 5;
 
   /** A start or an election delays a backup. Beyond this time, the delay counts as a failure. */
-  private static final long PATIENCE_NANOS = MINUTES.toNanos(1);
+  private static final long MAX_DEFERRAL_NANOS = MINUTES.toNanos(1);
 
   /** The space that a backup leaves to the data files, beside that for one more snapshot. */
   private static final long RESERVED_BYTES = 128 << 20;
@@ -167,7 +167,7 @@ public final class BackupScheduler {
     } else if (!isDue()) {
       undelayedNanos = now;
     } else if (now - nextAttemptNanos >= 0
-        && (refusal() == null || now - undelayedNanos >= PATIENCE_NANOS)) {
+        && (refusal() == null || now - undelayedNanos >= MAX_DEFERRAL_NANOS)) {
       inBackground(this::attemptQuietly);
     }
   }

@@ -399,7 +399,7 @@ public final class Persistence {
     if (isLoaded) {
       aof.resume();
     } else {
-      aof.startAnew();
+      aof.startFromScratch();
       versions.baseWritten();
     }
     saveStatus.changesPersisted(engine.changes());
@@ -555,7 +555,7 @@ public final class Persistence {
    * Waits until no other job is running, and then saves as {@link #trySave} does. The caller must
    * not hold locks of shards.
    */
-  public boolean saveInTurn() {
+  public boolean saveWhenIdle() {
     return jobs.await(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease();
   }
 
@@ -695,10 +695,10 @@ public final class Persistence {
    * more. While the server is still {@linkplain #start starting} this does nothing: {@code start}
    * then cleans up.
    *
-   * @param patienceMillis how long the disk may stall before the wait is abandoned
+   * @param timeoutMillis how long the disk may stall before the wait is abandoned
    * @return whether all data is written; failures are logged
    */
-  public boolean end(long patienceMillis) {
+  public boolean end(long timeoutMillis) {
     State last = lifecycle.end();
     if (last == State.LOADING) {
       return true;
@@ -710,7 +710,7 @@ public final class Persistence {
         return true; // nothing to write, so no thread is needed
       }
       return stallDetector.runWithTimeout(
-              () -> closeFiles(last), "The final save failed", patienceMillis)
+              () -> closeFiles(last), "The final save failed", timeoutMillis)
           == FinalSaveResult.DONE;
     } finally {
       if (directory != null) {
@@ -759,11 +759,11 @@ public final class Persistence {
   /**
    * Writes the final snapshot, and cancels a running background job.
    *
-   * @param patienceMillis how long the disk may stall, or a running command delay the snapshot,
+   * @param timeoutMillis how long the disk may stall, or a running command delay the snapshot,
    *     before the snapshot is aborted
    * @return the result; a failure is logged
    */
-  public FinalSaveResult saveAtEnd(long patienceMillis) {
+  public FinalSaveResult saveAtEnd(long timeoutMillis) {
     String failure = createDirectory();
     if (failure != null) {
       LOG.error("Cannot write the snapshot: {}", failure);
@@ -775,7 +775,7 @@ public final class Persistence {
         stallDetector.runWithTimeout(
             () -> jobs.takeOver(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease(),
             "The final snapshot failed",
-            patienceMillis);
+            timeoutMillis);
     lifecycle.endFinalSave(saved);
     return saved;
   }
@@ -784,7 +784,7 @@ public final class Persistence {
    * Ends the append-only file here, and disables the final save: for a script that cannot be
    * stopped, and whose changes must not be saved half done.
    */
-  public void abandon(long patienceMillis) {
+  public void abandon(long timeoutMillis) {
     lifecycle.abandon();
     AppendOnlyFile aof = appendOnly;
     if (aof != null) {
@@ -794,7 +794,7 @@ public final class Persistence {
             return true;
           },
           "The end of the append-only file was not written",
-          patienceMillis);
+          timeoutMillis);
     }
   }
 

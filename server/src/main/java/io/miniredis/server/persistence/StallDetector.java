@@ -18,9 +18,9 @@ record StallDetector(Disk disk, Scheduler scheduler) {
    * Runs work on a thread of its own, and waits for it, even if interrupted.
    *
    * @param loss the error to log if the work does not complete
-   * @param patienceMillis how long the disk may make no progress before it counts as stalled
+   * @param timeoutMillis how long the disk may make no progress before it counts as stalled
    */
-  FinalSaveResult runWithTimeout(BooleanSupplier work, String loss, long patienceMillis) {
+  FinalSaveResult runWithTimeout(BooleanSupplier work, String loss, long timeoutMillis) {
     FutureTask<Boolean> task = new FutureTask<>(work::getAsBoolean);
     scheduler.background("mini-redis-end").execute(task);
     boolean interrupted = false;
@@ -28,7 +28,7 @@ record StallDetector(Disk disk, Scheduler scheduler) {
       long seen = disk.completedOperations();
       while (true) {
         try {
-          return task.get(patienceMillis, TimeUnit.MILLISECONDS)
+          return task.get(timeoutMillis, TimeUnit.MILLISECONDS)
               ? FinalSaveResult.DONE
               : FinalSaveResult.FAILED;
         } catch (InterruptedException e) {
@@ -36,7 +36,7 @@ record StallDetector(Disk disk, Scheduler scheduler) {
         } catch (TimeoutException e) {
           long now = disk.completedOperations();
           if (now == seen) {
-            LOG.error("{}: nothing was written for {} ms", loss, patienceMillis);
+            LOG.error("{}: nothing was written for {} ms", loss, timeoutMillis);
             return FinalSaveResult.STUCK;
           }
           seen = now;

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * a time. Only {@link #replaceState} may run on an event loop.
  */
 public final class EngineReset {
-  private static final long PATIENCE_SECONDS = 10; // an event loop may be at a very slow command
+  private static final long TIMEOUT_SECONDS = 10; // an event loop may be at a very slow command
   private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Engine engine;
@@ -204,7 +204,7 @@ public final class EngineReset {
         done.countDown(); // its event loop has ended, and with it all its connections
       }
     }
-    done.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static void onItsLoop(Consumer<Session> work, Session session, CountDownLatch done) {

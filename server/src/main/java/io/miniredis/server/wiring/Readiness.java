@@ -56,7 +56,7 @@ final class Readiness {
   }
 
   private static @Nullable String ofMember(ClusterNode node) {
-    String stall = node.health().unreadiness();
+    String stall = node.health().whyNotReady();
     if (stall != null) {
       return stall;
     }

@@ -53,7 +53,7 @@ class AbortedSnapshotTest {
   @Tag("slow")
   void saveTriesAgainWhileWritesWait() throws IOException {
     startSlow();
-    CompletableFuture<Boolean> saved = CompletableFuture.supplyAsync(persistence::saveInTurn);
+    CompletableFuture<Boolean> saved = CompletableFuture.supplyAsync(persistence::saveWhenIdle);
 
     SnapshotMemory aborted = overwriteUntilAborted();
     Await.until("the retry", () -> !aborted.equals(local.engine.snapshotLimiter().current()));

@@ -58,7 +58,7 @@ class DamagedTailTest {
       aof.load();
       aof.resume();
     } else {
-      aof.startAnew();
+      aof.startFromScratch();
     }
     for (String command : commands) {
       local.client().send(command);
@@ -248,7 +248,7 @@ class DamagedTailTest {
   void aFileThatIsTruncatedAtATimestampEndsWithAWholeBatch() throws IOException {
     LocalEngine local = new LocalEngine("aof-timestamp-enabled yes", "appendfsync no");
     AppendOnlyFile aof = appendOnly(local);
-    aof.startAnew();
+    aof.startFromScratch();
     long second = local.clock.millis() / 1000;
     local.client().send("SET a 1");
     local.clock.advance(Duration.ofSeconds(1));

@@ -114,7 +114,7 @@ class PowerLossTest {
     client.send("CONFIG SET appendfsync always");
     digests.add(digest(client));
     AppendOnlyFile aof = appendOnly(local, disk);
-    aof.startAnew();
+    aof.startFromScratch();
     disk.hook(this::maybeTakeImage);
     for (int i = 0; i < COMMANDS; i++) {
       command();
@@ -169,7 +169,7 @@ class PowerLossTest {
     client.send("CONFIG SET appendfsync " + policy);
     digests.add(digest(client));
     AppendOnlyFile aof = appendOnly(local, disk);
-    aof.startAnew();
+    aof.startFromScratch();
     disk.hook(this::maybeTakeImage);
     for (int i = 0; i < COMMANDS; i++) {
       command();
@@ -196,7 +196,7 @@ class PowerLossTest {
     digests.add(digest(client));
     List<Long> times = new ArrayList<>(List.of(local.clock.millis()));
     AppendOnlyFile aof = appendOnly(local, disk);
-    aof.startAnew();
+    aof.startFromScratch();
     disk.hook(this::maybeTakeImage);
     List<Long> positions = new ArrayList<>(List.of(aof.position()));
     int due = 0; // the last command that is at least a second old
@@ -248,7 +248,7 @@ class PowerLossTest {
   void withEverysecWritesPauseWhileTwoSecondsAreNotDurable() throws Exception {
     client.send("CONFIG SET appendfsync everysec");
     AppendOnlyFile aof = appendOnly(local, disk);
-    aof.startAnew();
+    aof.startFromScratch();
     CountDownLatch busy = new CountDownLatch(1);
     disk.hook(() -> awaitQuietly(busy));
     client.send("SET a 1");
@@ -295,7 +295,7 @@ class PowerLossTest {
     System.out.println("seed " + seed);
     digests.add(digest(client));
     AppendOnlyFile aof = appendOnly(local, disk);
-    aof.startAnew();
+    aof.startFromScratch();
     disk.hook(this::maybeTakeImage);
     for (int i = 0; i < COMMANDS / 10; i++) {
       command();

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 public final class RequestThreads implements AutoCloseable {
   private static final int MAX_ANONYMOUS = 16;
   private static final int MAX_THREADS = 128;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final long ANONYMOUS_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long CHECK_MILLIS = 100;
 
@@ -108,7 +108,7 @@ public final class RequestThreads implements AutoCloseable {
   private synchronized void interruptOverdue() {
     long now = nanos.getAsLong();
     interruptBefore(now - ANONYMOUS_NANOS, anonymousSince);
-    interruptBefore(now - PATIENCE_NANOS, lastProgress);
+    interruptBefore(now - TIMEOUT_NANOS, lastProgress);
   }
 
   private static void interruptBefore(long deadline, Map<Thread, Long> times) {

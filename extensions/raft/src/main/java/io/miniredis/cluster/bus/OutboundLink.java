@@ -116,7 +116,7 @@ final class OutboundLink extends Link {
   }
 
   /** Whether a new connection is due. After a failed attempt, requests fail at once for a while. */
-  boolean isSpent() {
+  boolean needsReconnect() {
     return closed != null && (authenticated || System.nanoTime() - lastEvent > RECONNECT_NANOS);
   }
 

@@ -385,7 +385,7 @@ public final class TcpBus implements ClusterBus {
 
   private OutboundLink link(Route route) {
     OutboundLink existing = links.get(route);
-    if (existing != null && !existing.isSpent()) {
+    if (existing != null && !existing.needsReconnect()) {
       return existing;
     }
     OutboundLink link = open(route);
@@ -461,9 +461,9 @@ public final class TcpBus implements ClusterBus {
     reviewLinks();
     followAddresses();
     links.values().forEach(link -> link.expire(now));
-    links.values().removeIf(OutboundLink::isSpent);
+    links.values().removeIf(OutboundLink::needsReconnect);
     draining.forEach(link -> link.expire(now));
-    draining.removeIf(OutboundLink::isSpent);
+    draining.removeIf(OutboundLink::needsReconnect);
     renewNext(now);
   }
 
@@ -478,7 +478,7 @@ public final class TcpBus implements ClusterBus {
           .filter(each -> each.getValue().takeRenewal(now))
           .findFirst()
           .ifPresent(each -> renewal = new Renewal(each.getKey(), open(each.getKey())));
-    } else if (current.link.isSpent()) {
+    } else if (current.link.needsReconnect()) {
       renewal = null;
     } else if (current.link.authenticated) {
       OutboundLink old = links.put(current.route, current.link);

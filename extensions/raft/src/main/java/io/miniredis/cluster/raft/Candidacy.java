@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member that may not lead out of office: one with {@code cluster-replica-no-failover},
- * with an alarm, or whose engine does not respond.
+ * Keeps an ineligible member from leading: one with {@code cluster-replica-no-failover}, with an
+ * alarm, or whose engine does not respond.
  *
  * <p>It asks for no votes, and refuses a handover. That alone could block the group: the member
  * must not vote for a candidate that lacks its entries, and only a leader can send them. So after
@@ -55,8 +55,8 @@ final class Candidacy {
   /** Whether this member may ask for pre-votes, with which every ordinary election begins. */
   boolean mayCampaign() {
     LaggingCandidate last = lagging;
-    long patience = MILLISECONDS.toNanos(2L * node.getOptions().getElectionTimeoutMs());
-    return mayLead() || (last != null && System.nanoTime() - last.seenNanos < patience);
+    long timeoutNanos = MILLISECONDS.toNanos(2L * node.getOptions().getElectionTimeoutMs());
+    return mayLead() || (last != null && System.nanoTime() - last.seenNanos < timeoutNanos);
   }
 
   /** Asks for votes at once, if the term is still this one. It waits for the disk. */
@@ -86,7 +86,7 @@ final class Candidacy {
   }
 
   /** Passes on a leadership in the background. If the transfer times out, the term begins again. */
-  void passOn() {
+  void handOverLeadership() {
     LOG.info(
         "Elected only to bring another member up to date, since this node may not be promoted");
     workers.execute(this::transfer);

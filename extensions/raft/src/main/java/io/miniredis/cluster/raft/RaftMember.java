@@ -124,7 +124,7 @@ final class RaftMember {
   MemberStatus status() {
     long term = options.file.getTerm();
     // A leader counts acknowledgements of entries that are not on its own disk yet.
-    boolean led = isInOffice();
+    boolean led = holdsLeadership();
     LogId last = new LogId(node.getLastLogIndex(), term);
     if (!led || options.file.getTerm() != term) {
       last = lastStored();
@@ -138,7 +138,7 @@ final class RaftMember {
         "");
   }
 
-  private boolean isInOffice() {
+  private boolean holdsLeadership() {
     return node.getServerId().equals(node.getLeaderId());
   }
 

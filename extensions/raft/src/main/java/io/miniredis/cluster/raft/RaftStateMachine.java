@@ -229,7 +229,7 @@ final class RaftStateMachine extends StateMachineAdapter {
     if (candidacy.mayLead()) {
       deliver(() -> machine.leads(term));
     } else if (!stopped) {
-      candidacy.passOn();
+      candidacy.handOverLeadership();
     }
   }
 

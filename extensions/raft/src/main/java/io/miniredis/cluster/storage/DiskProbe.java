@@ -56,7 +56,7 @@ public final class DiskProbe {
     DiskSpace last = measured;
     boolean isStale =
         last.equals(DiskSpace.UNLIMITED)
-            || (space().isAmple()
+            || (space().hasAmpleSpace()
                 ? log.bytes() < last.log() || millisSince(measuredNanos) >= AMPLE_MILLIS
                 : last.log() != log.bytes() || millisSince(measuredNanos) >= IDLE_MILLIS);
     if (!running && (writes || isStale)) {

@@ -338,7 +338,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
       closed = true;
       try {
         if (isOk() && !listFiles().isEmpty() && getSnapshotIndex() > getLastSnapshotIndex()) {
-          disk.insist("write", temporary, this::writeMeta);
+          disk.retryWhileFull("write", temporary, this::writeMeta);
           publish(getSnapshotIndex());
         } else {
           delete(temporary);
@@ -370,7 +370,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
 
   private void publish(long index) throws IOException {
     delete(path(index)); // of a cancelled copy
-    disk.insist(
+    disk.retryWhileFull(
         "renaming",
         temporary,
         () -> Files.move(temporary, path(index), StandardCopyOption.ATOMIC_MOVE));

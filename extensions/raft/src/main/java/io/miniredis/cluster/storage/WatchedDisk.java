@@ -102,7 +102,7 @@ public final class WatchedDisk implements Disk {
   }
 
   /** As {@link #attempt}, for a small change that waits if the disk is full. */
-  void insist(String name, Path file, Change change) throws IOException {
+  void retryWhileFull(String name, Path file, Change change) throws IOException {
     watch(name, file, () -> reserve.spendOrWait(change));
   }
 
@@ -125,7 +125,7 @@ public final class WatchedDisk implements Disk {
   @Override
   public Appender append(Path file) throws IOException {
     AtomicReference<Appender> out = new AtomicReference<>();
-    insist("opening", file, () -> out.set(disk.append(file)));
+    retryWhileFull("opening", file, () -> out.set(disk.append(file)));
     return new WatchedAppender(file, requireNonNull(out.get()));
   }
 
@@ -142,7 +142,7 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
-      insist("write", file, () -> out.write(bytes));
+      retryWhileFull("write", file, () -> out.write(bytes));
     }
 
     @Override
@@ -172,12 +172,12 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void createDirectory(Path directory) throws IOException {
-    insist("creation", directory, () -> disk.createDirectory(directory));
+    retryWhileFull("creation", directory, () -> disk.createDirectory(directory));
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    insist("renaming", from, () -> disk.rename(from, to));
+    retryWhileFull("renaming", from, () -> disk.rename(from, to));
   }
 
   @Override

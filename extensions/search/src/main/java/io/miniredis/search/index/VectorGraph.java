@@ -50,7 +50,7 @@ final class VectorGraph {
   /** A write adds two changes, so three make progress. */
   private static final int CHANGES_PER_WRITE = 3;
 
-  private static final long WRITE_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long WRITE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final Field field;
   private final long maxDeletedBytes;
@@ -205,7 +205,7 @@ final class VectorGraph {
 
   private static void ifLockedSoon(Lock wanted, Runnable work) {
     try {
-      if (wanted.tryLock(WRITE_PATIENCE_NANOS, TimeUnit.NANOSECONDS)) {
+      if (wanted.tryLock(WRITE_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)) {
         try {
           work.run();
         } finally {

@@ -79,7 +79,7 @@ public final class ClusterUsers {
   }
 
   public void tick() {
-    enforced.updateLease(/* awaitsUsers= */ sourceOfNews() != null);
+    enforced.updateLease(/* awaitsUsers= */ sourceOfUpdates() != null);
     boolean awaitsShard = !areKnown() && !enforced.users().version().equals(ConfigVersion.NONE);
     waitedTicks = awaitsShard ? Math.min(waitedTicks + 1, MAX_WAIT_TICKS) : 0;
     boolean isOverdue = waitedTicks == MAX_WAIT_TICKS;
@@ -125,7 +125,7 @@ public final class ClusterUsers {
   }
 
   /** The shard that {@link #catchUp} would fetch from. An empty member waits for its own log. */
-  private @Nullable GroupInfo sourceOfNews() {
+  private @Nullable GroupInfo sourceOfUpdates() {
     ConfigVersion version = enforced.users().version();
     return version.equals(ConfigVersion.NONE) ? null : view.topology().withNewerUsers(version);
   }
@@ -136,7 +136,7 @@ public final class ClusterUsers {
         .catchUp()
         .thenCompose(
             done -> {
-              GroupInfo source = sourceOfNews();
+              GroupInfo source = sourceOfUpdates();
               enforced.updateLease(/* awaitsUsers= */ source != null);
               if (source == null || source.usersVersion().equals(refused)) {
                 return Futures.done();
@@ -151,7 +151,7 @@ public final class ClusterUsers {
 
   /** As {@link #catchUp}, but fails if this node cannot get the users that it has heard of. */
   CompletableFuture<Void> requireKnownCopy() {
-    GroupInfo source = sourceOfNews();
+    GroupInfo source = sourceOfUpdates();
     return catchUp()
         .thenRun(
             () -> {

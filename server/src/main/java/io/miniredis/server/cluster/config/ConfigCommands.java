@@ -172,12 +172,12 @@ public final class ConfigCommands implements ReplicatedConfig {
     loaded.forEach(user -> words.add(user.toLine()));
     return commit
         .apply(new ConfigChange(Kind.LOAD_USERS, words))
-        .thenCompose(done -> tellOtherShards(new ConfigChange(Kind.REMEMBER_LOAD, words)))
+        .thenCompose(done -> notifyOtherShards(new ConfigChange(Kind.REMEMBER_LOAD, words)))
         .thenApply(done -> setFiles(files.withAclFile(loaded)));
   }
 
   /** The change is in force without them, so a shard that is down does not fail the command. */
-  private CompletableFuture<?> tellOtherShards(ConfigChange change) {
+  private CompletableFuture<?> notifyOtherShards(ConfigChange change) {
     GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
     return Futures.all(
         view.topology().groups().stream()

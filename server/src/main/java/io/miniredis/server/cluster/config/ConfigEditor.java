@@ -424,7 +424,8 @@ public final class ConfigEditor {
                         done ->
                             loop.compute(
                                 () ->
-                                    rule.running().size() < running || rule.hasNews(view.state()))))
+                                    rule.running().size() < running
+                                        || rule.hasUpdates(view.state()))))
         .thenAccept(
             isPending -> {
               hasPendingLines = isPending;
@@ -436,7 +437,7 @@ public final class ConfigEditor {
   /** Most often nothing has changed, and that needs no entry. Many users take long to compare. */
   private CompletableFuture<Void> commitMajority(Leadership own, FilesRule rule) {
     List<String> changed = new ArrayList<>();
-    return loop.compute(() -> rule.hasNews(view.state()) && wouldChange(rule))
+    return loop.compute(() -> rule.hasUpdates(view.state()) && wouldChange(rule))
         .thenCompose(
             changes ->
                 changes

@@ -116,14 +116,14 @@ public final class EnforcedConfig {
   void updateLease(boolean awaitsUsers) {
     loop.assertInLoop();
     long now = loop.nanos();
-    long length = newsCurrentNanos();
+    long length = upToDateNanos();
     if (length == 0 || !(awaitsUsers || isOutOfDate())) {
       currentUntilNanos = now + length;
     }
   }
 
   /** Changes of users come from this node's leader, and from the shard that orders them. */
-  private long newsCurrentNanos() {
+  private long upToDateNanos() {
     long ofLeader = TimeUnit.MILLISECONDS.toNanos(readIndex.caughtUpMillis());
     GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
     if (home == null || home.members().contains(view.self())) {
@@ -131,7 +131,7 @@ public final class EnforcedConfig {
     }
     long ofHome = 0;
     for (NodeAddress node : home.members()) {
-      ofHome = Math.max(ofHome, heartbeats.newsCurrentNanos(node));
+      ofHome = Math.max(ofHome, heartbeats.upToDateNanos(node));
     }
     return Math.min(ofLeader, ofHome);
   }

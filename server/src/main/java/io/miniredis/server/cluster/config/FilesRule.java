@@ -94,10 +94,10 @@ final class FilesRule {
   }
 
   /** Whether {@link #apply} has something to record, for one scope or the other. */
-  boolean hasNews(GroupState state) {
+  boolean hasUpdates(GroupState state) {
     return !changes(state).isEmpty()
-        || !stillTrue(state, state.savedFiles).equals(state.savedFiles)
-        || !stillTrue(state, state.linesBeforeLoad).equals(state.linesBeforeLoad);
+        || !withoutStaleLines(state, state.savedFiles).equals(state.savedFiles)
+        || !withoutStaleLines(state, state.linesBeforeLoad).equals(state.linesBeforeLoad);
   }
 
   /** The lines in which the files have changed since they last said something. */
@@ -132,8 +132,8 @@ final class FilesRule {
                 ConfigLines.put(state.files, key, line);
               }
             });
-    state.savedFiles = stillTrue(state, state.savedFiles);
-    state.linesBeforeLoad = stillTrue(state, state.linesBeforeLoad);
+    state.savedFiles = withoutStaleLines(state, state.savedFiles);
+    state.linesBeforeLoad = withoutStaleLines(state, state.linesBeforeLoad);
     state.changedSinceLoad =
         state.changedSinceLoad.stream().filter(key -> predatesLoad(state, key)).toList();
   }
@@ -173,7 +173,8 @@ final class FilesRule {
     return line.equals(recorded.get(key)) || line.equals(recorded.get(FORMER + key));
   }
 
-  private static boolean says(Map<String, String> files, Map.Entry<String, String> recorded) {
+  private static boolean containsLine(
+      Map<String, String> files, Map.Entry<String, String> recorded) {
     String key = recorded.getKey();
     return ConfigLines.has(
         files,
@@ -183,16 +184,16 @@ final class FilesRule {
   }
 
   /** Forgets the lines that the files last said, or that a member has not read again. */
-  private Map<NodeAddress, MemberLines> stillTrue(
+  private Map<NodeAddress, MemberLines> withoutStaleLines(
       GroupState state, Map<NodeAddress, MemberLines> known) {
     Map<NodeAddress, MemberLines> all = new HashMap<>();
     known.forEach(
         (member, saved) -> {
           Map<String, String> lines = new HashMap<>(saved.lines());
-          lines.entrySet().removeIf(line -> says(state.files, line));
+          lines.entrySet().removeIf(line -> containsLine(state.files, line));
           Files files = running.get(member);
           if (files != null && files.reading != saved.reading()) {
-            lines.entrySet().removeIf(line -> !says(files.result, line));
+            lines.entrySet().removeIf(line -> !containsLine(files.result, line));
           }
           if (!lines.isEmpty()) {
             all.put(member, new MemberLines(saved.reading(), lines));
@@ -217,7 +218,7 @@ final class FilesRule {
           }
         });
     state.savedFiles.put(member, new MemberLines(reading, all));
-    state.savedFiles = stillTrue(state, state.savedFiles);
+    state.savedFiles = withoutStaleLines(state, state.savedFiles);
   }
 
   /** Records that a command has changed a user, or confirmed that it is deleted. */

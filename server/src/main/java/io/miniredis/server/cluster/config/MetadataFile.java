@@ -62,10 +62,10 @@ public final class MetadataFile {
 
   /** Writes the file if there is news. For the control loop. */
   public CompletableFuture<Void> save() {
-    return saves.run(this::saveNews);
+    return saves.run(this::saveUpdates);
   }
 
-  private CompletableFuture<Void> saveNews() {
+  private CompletableFuture<Void> saveUpdates() {
     Contents known =
         new Contents(
             gossip.metadata(),

@@ -41,7 +41,7 @@ public final class NodeTicks {
   }
 
   /** Keeps the ticks fast for the next two seconds. */
-  public void hurry() {
+  public void speedUp() {
     loop.assertInLoop();
     hurriedNanos = loop.nanos();
     if (calmTicks > 0 && next != null) {

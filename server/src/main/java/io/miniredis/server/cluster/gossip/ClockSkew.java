@@ -141,7 +141,7 @@ public final class ClockSkew {
           Math.round((systemOffset - before) / 1000.0));
     }
     if (isOwn && (judgedJumps != clock.jumps() || !judgedMembers.equals(member.members()))) {
-      judge();
+      evaluate();
     }
   }
 
@@ -207,14 +207,14 @@ public final class ClockSkew {
     samples.merge(node, sample, (earlier, later) -> later.after(earlier, maxSkew()));
     silent.remove(node);
     log(node, sample);
-    judge();
+    evaluate();
   }
 
   /** Forgets a node that has not answered. */
   void missed(NodeAddress node) {
     samples.remove(node);
     if (isOwn && silent.add(node)) {
-      judge();
+      evaluate();
     }
   }
 
@@ -224,7 +224,7 @@ public final class ClockSkew {
     silent.retainAll(peers);
     logged.retainAll(peers);
     if (isOwn) {
-      judge();
+      evaluate();
     }
   }
 
@@ -240,7 +240,7 @@ public final class ClockSkew {
     }
   }
 
-  private void judge() {
+  private void evaluate() {
     long jumps = clock.jumps();
     samples.values().removeIf(sample -> sample.jumps != jumps);
     maxDifference = samples.values().stream().mapToLong(Sample::distance).max().orElse(0);
@@ -273,7 +273,7 @@ public final class ClockSkew {
       mostExact(far, one -> side(one, far) + (one.ahead < 0 ? 1 : 0) > ownSide)
           .ifPresentOrElse(
               other -> yieldTo(other, "another member's (no majority agrees on the time)"),
-              () -> prevail(jumps));
+              () -> trustOwnClock(jumps));
       alignTicks();
     }
   }
@@ -330,7 +330,7 @@ public final class ClockSkew {
   }
 
   /** A clock that was ahead at the start may have been set right since, and its jump canceled. */
-  private void prevail(long jumps) {
+  private void trustOwnClock(long jumps) {
     if (!decided && clock.correction() > 0) {
       clock.correct(0, jumps);
     }

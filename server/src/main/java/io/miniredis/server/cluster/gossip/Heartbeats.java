@@ -157,7 +157,7 @@ public final class Heartbeats {
    * How much longer the news from a node counts as current, or 0: as long as that node was going to
    * count as caught up with its group. For the control loop.
    */
-  public long newsCurrentNanos(NodeAddress other) {
+  public long upToDateNanos(NodeAddress other) {
     Peer peer = peers.get(other);
     return peer == null ? 0 : Math.max(0, peer.currentUntilNanos - loop.nanos());
   }

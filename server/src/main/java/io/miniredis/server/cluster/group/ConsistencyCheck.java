@@ -121,7 +121,7 @@ public final class ConsistencyCheck {
    * Restores the alarm of a member that had diverged before its restart. Precedes the log's start.
    */
   public void start() {
-    repair.recallAlarm();
+    repair.restoreAlarm();
   }
 
   /** Adds the fields of CLUSTER INFO. */
@@ -309,7 +309,7 @@ public final class ConsistencyCheck {
                           true,
                           List.of()))
                   : collect(own, position)
-                      .thenCompose(reports -> judge(own, position, reports, isLeaderChosen));
+                      .thenCompose(reports -> evaluate(own, position, reports, isLeaderChosen));
             });
   }
 
@@ -325,7 +325,7 @@ public final class ConsistencyCheck {
         .thenApply(done -> reports);
   }
 
-  private CompletableFuture<Attempt> judge(
+  private CompletableFuture<Attempt> evaluate(
       Leadership own,
       LogPosition position,
       Map<NodeAddress, DigestReport> reports,

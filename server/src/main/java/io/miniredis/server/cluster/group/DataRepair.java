@@ -151,7 +151,7 @@ final class DataRepair {
   }
 
   /** Raises the alarm again if this member had it before its restart. */
-  void recallAlarm() {
+  void restoreAlarm() {
     if (log.hasMark(GroupLog.Mark.DIVERGED)) {
       raiseAlarm();
     }

@@ -23,7 +23,7 @@ public final class Failover {
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
   /** How long a forced failover waits for a handover, and for each election. */
-  public static final long PATIENCE_MILLIS = 2500;
+  public static final long TIMEOUT_MILLIS = 2500;
 
   private static final int ELECTIONS = 3;
   private static final CommandError NO_MAJORITY =
@@ -97,14 +97,14 @@ public final class Failover {
     }
     NodeAddress leader = member.status().otherLeader();
     CompletableFuture<?> handover = asksFirst && leader != null ? ask(leader) : Futures.done();
-    return loop.when(handover::isDone, PATIENCE_MILLIS)
+    return loop.when(handover::isDone, TIMEOUT_MILLIS)
         .thenCompose(
             isDone -> {
               if (!log.isLeader()) {
                 LOG.info("Forcing an election, as the operator has asked");
                 log.campaign();
               }
-              return loop.when(log::isLeader, PATIENCE_MILLIS);
+              return loop.when(log::isLeader, TIMEOUT_MILLIS);
             })
         .thenCompose(isElected -> campaign(/* asksFirst= */ true, attempts - 1));
   }

@@ -484,12 +484,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       try {
         change.run();
       } catch (InsufficientMemoryException | LoadLimit.Exceeded | OutOfMemoryError e) {
-        shards.exclusively(this::stayOut);
+        shards.exclusively(this::dropDataForLackOfMemory);
       }
     }
   }
 
-  private void stayOut() throws IOException {
+  private void dropDataForLackOfMemory() throws IOException {
     set(Flag.DIRTY, true);
     stepDown();
     if (status().role() instanceof Elected elected) {

@@ -54,7 +54,7 @@ public final class AlarmHandover {
   }
 
   /** Passes on a leadership that this member has won, and must not serve in. */
-  public CompletableFuture<Void> passOn() {
+  public CompletableFuture<Void> handOverLeadership() {
     return successor().map(member::passLeadership).orElseGet(Futures::done);
   }
 
@@ -70,12 +70,12 @@ public final class AlarmHandover {
   /** A handover needs the engine and a commit. Without them, the {@link ProgressWatchdog} acts. */
   private boolean isDue() {
     return member.serving() != null
-        && !isWelcome()
+        && !mayKeepLeadership()
         && !busy.isRunning()
         && !member.alarms().isActive(Alarm.STALLED);
   }
 
-  private boolean isWelcome() {
+  private boolean mayKeepLeadership() {
     return member.alarms().allowServing() && diskLimits.successors().isEmpty();
   }
 
@@ -87,7 +87,7 @@ public final class AlarmHandover {
     return Futures.succeeds(
             () -> member.handOver(successor.get()),
             e -> LOG.warn("Could not hand over to {}: {}", successor.get().endpoint(), e.line()))
-        .thenCompose(ended -> loop.when(this::isWelcome, RETRY_MILLIS));
+        .thenCompose(ended -> loop.when(this::mayKeepLeadership, RETRY_MILLIS));
   }
 
   private Optional<NodeAddress> successor() {

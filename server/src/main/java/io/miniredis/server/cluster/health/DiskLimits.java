@@ -105,7 +105,7 @@ public final class DiskLimits {
   }
 
   /** Whether all disks are far from full. */
-  public boolean isAmple() {
+  public boolean hasAmpleSpace() {
     return wasAmple || log.diskSpace().equals(DiskSpace.UNLIMITED);
   }
 
@@ -119,7 +119,7 @@ public final class DiskLimits {
     Leadership leadership = member.serving();
     if (leadership == decidedFor
         && wasAmple
-        && space.isAmple()
+        && space.hasAmpleSpace()
         && !quota.isSpent()
         && since(decidedNanos) < AMPLE_NANOS) {
       return;
@@ -144,9 +144,9 @@ public final class DiskLimits {
     decidedNanos = loop.nanos();
     wasAmple =
         !hasAlarm
-            && space.isAmple()
+            && space.hasAmpleSpace()
             && others.size() == size - 1
-            && others.stream().allMatch(other -> other.room().space().isAmple());
+            && others.stream().allMatch(other -> other.room().space().hasAmpleSpace());
     boolean isFull = disks.areFull();
     fullSinceOffset = isFull ? Math.min(fullSinceOffset, offset) : Long.MAX_VALUE;
 
@@ -159,7 +159,7 @@ public final class DiskLimits {
       wroteFreelyNanos = loop.nanos();
     }
     long waited = since(wroteFreelyNanos);
-    writeRefusal.logIsFull(waited > (isFull && disks.areHopeless() ? 0 : MAX_WAIT_NANOS));
+    writeRefusal.logIsFull(waited > (isFull && disks.areExhausted() ? 0 : MAX_WAIT_NANOS));
     member.compactEarly(
         leadership != null && disks.needSnapshot(lastSnapshot(offset), writesWait ? waited : -1));
     if (leadership != null && (grant.bytes() < grant.largest() / 2 || quota.isSpent())) {

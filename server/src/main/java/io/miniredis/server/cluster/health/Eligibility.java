@@ -73,7 +73,7 @@ public final class Eligibility {
       return CompletableFuture.completedFuture(false);
     }
     if (!alarmsAllowLeading()) {
-      return alarmHandover.passOn().thenApply(done -> false);
+      return alarmHandover.handOverLeadership().thenApply(done -> false);
     }
     // the data to import may need a later feature version
     return (bootstrap.hasData() ? features.raise() : Futures.done())

@@ -118,7 +118,7 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
   }
 
   /** Whether no compaction will let writes that wait go on. */
-  boolean areHopeless() {
+  boolean areExhausted() {
     return ofMajority(own, others, each -> each.room.canCompact() ? 1 : each.room.spare()) <= 0;
   }
 
@@ -134,7 +134,7 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
     if (!own.room.fitsSnapshot()) { // the estimate may be too high
       return own.room.mayFitSnapshot() && last.logged > 0 && last.ageNanos > RETRY_NANOS;
     }
-    if (waitedNanos >= 0 && !areHopeless()) {
+    if (waitedNanos >= 0 && !areExhausted()) {
       return last.ageNanos > waitedNanos / 4; // a backoff, if snapshots do not help
     }
     boolean freesDeleted = last.logged > 0 && last.deleted > own.room.space().margin() / 4;

@@ -78,9 +78,9 @@ public final class GroupHealth {
   }
 
   /** Why clients get nothing done here, although no alarm may say so yet; or null. */
-  public @Nullable String unreadiness() {
-    String stall = progress.unreadiness();
-    return stall != null ? stall : reachability.unreadiness();
+  public @Nullable String whyNotReady() {
+    String stall = progress.whyNotReady();
+    return stall != null ? stall : reachability.whyNotReady();
   }
 
   /** The followers that have answered their last heartbeat. There are none without a leader. */
@@ -137,7 +137,7 @@ public final class GroupHealth {
    */
   private boolean isHealthy(NodeAddress node) {
     MemberReport report = heartbeats.report(node);
-    if (member.serving() != null && progress.unreadiness() != null) {
+    if (member.serving() != null && progress.whyNotReady() != null) {
       // nobody keeps up with a leader that has stalled
       return !node.equals(self)
           && heartbeats.link(node).connected()

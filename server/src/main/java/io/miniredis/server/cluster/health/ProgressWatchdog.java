@@ -117,7 +117,7 @@ public final class ProgressWatchdog {
     }
     long timeout = config.integer(Settings.CLUSTER_PROGRESS_TIMEOUT);
     measure(timeout);
-    forgive(timeout);
+    clearResignation(timeout);
     // a sole member is as a single server
     long stalled =
         member.members().size() == 1 ? 0 : Math.max(engineMillis, unexplainedCommits.millis());
@@ -135,7 +135,7 @@ public final class ProgressWatchdog {
       resignations.incrementAndGet();
       LOG.warn("Giving up the leadership, since {} for {} ms", cause(), stalled);
       member.resign();
-    } else if (stalled > 0 && isElectedInVain()) {
+    } else if (stalled > 0 && isElectedButIneligible()) {
       LOG.warn("Giving up the leadership: this member was elected, but cannot begin to serve");
       member.resign();
     }
@@ -155,11 +155,11 @@ public final class ProgressWatchdog {
             : own.hasEnded() || own.hasWork();
     long progress = member.offset() + (own == null ? 0 : own.completedRounds());
     commits.update(hasWork && log.isLeader() && !member.isLoading(), progress);
-    unexplainedCommits.update(commits.millis() > 0 && !isMajorityHindered(), progress);
+    unexplainedCommits.update(commits.millis() > 0 && !isQuorumBlocked(), progress);
   }
 
   /** Whether the members say why no majority stores entries. Another leader would wait as well. */
-  private boolean isMajorityHindered() {
+  private boolean isQuorumBlocked() {
     Collection<MemberReport> others = heartbeats.memberReports().values();
     long hindered =
         others.stream()
@@ -175,7 +175,7 @@ public final class ProgressWatchdog {
   }
 
   /** Ends the consequences of the last resignation, when they have served their purpose. */
-  private void forgive(long timeout) {
+  private void clearResignation(long timeout) {
     long millis = TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - resignedNanos);
     boolean hasSuccessor = member.status().otherLeader() != null && readIndex.isCaughtUp();
     if (hasSuccessor
@@ -188,7 +188,7 @@ public final class ProgressWatchdog {
   }
 
   /** A member that may not lead is elected if it alone holds entries. It has sent them by now. */
-  private boolean isElectedInVain() {
+  private boolean isElectedButIneligible() {
     GroupRole role = member.status().role();
     boolean hasBegun =
         role instanceof GroupRole.Leading leading
@@ -235,7 +235,7 @@ public final class ProgressWatchdog {
   }
 
   /** Why clients should not come, even before the timeout; null if this member makes progress. */
-  public @Nullable String unreadiness() {
+  public @Nullable String whyNotReady() {
     long millis = stalledMillis();
     return millis < UNREADY_MILLIS ? null : cause() + " for " + millis + " ms";
   }

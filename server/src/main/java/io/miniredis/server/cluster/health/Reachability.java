@@ -124,8 +124,9 @@ public final class Reachability {
 
   private void watchSelf(Map<NodeAddress, MemberReport> others) {
     boolean isUnreachable =
-        2 * complaints(self, others) > member.members().size()
-            && others.keySet().stream().anyMatch(other -> complaints(other, others) == 0)
+        2 * countUnreachableReports(self, others) > member.members().size()
+            && others.keySet().stream()
+                .anyMatch(other -> countUnreachableReports(other, others) == 0)
             && !progress.isLagging();
     ofSelf.update(isUnreachable, 0);
     if (ofSelf.millis()
@@ -140,7 +141,8 @@ public final class Reachability {
     }
   }
 
-  private static long complaints(NodeAddress about, Map<NodeAddress, MemberReport> reports) {
+  private static long countUnreachableReports(
+      NodeAddress about, Map<NodeAddress, MemberReport> reports) {
     return reports.values().stream().filter(report -> report.unreachable().contains(about)).count();
   }
 
@@ -156,7 +158,7 @@ public final class Reachability {
   }
 
   /** Why clients should not come; null unless relays have failed, and probes still do. */
-  @Nullable String unreadiness() {
+  @Nullable String whyNotReady() {
     NodeAddress target = failedTarget.get();
     return target != null && target.equals(member.leader()) && ofLeader.millis() > 0
         ? "cannot connect to the master " + target.endpoint()

@@ -254,7 +254,7 @@ public final class MemberList {
       state = String.join(",", own.alarms());
     } else if (exclusion.reason() != null) {
       state = NOT_ADDED;
-    } else if (progress.unreadiness() != null) {
+    } else if (progress.whyNotReady() != null) {
       state = NO_PROGRESS;
     } else if (!hasLeader) {
       state = NO_LEADER;

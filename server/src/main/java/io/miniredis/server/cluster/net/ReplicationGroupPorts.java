@@ -122,7 +122,7 @@ public final class ReplicationGroupPorts {
     if (!AdmissionControl.acquireSlot(engine)) {
       return false;
     }
-    Runnable leave = occupy(channel, bytes, engine.sessionRegistry()::leave);
+    Runnable leave = reserveMemory(channel, bytes, engine.sessionRegistry()::leave);
     channel.closeFuture().addListener(closed -> leave.run());
     return true;
   }
@@ -148,7 +148,7 @@ public final class ReplicationGroupPorts {
         PreAuthGuard.install(channel, engine.preAuthBudget()).ticket().add(RELAY_BYTES / 2);
         relay.admitLater(usesTls, () -> admitRelayed(channel, usesTls));
       } else if (AdmissionControl.acquireSlot(engine)) {
-        relay.onEnd(occupy(channel, RELAY_BYTES, engine.sessionRegistry()::leave));
+        relay.onEnd(reserveMemory(channel, RELAY_BYTES, engine.sessionRegistry()::leave));
       } else {
         close(channel, joined, AdmissionControl.TOO_MANY);
         return;
@@ -164,17 +164,17 @@ public final class ReplicationGroupPorts {
   private Runnable admitRelayed(Channel channel, boolean usesTls) {
     if (usesTls) {
       network.connectionsWithoutSlot().incrementAndGet();
-      return occupy(channel, RELAY_BYTES, network.connectionsWithoutSlot()::decrementAndGet);
+      return reserveMemory(channel, RELAY_BYTES, network.connectionsWithoutSlot()::decrementAndGet);
     }
     engine.sessionRegistry().admit(Long.MAX_VALUE);
-    return occupy(channel, RELAY_BYTES, engine.sessionRegistry()::leave);
+    return reserveMemory(channel, RELAY_BYTES, engine.sessionRegistry()::leave);
   }
 
   /**
    * Counts the heap of an admitted connection that has no session. Returns the action that frees
    * it, and then leaves.
    */
-  private Runnable occupy(Channel channel, int bytes, Runnable leave) {
+  private Runnable reserveMemory(Channel channel, int bytes, Runnable leave) {
     PreAuthGuard.release(channel);
     HeapLease lease = new HeapLease(engine.memory());
     lease.add(bytes);

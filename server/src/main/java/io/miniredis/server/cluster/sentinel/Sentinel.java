@@ -212,7 +212,7 @@ public final class Sentinel {
     Futures.afterEnd(answered, loop::wake);
     return loop.submit(
         () ->
-            loop.when(answered::isDone, Failover.PATIENCE_MILLIS)
+            loop.when(answered::isDone, Failover.TIMEOUT_MILLIS)
                 .thenCompose(
                     isDone ->
                         answered.getNow(false)

@@ -140,7 +140,7 @@ public final class SlotAssignment {
     return change(
         state -> {
           refuse(slots.minus(view.topology().assigned()), "ERR Slot %s is already unassigned");
-          if (!isGivingUp(slots)) {
+          if (!isReleasing(slots)) {
             refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
           }
           state.removeSlots(slots);
@@ -150,7 +150,7 @@ public final class SlotAssignment {
   /**
    * {@code redis-cli --cluster fix} releases a slot on each master where it has seen keys of it.
    */
-  private boolean isGivingUp(SlotSet slots) {
+  private boolean isReleasing(SlotSet slots) {
     return slots.size() == 1
         && (view.state().isAnyOpen(slots)
             || migrations.all().stream().anyMatch(task -> task.slots.equals(slots))

@@ -36,7 +36,7 @@ public record DiskSpace(long free, long reserve, long log, long snapshots) {
    * Whether the log and the snapshots cannot fill the disk within seconds, so that it needs less
    * attention.
    */
-  public boolean isAmple() {
+  public boolean hasAmpleSpace() {
     return free > AMPLE_BYTES + 2 * (log + snapshots);
   }
 }

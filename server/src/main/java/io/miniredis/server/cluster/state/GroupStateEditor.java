@@ -140,7 +140,7 @@ public final class GroupStateEditor {
   }
 
   /** Commits changed members, or else news of other groups, if there are any. */
-  public CompletableFuture<Void> commitNews() {
+  public CompletableFuture<Void> commitUpdates() {
     GroupState state = copy.get();
     if (!state.group.members().equals(member.members())) {
       return member.commit(this::recordMembers);

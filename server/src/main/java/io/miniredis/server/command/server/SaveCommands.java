@@ -46,7 +46,7 @@ final class SaveCommands {
     if (persistence.info().isSaving() && !call.isResumed() && persistence.cleanup() == null) {
       throw ALREADY;
     }
-    if (!call.offload(persistence::saveInTurn)) {
+    if (!call.offload(persistence::saveWhenIdle)) {
       throw FAILED;
     }
     call.reply().simple(SharedReplies.OK);

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * processed it: then their running commands are done, and no message counts them as receivers.
  */
 public final class SessionTermination {
-  private static final long PATIENCE_SECONDS = 10; // an event loop may be at a very slow command
+  private static final long TIMEOUT_SECONDS = 10; // an event loop may be at a very slow command
 
   private final SessionRegistry sessionRegistry;
   private final Semaphore ended = new Semaphore(0);
@@ -59,6 +59,6 @@ public final class SessionTermination {
    * @return whether it is complete
    */
   public boolean await() throws InterruptedException {
-    return ended.tryAcquire(elsewhere, PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return ended.tryAcquire(elsewhere, TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -117,7 +117,7 @@ final class AofFilesLoader {
       long start = in.position();
       // a pass of its own, since a checksum follows its commands
       damage = isLast ? AofDamage.find(in, isOurs) : null;
-      if (damage != null && excuse(damage, size) == null) {
+      if (damage != null && waiverFor(damage, size) == null) {
         throw refusal(file, damage, size);
       }
       outcome = commands.load(in.position(start), file, damage == null ? size : damage.intactEnd());
@@ -138,7 +138,7 @@ final class AofFilesLoader {
   }
 
   /** The name of the setting that allows a load without the damaged end; null if none does. */
-  private @Nullable String excuse(AofDamage damage, long size) {
+  private @Nullable String waiverFor(AofDamage damage, long size) {
     if (damage.kind() != AofDamage.Kind.CORRUPT
         && engine.config().isOn(Settings.AOF_LOAD_TRUNCATED)) {
       return Settings.AOF_LOAD_TRUNCATED.name();
@@ -190,7 +190,7 @@ final class AofFilesLoader {
         size - tail.offset(),
         tail.offset(),
         fate,
-        excuse(damage, size));
+        waiverFor(damage, size));
   }
 
   /** Returns what became of the bytes, for the log. */

@@ -218,8 +218,8 @@ public final class AppendOnlyFile {
   }
 
   /** Starts a new append-only file with a base of the current data, whatever files exist. */
-  public void startAnew() throws IOException {
-    AofManifest.Entry next = nextAnew();
+  public void startFromScratch() throws IOException {
+    AofManifest.Entry next = firstAfterNewBase();
     Path changes = files.temporary("changes");
     AofWriter made =
         new AofWriter(
@@ -259,7 +259,7 @@ public final class AppendOnlyFile {
   }
 
   /** Returns the name of the first incremental file after a new base, whatever files exist. */
-  private AofManifest.Entry nextAnew() throws IOException {
+  private AofManifest.Entry firstAfterNewBase() throws IOException {
     disk.makeDirectory(files.directory());
     files.deleteTemporary();
     AofManifest before = files.readManifest();
@@ -274,7 +274,7 @@ public final class AppendOnlyFile {
 
   /** Writes all data as a new base, without appending changes afterwards. */
   public void writeOnce() throws IOException {
-    AofManifest.Entry next = nextAnew();
+    AofManifest.Entry next = firstAfterNewBase();
     try (Base base = bases.begin(() -> {})) {
       AofManifest.Entry written = write(base);
       files.begin(next).close();
@@ -291,7 +291,7 @@ public final class AppendOnlyFile {
       if (serverIsEnding.get()) {
         throw new IOException("the server is exiting because changes could not be made durable");
       }
-      startAnew();
+      startFromScratch();
       return;
     }
     Disk.Appender file = openNext();

@@ -128,7 +128,7 @@ public final class Lzf {
    * @return the compressed length, or 0 if it would exceed {@code room}
    */
   public int compress(byte[] in, int offset, int length, byte[] out, int room) {
-    int first = takePlaces(length); // the number of the block's first position
+    int first = reservePositions(length); // the number of the block's first position
     int end = offset + length;
     int lastHashable = end - Integer.BYTES;
     int literals = offset; // start of pending literals
@@ -161,7 +161,7 @@ public final class Lzf {
   }
 
   /** Reserves position numbers for a block, even if its compression is discarded. */
-  private int takePlaces(int length) {
+  private int reservePositions(int length) {
     if (base > Integer.MAX_VALUE - length) {
       Arrays.fill(places, 0);
       base = 1;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FaultInjector implements ConnectionInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(FaultInjector.class);
-  private static final long PATIENCE_SECONDS = 10; // a loop may be busy with a very slow command
+  private static final long TIMEOUT_SECONDS = 10; // a loop may be busy with a very slow command
 
   private final Engine engine;
   private final ClientUsage usage;
@@ -108,7 +108,7 @@ public final class FaultInjector implements ConnectionInterceptor {
     }
     rules.add(rule);
     Timeouts.completeOnTimeout(
-            update().thenApply(done -> true), false, PATIENCE_SECONDS, TimeUnit.SECONDS)
+            update().thenApply(done -> true), false, TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join();
     return rule;
   }

@@ -46,7 +46,7 @@ class GroupDisksTest {
     GroupDisks disks = disks(capacities, 0, wanted);
     assertThat(disks.successors().stream().map(NodeAddress::port).toList()).hasToString(successors);
     assertThat(disks.grant().isFull()).isEqualTo(areFull);
-    assertThat(disks.areHopeless()).isEqualTo(areHopeless);
+    assertThat(disks.areExhausted()).isEqualTo(areHopeless);
   }
 
   @ParameterizedTest

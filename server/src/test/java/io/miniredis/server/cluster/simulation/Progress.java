@@ -72,7 +72,7 @@ final class Progress {
   }
 
   private static boolean complains(SimulatedNode node) {
-    return node.unreadiness() != null
+    return node.whyNotReady() != null
         || node.server().cluster().statistics().getOrDefault("cluster_leader_unreachable_ms", 0L)
             > 0;
   }

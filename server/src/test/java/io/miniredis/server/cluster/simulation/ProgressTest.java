@@ -123,15 +123,15 @@ class ProgressTest {
           leader.call("CONFIG SET cluster-progress-timeout 60000");
           simulation.network.blockedPorts.add(leader.address);
           simulation.runFor(5000);
-          assertThat(follower.unreadiness()).isNull();
+          assertThat(follower.whyNotReady()).isNull();
 
           follower.server().cluster().reachability().relayFailed(leader.address);
           simulation.runFor(20_000);
-          assertThat(follower.unreadiness()).contains("cannot connect to the master");
+          assertThat(follower.whyNotReady()).contains("cannot connect to the master");
 
           simulation.network.blockedPorts.clear();
           simulation.runFor(2500);
-          assertThat(follower.unreadiness()).isNull();
+          assertThat(follower.whyNotReady()).isNull();
         });
   }
 
@@ -145,7 +145,7 @@ class ProgressTest {
           leader.connect().begin(LARGE_WRITE);
           simulation.runFor(10_000);
 
-          assertThat(leader.unreadiness()).contains("nothing has been committed");
+          assertThat(leader.whyNotReady()).contains("nothing has been committed");
           assertThat(leader.call("CLUSTER MEMBERS")).containsOnlyOnce("no-progress");
           assertThat(leader.server().cluster().health().details().values())
               .filteredOn(field -> field.startsWith("healthy=0"))

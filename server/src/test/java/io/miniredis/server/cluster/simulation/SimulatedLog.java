@@ -160,7 +160,7 @@ final class SimulatedLog implements GroupLog {
 
   private void tick() {
     long now = simulation.now();
-    if (!isInOffice()) {
+    if (!holdsLeadership()) {
       if (now >= campaignMillis) {
         loseLeader();
         campaign(/* forced= */ false);
@@ -204,7 +204,7 @@ final class SimulatedLog implements GroupLog {
 
   // ---- elections
 
-  private boolean isInOffice() {
+  private boolean holdsLeadership() {
     return self.equals(leader);
   }
 
@@ -214,7 +214,7 @@ final class SimulatedLog implements GroupLog {
 
   @Override
   public boolean isLeader() {
-    return isInOffice() && resignedTerm != storage.term;
+    return holdsLeadership() && resignedTerm != storage.term;
   }
 
   @Override
@@ -237,7 +237,7 @@ final class SimulatedLog implements GroupLog {
     postponeCampaign();
     List<NodeAddress> members = storage.last.members;
     boolean mayCampaign = applier.mayLead() || (laggingCandidate != null && !forced);
-    if (isInOffice() || isStalled() || !mayCampaign || !members.contains(self)) {
+    if (holdsLeadership() || isStalled() || !mayCampaign || !members.contains(self)) {
       return;
     }
     List<SimulatedLog> voters = new ArrayList<>();
@@ -317,12 +317,12 @@ final class SimulatedLog implements GroupLog {
           if (machine.mayLead()) {
             machine.leads(term);
           } else {
-            loop.execute(() -> passOn(term));
+            loop.execute(() -> handOverLeadership(term));
           }
         });
   }
 
-  private void passOn(long term) {
+  private void handOverLeadership(long term) {
     if (leads(term)) {
       NodeAddress lagging = laggingCandidate;
       laggingCandidate = null;

@@ -263,13 +263,13 @@ final class SimulatedNode {
   }
 
   /** Why it is not a healthy member; null if it is one. */
-  @Nullable String unreadiness() {
+  @Nullable String whyNotReady() {
     ClusterNode node = server().cluster;
     String alarm = node.alarms().describe();
     if (alarm != null) {
       return this + " has the " + alarm;
-    } else if (node.health().unreadiness() != null) {
-      return this + ": " + node.health().unreadiness();
+    } else if (node.health().whyNotReady() != null) {
+      return this + ": " + node.health().whyNotReady();
     } else if (!node.hasLeader()) {
       return this + " has no leader";
     } else if (!node.isCaughtUp()) {

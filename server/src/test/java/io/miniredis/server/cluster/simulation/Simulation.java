@@ -149,7 +149,7 @@ final class Simulation implements AutoCloseable {
     awaitNo(
         () ->
             members().stream()
-                .flatMap(node -> Stream.ofNullable(node.unreadiness()))
+                .flatMap(node -> Stream.ofNullable(node.whyNotReady()))
                 .reduce((some, more) -> some + "; " + more)
                 .orElse(null));
   }

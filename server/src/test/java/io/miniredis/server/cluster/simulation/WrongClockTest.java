@@ -121,7 +121,7 @@ class WrongClockTest {
 
           simulation.runFor(2 * HEARTBEAT_MILLIS);
 
-          assertThat(outvoted.unreadiness()).contains("clock-skew", "behind the majority's");
+          assertThat(outvoted.whyNotReady()).contains("clock-skew", "behind the majority's");
           simulation.runUntil(
               "another member leads",
               () -> !simulation.leader().equals(outvoted) && simulation.leader().leads());
