@@ -68,16 +68,9 @@ final class ConfigurationDoc {
             .collect(Collectors.joining());
   }
 
-  /** Hidden settings that users need cannot be changed at run time. */
-  private static boolean isForTests(Setting<?> setting) {
-    return setting.hidden() && setting.mutable();
-  }
-
   private static String section(String group) {
     List<Setting<?>> settings =
-        Settings.all().stream()
-            .filter(setting -> setting.group().equals(group) && !isForTests(setting))
-            .toList();
+        Settings.all().stream().filter(setting -> setting.group().equals(group)).toList();
     return settings.stream()
         .map(ConfigurationDoc::row)
         .collect(
