@@ -74,13 +74,12 @@
     <!-- The phase from which on a module needs JDK 21: see the profile own-javac. -->
     <java21.phase>process-classes</java21.phase>
     <toolchain.phase>validate</toolchain.phase>
+    <!-- Which tests run when: see "Short and full runs" in CONTRIBUTING.md. -->
     <jdk17.phase>none</jdk17.phase>
     <jdk17.excluded>slow,external</jdk17.excluded>
     <slow-and-external.phase>integration-test</slow-and-external.phase>
-    <spring-boot-3.phase>none</spring-boot-3.phase>
     <!-- The tests of the two modules for Spring Boot: in the full run, or by name. -->
     <spring-boot.phase>none</spring-boot.phase>
-    <queue-starter.phase>none</queue-starter.phase>
     <!-- For the jars that bundle libraries: where the licences go, and the group that stays outside the jar. -->
     <licenses.directory>${project.build.outputDirectory}/META-INF/licenses</licenses.directory>
     <licenses.unbundled>org.slf4j</licenses.unbundled>
@@ -813,9 +812,7 @@
       <properties>
         <!-- Error Prone needs the javac of JDK 21 or newer. -->
         <toolchain.phase>validate</toolchain.phase>
-        <spring-boot-3.phase>integration-test</spring-boot-3.phase>
         <spring-boot.phase>integration-test</spring-boot.phase>
-        <queue-starter.phase>test</queue-starter.phase>
       </properties>
       <build>
         <pluginManagement>
@@ -1071,56 +1068,7 @@
       <properties>
         <slow-and-external.phase>none</slow-and-external.phase>
         <spring-boot.phase>integration-test</spring-boot.phase>
-        <queue-starter.phase>test</queue-starter.phase>
       </properties>
-    </profile>
-
-    <!-- A module without resources leaves these steps out of the output. -->
-    <profile>
-      <id>no-resources</id>
-      <activation>
-        <file>
-          <missing>src/main/resources</missing>
-        </file>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-resources-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>default-resources</id>
-                  <phase>none</phase>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <id>no-test-resources</id>
-      <activation>
-        <file>
-          <missing>src/test/resources</missing>
-        </file>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-resources-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>default-testResources</id>
-                  <phase>none</phase>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
 
     <!-- A module that has only tests gets an empty target/classes: without it, the compiler plugin warns. -->
@@ -1140,28 +1088,6 @@
             </excludes>
           </resource>
         </resources>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-resources-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>default-resources</id>
-                  <phase>process-resources</phase>
-                </execution>
-              </executions>
-            </plugin>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>default-compile</id>
-                  <phase>none</phase>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 

@@ -57,7 +57,7 @@ jobs:
             25
             17
           cache: maven
-      - run: mvn -B verify -Dspring-boot.phase=integration-test -Dqueue-starter.phase=test && .ci/count-tests
+      - run: mvn -B verify -Dspring-boot.phase=integration-test && .ci/count-tests
 
   embedded:
     name: Embedded modules, ${{ matrix.os }}, JDK ${{ matrix.java }}

@@ -148,7 +148,7 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <phase>${queue-starter.phase}</phase>
+            <phase>${spring-boot.phase}</phase>
           </execution>
         </executions>
       </plugin>

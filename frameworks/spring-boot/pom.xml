@@ -18,6 +18,7 @@
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <java21.phase>process-test-classes</java21.phase>
     <jdk17.phase>integration-test</jdk17.phase>
+    <spring-boot-3.phase>none</spring-boot-3.phase>
     <japicmp.skip>false</japicmp.skip>
     <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
     <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
@@ -242,4 +243,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <spring-boot-3.phase>integration-test</spring-boot-3.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>
