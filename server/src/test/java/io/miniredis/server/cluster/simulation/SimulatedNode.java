@@ -102,7 +102,7 @@ final class SimulatedNode {
     return requireNonNull(server, "the node does not run");
   }
 
-  /** Starts the server as {@code EmbeddedServer} does, unless it runs. */
+  /** Starts the server as {@code Server.start} does, unless it runs. */
   void start() {
     if (server != null) {
       return;
