@@ -484,7 +484,7 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#update}. */
   public CompletableFuture<Boolean> update(String id, @Nullable T payload, PutOptions changes) {
-    if (!changes.suitsUpdate()) {
+    if (!changes.isValidForUpdate()) {
       throw new IllegalArgumentException(
           "an update can only have a delay, a priority and reset, had " + changes);
     }

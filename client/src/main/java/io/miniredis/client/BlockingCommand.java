@@ -257,8 +257,8 @@ final class BlockingCommand<R> implements Request.Sender {
       used = sent ? connection : null;
       overdue = ticks == dueTicks;
       broken = ticks >= lastTicks;
-      String reason = request.patienceNanos == 0 ? null : troubleNow();
-      if (reason != null && ++troubleTicks * Ticks.NANOS >= request.patienceNanos) {
+      String reason = request.timeoutNanos == 0 ? null : currentProblem();
+      if (reason != null && ++troubleTicks * Ticks.NANOS >= request.timeoutNanos) {
         hopeless = reason;
         cancelled = true;
         request.uncertain |= sent;
@@ -329,14 +329,14 @@ final class BlockingCommand<R> implements Request.Sender {
   @Nullable QueueException failure() {
     lock.lock();
     try {
-      String reason = troubleNow();
+      String reason = currentProblem();
       return reason == null ? null : new QueueConnectionException(reason, null);
     } finally {
       lock.unlock();
     }
   }
 
-  private @Nullable String troubleNow() {
+  private @Nullable String currentProblem() {
     boolean silent = !replied && ticks >= (sent ? dueTicks : 0) + TICKS_UNTIL_SILENT;
     return trouble == null && silent
         ? context.topology().nodeOf(request) + " does not answer"

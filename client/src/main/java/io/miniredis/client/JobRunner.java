@@ -27,7 +27,7 @@ final class JobRunner {
   private final BlockingConnectionPool pool;
   private final DelayedExecutor timer;
   private final LeasedJobs held;
-  private final Stores stores;
+  private final RetryingSender stores;
   private final Runnable suspended;
   private final WorkerOptions options;
   private final Interceptors interceptors;
@@ -52,7 +52,7 @@ final class JobRunner {
   JobRunner(
       ClientContext context,
       LeasedJobs held,
-      Stores stores,
+      RetryingSender stores,
       Runnable suspended,
       WorkerOptions options,
       Interceptors interceptors,
@@ -270,7 +270,8 @@ final class JobRunner {
 
   /** Makes a job dead whose outcome can never be stored, so that its work is not done again. */
   private void notStored(LeasedJob job, String what, Throwable problem) {
-    Throwable failure = Stores.isRefusedForGood(problem) ? Stores.refused(what, problem) : problem;
+    Throwable failure =
+        RetryingSender.isPermanentError(problem) ? RetryingSender.refused(what, problem) : problem;
     if (job.lost || !(failure instanceof DoNotRetryException)) {
       lost(job, problem);
       return;

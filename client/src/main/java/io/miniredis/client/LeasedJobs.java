@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs that are leased to a {@link Worker}, and the heartbeat that extends their leases. All
  * extensions of one heartbeat are sent together. It also checks whether the jobs are still wanted.
- * The heartbeat includes the jobs whose handlers have ended, while {@link Stores} repeats their
- * outcomes.
+ * The heartbeat includes the jobs whose handlers have ended, while {@link RetryingSender} repeats
+ * their outcomes.
  */
 final class LeasedJobs {
   /** Heartbeats per lease. A lease is extended when it is at least two heartbeats old. */
@@ -27,7 +27,7 @@ final class LeasedJobs {
   /** How long before the time limit, which ends the lease, a repeated command is given up. */
   private static final long LAST_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Stores stores;
+  private final RetryingSender stores;
   private final ClientContext context;
   private final WorkerListener listener;
   private final Consumer<LeasedJob> overtime;
@@ -45,7 +45,7 @@ final class LeasedJobs {
   LeasedJobs(
       ClientContext clientContext,
       WorkerOptions options,
-      Stores stores,
+      RetryingSender stores,
       Consumer<LeasedJob> overtime) {
     this.stores = stores;
     this.context = clientContext;
@@ -125,7 +125,7 @@ final class LeasedJobs {
     context.timer().after(periodNanos, () -> heartbeat(series));
   }
 
-  private synchronized boolean goesOn(int series) {
+  private synchronized boolean continueHeartbeat(int series) {
     if (series != heartbeats) {
       return false; // a quicker heartbeat has taken over
     }
@@ -137,7 +137,7 @@ final class LeasedJobs {
   }
 
   private void heartbeat(int series) {
-    if (!goesOn(series)) {
+    if (!continueHeartbeat(series)) {
       return;
     }
     long now = System.nanoTime();

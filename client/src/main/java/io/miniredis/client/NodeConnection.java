@@ -318,7 +318,7 @@ final class NodeConnection implements Request.Sender {
   }
 
   private void connectAgain() {
-    passOn();
+    rerouteWaiting();
     lock.lock();
     try {
       connecting = false;
@@ -329,7 +329,7 @@ final class NodeConnection implements Request.Sender {
   }
 
   /** Routes the waiting commands whose keys have another master by now. */
-  private void passOn() {
+  private void rerouteWaiting() {
     List<Request<?>> moved = new ArrayList<>();
     lock.lock();
     try {
@@ -359,7 +359,7 @@ final class NodeConnection implements Request.Sender {
 
   /** Fails commands that have waited too long, and replaces a silent connection. */
   void tick() {
-    passOn();
+    rerouteWaiting();
     long now = System.nanoTime();
     List<Request<?>> expired = new ArrayList<>();
     String reason;
@@ -408,10 +408,11 @@ final class NodeConnection implements Request.Sender {
       dropSpare();
       return null;
     }
-    int patience =
+    int maxSilentTicks =
         (TICKS_UNTIL_SPARE << Math.min(takeovers, MAX_DOUBLINGS))
             + Ticks.forUpload(uploadBytes.get());
-    StatefulRedisConnection<byte[], byte[]> next = silentTicks < patience ? null : readySpare();
+    StatefulRedisConnection<byte[], byte[]> next =
+        silentTicks < maxSilentTicks ? null : readySpare();
     if (next == null && silentTicks * Ticks.NANOS < replyTimeoutNanos) {
       return null;
     }

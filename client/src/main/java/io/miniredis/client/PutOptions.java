@@ -322,7 +322,7 @@ public final class PutOptions {
   }
 
   /** Whether Q.UPDATE has all options that are set. */
-  boolean suitsUpdate() {
+  boolean isValidForUpdate() {
     return DEFAULT.equals(
         with(
             v -> {
@@ -333,7 +333,7 @@ public final class PutOptions {
   }
 
   /** Whether Q.GATHER has all options of jobs that are set. */
-  boolean suitsChildren() {
+  boolean isValidForChildren() {
     return DEFAULT.equals(
         with(
             v -> {

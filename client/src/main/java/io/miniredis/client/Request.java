@@ -38,7 +38,7 @@ final class Request<R> {
   long deadline;
 
   /** The time limit for the reply in nanoseconds; 0 for the timeout of the URI. */
-  long patienceNanos;
+  long timeoutNanos;
 
   /**
    * Whether the command is repeated until it is answered or the client is closed, even if its
@@ -96,7 +96,7 @@ final class Request<R> {
 
   /** Sets the time limit for the reply. */
   Request<R> within(long nanos) {
-    patienceNanos = nanos;
+    timeoutNanos = nanos;
     return this;
   }
 

@@ -43,10 +43,10 @@ final class SharedConnection {
   void sendAll(List<? extends Request<?>> requests) {
     long now = System.nanoTime();
     for (Request<?> request : requests) {
-      long patience = request.patienceNanos == 0 ? replyTimeoutNanos : request.patienceNanos;
-      request.deadline = now + patience;
-      if (patience < replyTimeoutNanos) {
-        expireAfter(patience + DEADLINE_SLACK_NANOS, request);
+      long timeout = request.timeoutNanos == 0 ? replyTimeoutNanos : request.timeoutNanos;
+      request.deadline = now + timeout;
+      if (timeout < replyTimeoutNanos) {
+        expireAfter(timeout + DEADLINE_SLACK_NANOS, request);
       }
     }
     route(requests);

@@ -27,7 +27,7 @@ final class StepRunner {
   }
 
   private final LeasedJob job;
-  private final Stores stores;
+  private final RetryingSender stores;
   private final Places places;
   private final Runnable loseLease;
   private final CompletableFuture<Void> aborted = new CompletableFuture<>();
@@ -39,7 +39,7 @@ final class StepRunner {
   private @Nullable DoNotRetryException fatal;
   private boolean handlerEnded;
 
-  StepRunner(LeasedJob job, Stores stores, Places places, Runnable loseLease) {
+  StepRunner(LeasedJob job, RetryingSender stores, Places places, Runnable loseLease) {
     this.job = job;
     this.stores = stores;
     this.places = places;
@@ -156,7 +156,9 @@ final class StepRunner {
           || e instanceof NoSuchQueueException) {
         loseLease.run();
       }
-      throw Stores.isRefusedForGood(e) ? fatal(Stores.refused("step " + name, e)) : e;
+      throw RetryingSender.isPermanentError(e)
+          ? fatal(RetryingSender.refused("step " + name, e))
+          : e;
     }
   }
 

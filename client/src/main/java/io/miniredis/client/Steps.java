@@ -385,7 +385,7 @@ public final class Steps {
               + name
               + ", which cannot be deferred or dropped: see Put.isGather()");
     }
-    if (!options.suitsChildren()) {
+    if (!options.isValidForChildren()) {
       throw new DoNotRetryException(
           "the children of step "
               + name

@@ -26,7 +26,7 @@ final class Topology {
   private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long MAX_LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final long MASTER_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long MASTER_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long FORMER_MASTER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_MEMBERS_ASKED = 3;
@@ -157,7 +157,7 @@ final class Topology {
     }
     return discovery
         .ask(Set.of(master))
-        .orTimeout(MASTER_PATIENCE_NANOS, TimeUnit.NANOSECONDS)
+        .orTimeout(MASTER_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
         .handle(
             (answer, problem) ->
                 problem == null && answer.confirmed()

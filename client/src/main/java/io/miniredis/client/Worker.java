@@ -63,7 +63,7 @@ public final class Worker implements AutoCloseable {
   private final ArrayDeque<LeasedJob> fetched = new ArrayDeque<>();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final LeasedJobs held;
-  private final Stores stores;
+  private final RetryingSender stores;
   private final Fetcher fetcher;
   private final JobRunner runner;
   private volatile boolean declared;
@@ -86,7 +86,8 @@ public final class Worker implements AutoCloseable {
     ClientContext context = client.context();
     timer = context.timer();
     stores =
-        new Stores(context.link(), options.warnings(), this::storesChanged, this::pausePrefetch);
+        new RetryingSender(
+            context.link(), options.warnings(), this::storesChanged, this::pausePrefetch);
     held = new LeasedJobs(context, options, stores, this::overtime);
     runner =
         new JobRunner(

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * can pass, and {@link LeasedJobs} extends the leases of its jobs meanwhile. That ends with any
  * other reply, with the loss of the lease, or with {@link #giveUp}.
  */
-final class Stores {
+final class RetryingSender {
   private final SharedConnection link;
   private final RateLimitedLog warnings;
   private final Runnable changed;
@@ -28,7 +28,8 @@ final class Stores {
    * @param changed called when a command begins or ceases to be repeated
    * @param serverFull called for each command that is refused for lack of memory
    */
-  Stores(SharedConnection link, RateLimitedLog warnings, Runnable changed, Runnable serverFull) {
+  RetryingSender(
+      SharedConnection link, RateLimitedLog warnings, Runnable changed, Runnable serverFull) {
     this.link = link;
     this.warnings = warnings;
     this.changed = changed;
@@ -112,7 +113,7 @@ final class Stores {
   }
 
   /** Whether a command has failed with an error reply that no repetition would change. */
-  static boolean isRefusedForGood(Throwable problem) {
+  static boolean isPermanentError(Throwable problem) {
     return problem instanceof QueueCommandException || problem instanceof QueueShutDownException;
   }
 
