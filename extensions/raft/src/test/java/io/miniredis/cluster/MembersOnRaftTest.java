@@ -156,15 +156,25 @@ class MembersOnRaftTest {
   @Test
   void aNodeWithoutThePasswordOfTheMembersGetsItFromTheLog() throws IOException {
     start(a, nodes(a), "cluster-secret", "bus", "requirepass", "pw");
+    patiently("it serves", () -> acceptsAWrite(a, "pw"));
     try (TestClient client = new TestClient(a.port())) {
       client.send("AUTH", "pw");
-      patiently("it serves", () -> client.send("SET", "k", "v").equals("+OK"));
       start(b, nodes(a, b), "cluster-secret", "bus");
 
       assertThat(client.send("CLUSTER", "MEET", a.host(), "1", "" + a.busPort()))
           .contains("that bus port belongs to the member");
       assertThat(client.send(meeting(b).split(" "))).isEqualTo("+OK");
       patiently("it asks for the password", () -> send(b, "GET k").startsWith("-NOAUTH"));
+    }
+  }
+
+  /**
+   * On a new connection, since a member closes one whose write has waited too long for a leader.
+   */
+  private static boolean acceptsAWrite(NodeAddress node, String password) {
+    try (TestClient client = new TestClient(node.port())) {
+      client.send("AUTH", password);
+      return client.send("SET", "k", "v").equals("+OK");
     }
   }
 
