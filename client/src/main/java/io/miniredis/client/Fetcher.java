@@ -54,24 +54,28 @@ final class Fetcher {
     this.pendingGets = pendingCalls.newGet(names, options.leaseMillis(), options.name());
   }
 
-  /** Fetches one to {@code maxJobs} jobs, unless a fetch is running already. */
-  void fetch(int maxJobs) {
-    if (maxJobs <= 0 || asked) {
-      return;
+  /**
+   * Reserves the next fetch, unless one is running. The worker calls this and {@link #free} under
+   * the lock with which it counts its room, so that no room is used twice.
+   */
+  boolean reserve() {
+    if (asked) {
+      return false;
     }
     lock.lock();
     try {
-      if (asked || stopped) {
-        return;
-      }
-      asked = true;
+      asked = !stopped;
+      return asked;
     } finally {
       lock.unlock();
     }
-    take(maxJobs);
   }
 
-  private void take(int maxJobs) {
+  /** Fetches one to {@code maxJobs} jobs after {@link #reserve}; does nothing for 0. */
+  void fetch(int maxJobs) {
+    if (maxJobs == 0) {
+      return;
+    }
     boolean wasIdle = idle.getAsBoolean(); // before the Q.GET: a later release is fetched
     CompletableFuture<List<RawJob>> jobs = pendingGets.take(maxJobs);
     boolean useless;
@@ -88,7 +92,6 @@ final class Fetcher {
     jobs.whenComplete(
         (fetched, problem) -> {
           if (problem == null) {
-            free();
             arrived.accept(fetched);
           } else {
             failed(maxJobs, wasIdle, Connector.cause(problem));
@@ -96,7 +99,8 @@ final class Fetcher {
         });
   }
 
-  private void free() {
+  /** Ends a fetch, once the worker has counted its jobs. */
+  void free() {
     lock.lock();
     try {
       asked = false;
@@ -134,7 +138,7 @@ final class Fetcher {
       drained.run();
       return;
     }
-    delayedExecutor.after(pause, () -> take(maxJobs));
+    delayedExecutor.after(pause, () -> fetch(maxJobs));
   }
 
   /** Returns why no job can be fetched at present; null if nothing is known. */

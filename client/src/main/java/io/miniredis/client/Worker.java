@@ -327,11 +327,17 @@ public final class Worker implements AutoCloseable {
     int wanted;
     lock.lock();
     try {
-      wanted = wanted();
+      wanted = reserveFetch();
     } finally {
       lock.unlock();
     }
     fetcher.fetch(wanted);
+  }
+
+  /** Returns the number of jobs that the caller must fetch after it has released the lock. */
+  private int reserveFetch() {
+    int wanted = wanted();
+    return wanted > 0 && fetcher.reserve() ? wanted : 0;
   }
 
   /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
@@ -360,6 +366,7 @@ public final class Worker implements AutoCloseable {
     boolean needsThread = false;
     lock.lock();
     try {
+      fetcher.free();
       tooLate = stopping && taken.stream().allMatch(Worker::canReturn);
       if (!tooLate) {
         suspects.forEach(fetched::addFirst); // the others of their queues wait for them
@@ -551,7 +558,7 @@ public final class Worker implements AutoCloseable {
         threads--;
       }
       needsThread = claimThread();
-      wanted = wanted();
+      wanted = reserveFetch();
     } finally {
       lock.unlock();
     }
