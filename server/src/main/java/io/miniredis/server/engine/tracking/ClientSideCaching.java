@@ -62,7 +62,7 @@ public final class ClientSideCaching {
     this.random = random;
     this.shards = shards;
     this.tables = new TrackingTable[shards.count()];
-    Arrays.setAll(tables, i -> new TrackingTable());
+    Arrays.setAll(tables, i -> new TrackingTable(id -> sessionRegistry.find(id) != null));
     this.sessionRegistry = sessionRegistry;
     this.config = config;
     this.busy = busy;

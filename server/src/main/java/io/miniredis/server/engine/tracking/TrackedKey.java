@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.tracking;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A key with the ids of the clients that have read it, in ascending order. */
@@ -22,20 +23,31 @@ final class TrackedKey {
     return this.hash == hash && Arrays.equals(key, 0, key.length, a, offset, offset + length);
   }
 
-  /** Adds a client; false if it was there. */
-  boolean add(long reader) {
+  /** Adds a client, unless it is there. A full array first drops those that have disconnected. */
+  void add(long reader, LongPredicate isConnected) {
     int at = Arrays.binarySearch(readers, 0, count, reader);
     if (at >= 0) {
-      return false;
+      return;
+    }
+    if (count == readers.length) {
+      dropClosed(isConnected);
+      at = Arrays.binarySearch(readers, 0, count, reader);
     }
     at = -1 - at;
-    if (count == readers.length) {
-      readers = Arrays.copyOf(readers, 2 * count);
-    }
     System.arraycopy(readers, at, readers, at + 1, count - at);
     readers[at] = reader;
     count++;
-    return true;
+  }
+
+  /** Leaves half of the array free, so that the work for each added client is constant. */
+  private void dropClosed(LongPredicate isConnected) {
+    count = 0;
+    for (long reader : readers) {
+      if (isConnected.test(reader)) {
+        readers[count++] = reader;
+      }
+    }
+    readers = Arrays.copyOf(readers, Math.max(1, 2 * count));
   }
 
   int count() {

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.tracking;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +13,15 @@ final class TrackingTable {
   private static final long KEY_BYTES = 80; // measured: the key's objects, and its first reader
   private static final long READER_BYTES = 12; // an array of them has room for more
 
+  private final LongPredicate isConnected; // by the id of a client
   private @Nullable TrackedKey[] buckets = new TrackedKey[MIN_CAPACITY];
   private int size;
   private long items;
   private long nameBytes;
+
+  TrackingTable(LongPredicate isConnected) {
+    this.isConnected = isConnected;
+  }
 
   boolean isEmpty() {
     return size == 0;
@@ -44,7 +50,9 @@ final class TrackingTable {
       found = found.next;
     }
     if (found != null) {
-      items += found.add(reader) ? 1 : 0;
+      int before = found.count();
+      found.add(reader, isConnected);
+      items += found.count() - before;
       return false;
     }
     if (size == buckets.length) {

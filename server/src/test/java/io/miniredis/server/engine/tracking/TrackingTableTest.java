@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TrackingTableTest {
-  private final TrackingTable keys = new TrackingTable();
+  private final Set<Long> closed = new TreeSet<>();
+  private final TrackingTable keys = new TrackingTable(id -> !closed.contains(id));
 
   private boolean add(String key, long reader) {
     byte[] a = key.getBytes(US_ASCII);
@@ -83,5 +84,16 @@ class TrackingTableTest {
     assertThat(keys.items()).isEqualTo(model.values().stream().mapToLong(Set::size).sum());
     keys.clear();
     assertThat(keys.isEmpty()).isTrue();
+  }
+
+  @Test
+  void forgetsReadersThatHaveDisconnected() {
+    add("a", 500);
+    for (long reader = 1001; reader > 0; reader -= 2) {
+      add("a", reader);
+      closed.add(reader);
+    }
+    assertThat(keys.items()).isEqualTo(2);
+    assertThat(readers(Objects.requireNonNull(remove("a")))).containsExactly(1L, 500L);
   }
 }
