@@ -72,7 +72,9 @@ public final class LruLfuClock {
     if (frequencies) {
       return minute << 8 | (frequency < 0 ? NEW_COUNTER : frequency);
     }
-    return idleSeconds <= 0 ? second : (int) Math.max(FIRST_SECOND, second - idleSeconds);
+    return idleSeconds <= 0
+        ? second
+        : (int) Math.max(FIRST_SECOND, Integer.toUnsignedLong(second) - idleSeconds);
   }
 
   /** Seconds since the last use. */
