@@ -22,7 +22,7 @@ class QueueChangesOnlyByOperationsTest {
 
   /** Their fields are caches, timers, or no part of a queue. */
   private static final String TOOLS =
-      ".*\\.(JobPager|JobIndex|FlowIndex|TimerWheel|QueueHasher|\\w*Cron\\w*)(\\$.*)?";
+      ".*\\.(JobPager|JobIndex|FlowIndex|MemoryStall|TimerWheel|QueueHasher|\\w*Cron\\w*)(\\$.*)?";
 
   @Test
   void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {
@@ -48,6 +48,7 @@ class QueueChangesOnlyByOperationsTest {
             "QueueValue.reschedule",
             "QueueValue.endSpacing",
             "QueueValue.isIdle",
+            "QueueValue.checkLettersAt",
             "QueueValue.firstOutsideFlows",
             "JobHistory.memoryChecked",
             "RepeatingJob.foundAt",

@@ -169,6 +169,16 @@ public final class CallMemory {
     return limiter.budget().available();
   }
 
+  /** As {@link #available}, but the buffers of clients, which hold this request, do not count. */
+  public long availableWithoutBuffers() {
+    return limiter.budget().availableWithoutBuffers();
+  }
+
+  /** The same for {@link #hasReserveLeft}. */
+  public boolean hasReserveLeftWithoutBuffers() {
+    return !isFull() || limiter.budget().hasReserveLeftWithoutBuffers();
+  }
+
   /** The bytes that data may take: the lower one of {@code maxmemory} and {@link #heapLimit}. */
   public long limit() {
     return limiter.budget().limit();

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * INFO queues: the figures of each queue, by database and key. Of a large number of queues, the
- * last ones are added up in one line.
+ * INFO queues: the figures of each queue, by database and key, and those with jobs first. Of a
+ * large number of queues, the last ones are added up in one line.
  */
 final class InfoQueues {
   private static final int MAX_LISTED = 1000;
@@ -26,7 +26,8 @@ final class InfoQueues {
    */
   static Map<String, String> lines(List<QueueMetrics> queues, Predicate<byte[]> isVisible) {
     queues.sort(
-        Comparator.comparingInt(QueueMetrics::database)
+        Comparator.comparing(QueueMetrics::isEmpty)
+            .thenComparingInt(QueueMetrics::database)
             .thenComparing(QueueMetrics::key, Arrays::compareUnsigned));
     Map<String, String> lines = new LinkedHashMap<>();
     lines.put("queues", Integer.toString(queues.size()));
@@ -72,6 +73,10 @@ final class InfoQueues {
         + queue.died()
         + ",total_stale="
         + queue.stale()
+        + ",stalled_ms="
+        + queue.stalledMillis()
+        + ",unattended_ms="
+        + queue.unattendedMillis()
         + ",gathers_waiting="
         + queue.gathersWaiting()
         + ",no_worker="

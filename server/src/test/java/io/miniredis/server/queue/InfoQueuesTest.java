@@ -47,7 +47,7 @@ class InfoQueuesTest {
             "# Queues\r\nqueues:2\r\n",
             "queue0:db=0,waiting=2,oldest_waiting_ms=2500,delayed=1,leased=1,suspended=0,dead=1,total_put=6,"
                 + "total_done=1,total_failed=2,total_expired=0,total_dead=1,total_stale=0,"
-                + "gathers_waiting=0,no_worker=0,key=mail\r\n",
+                + "stalled_ms=0,unattended_ms=0,gathers_waiting=0,no_worker=0,key=mail\r\n",
             "queue1:db=3,waiting=0,oldest_waiting_ms=0,delayed=0,",
             ",key=a,b\r\n");
   }
@@ -143,5 +143,25 @@ class InfoQueuesTest {
     client.send("Q.FAIL", "q", "1", "DEAD");
     server.advance(Duration.ofHours(1));
     assertThat(info()).contains("waiting=1,oldest_waiting_ms=0,");
+  }
+
+  @Test
+  void queuesWithJobsComeFirst() {
+    client.send("Q.CREATE", "export");
+    client.send("Q.PUT", "orders", "job");
+    assertThat(info()).containsPattern("queue0:.*key=orders");
+  }
+
+  @Test
+  void aQueueIsUnattendedOnlyWhileAWorkerCouldTakeAJobAndNoneHasOne() {
+    client.send("Q.MPUT", "q", "VALUES", "2", "a", "b");
+    server.advance(Duration.ofMillis(700));
+    assertThat(info()).contains("unattended_ms=700,");
+    client.send("Q.GET", "q");
+    server.advance(Duration.ofMillis(50));
+    assertThat(info()).contains("unattended_ms=0,");
+    client.send("Q.DONE", "q", "1");
+    client.send("Q.PAUSE", "q");
+    assertThat(info()).contains("unattended_ms=0,");
   }
 }

@@ -100,7 +100,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
             "Q.APPLY q ERROR 2 lease expired",
             "Q.APPLY d PUTID 2 b 1700000000000 0 0 1700000000040",
             "Q.APPLY d ERROR 2 lease expired",
-            "Q.APPLY d ATTRIBUTE 2 ORIGIN 2 0 q",
+            "Q.APPLY d ATTRIBUTE 2 ORIGIN 2 0 40 q",
             "Q.APPLY q FINISH 2 1700000000040 MOVED",
             "Q.APPLY q MOVE 2 EXPIRE",
             "EXEC");
@@ -208,7 +208,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
             "MULTI",
             "Q.APPLY q ATTEMPT 1 1700000000000 ",
             "Q.APPLY d PUT 2 a 1700000000000 0 0",
-            "Q.APPLY d ATTRIBUTE 2 ORIGIN 1 0:31 q",
+            "Q.APPLY d ATTRIBUTE 2 ORIGIN 1 0:31 0 q",
             "Q.APPLY q FINISH 1 1700000000000 MOVED",
             "Q.APPLY q MOVE 1 FAIL",
             "EXEC");

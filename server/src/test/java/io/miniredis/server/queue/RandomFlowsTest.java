@@ -89,7 +89,24 @@ class RandomFlowsTest extends ChangeLogTestBase {
     String delivery = " DELIVERY " + job.group(3);
     int into = random.nextInt(2);
     if (random.nextInt(5) == 0) {
-      send("Q.STEP" + of + " value" + random.nextInt(2) + " v" + delivery);
+      send(
+          "Q.STEP"
+              + of
+              + " value"
+              + random.nextInt(2)
+              + " v"
+              + delivery
+              + oneOf("", " CURSOR", " FAILED"));
+      client.sendWords(
+          "Q.STEP",
+          job.group(1),
+          job.group(2),
+          oneOf("gather0", "sleep", "value1"),
+          "",
+          "DELIVERY",
+          job.group(3),
+          "AFTER",
+          oneOf("value0", "gather1"));
     }
     switch (random.nextInt(8)) {
       case 0, 1, 2 -> {

@@ -29,6 +29,7 @@ public final class UnlockedInfo {
         .put("used_memory", engine.memory().used())
         .put("used_memory_peak", engine.stats().peakMemory())
         .put("maxmemory", engine.memory().maxmemory())
+        .put("jvm_heap_limit", engine.memory().heapLimit())
         .put("mem_clients_normal", engine.memory().clients());
     writePersistence(text, engine, server.persistence());
     writeReplication(text, server.replication());

@@ -325,7 +325,21 @@ public final class MemoryBudget {
    * that send a refused value again would keep each other out.
    */
   public long available() {
-    long bytes = reserve() - excess(reserve());
+    return available(reserve());
+  }
+
+  /** As {@link #available()}, as if clients had no buffers. */
+  public long availableWithoutBuffers() {
+    return available(0);
+  }
+
+  /** As {@link #hasReserveLeft}, as if clients had no buffers. */
+  public boolean hasReserveLeftWithoutBuffers() {
+    return excess(0) < reserve() && disk.hasReserveLeft();
+  }
+
+  private long available(long maxBuffers) {
+    long bytes = reserve() - excess(maxBuffers);
     for (int i = 0; i < shards.length && isCache(); i++) {
       bytes += shards[i].evictableBytes(policy.isVolatile());
     }

@@ -4,21 +4,28 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.DeadLetter;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
+import io.miniredis.server.queue.value.QueueOption;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Moves dead jobs to the queue for them, and back. */
 final class DeadLetters {
+  /** The time after which retention looks again at a letter that a consumer works on. */
+  private static final long BUSY_MILLIS = 1000;
+
   private DeadLetters() {}
 
   /**
@@ -67,7 +74,12 @@ final class DeadLetters {
     job.showPortable(
         (name, value) -> QueueOperations.ATTRIBUTE.apply(call, 1, target, letter, name, value));
     JobOrigin origin =
-        new JobOrigin(from, job.countedDeliveries(), job.priority(), keepsId ? "" : id.toString());
+        new JobOrigin(
+            from,
+            job.countedDeliveries(),
+            job.priority(),
+            keepsId ? "" : id.toString(),
+            now - job.putAt());
     QueueOperations.ATTRIBUTE.apply(
         call, 1, target, letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
   }
@@ -114,19 +126,62 @@ final class DeadLetters {
   }
 
   /**
-   * Deletes the dead jobs that are too many or too old, at most {@code max} of them. Returns their
-   * number.
+   * Deletes the dead jobs and letters that are too many or too old, at most {@code max} of them.
+   * Returns their number.
    */
   static int discard(Call call, QueueValue queue, int max) {
     long now = call.monotonicMillis().now();
     int n = 0;
     for (QueueJob job = queue.surplus(now); job != null && n < max; job = queue.surplus(now)) {
-      History.finish(call, 1, queue, job, JobOutcome.DISCARDED);
-      QueueOperations.DISCARD.apply(call, 1, queue, job);
-      call.changed(1, QueueEvents.DISCARD);
+      discard(call, queue, job);
       n++;
     }
+    if (queue.nextLetterCheck() <= now) {
+      queue.checkLettersAt(Long.MAX_VALUE);
+      n += discardLetters(call, queue, queue, queue.lettersByAge(null), max - n);
+      QueueValue target = existingTarget(call, queue);
+      if (target != null && target != queue) {
+        Collection<DeadLetter> own = target.lettersByAge(call.arg(1));
+        n += discardLetters(call.linked(queue.deadLetterKey()), target, queue, own, max - n);
+      }
+    }
     return n;
+  }
+
+  private static void discard(Call call, QueueValue queue, QueueJob job) {
+    History.finish(call, 1, queue, job, JobOutcome.DISCARDED);
+    QueueOperations.DISCARD.apply(call, 1, queue, job);
+    ResultWaiters.wake(call, job);
+    call.changed(1, QueueEvents.DISCARD);
+  }
+
+  /**
+   * Deletes at most {@code max} letters of the queue at argument 1, and returns their number.
+   *
+   * @param owner the queue whose retention applies, and whose next check this schedules
+   */
+  private static int discardLetters(
+      Call call, QueueValue queue, QueueValue owner, Collection<DeadLetter> letters, int max) {
+    long now = call.monotonicMillis().now();
+    long age = owner.options().value(QueueOption.DEADAGE);
+    long kept = owner.options().value(QueueOption.MAXDEAD);
+    long tooMany = kept == 0 ? 0 : letters.size() - kept;
+    long next = owner.nextLetterCheck();
+    List<QueueJob> surplus = new ArrayList<>();
+    for (DeadLetter letter : letters) {
+      long due = tooMany-- > 0 ? now : age == 0 ? Long.MAX_VALUE : letter.diedAt() + age;
+      if (due > now || surplus.size() >= max) {
+        next = Math.min(next, due);
+        break;
+      } else if (letter.job().isDiscardable()) {
+        surplus.add(letter.job());
+      } else {
+        next = Math.min(next, call.monotonicMillis().nextCheck(BUSY_MILLIS));
+      }
+    }
+    owner.checkLettersAt(next);
+    surplus.forEach(job -> discard(call, queue, job));
+    return surplus.size();
   }
 
   /**
@@ -141,7 +196,7 @@ final class DeadLetters {
       QueueJob letter,
       JobOrigin origin,
       @Nullable Slice payload,
-      @Nullable JobStep from) {
+      @Nullable Slice from) {
     Call other = call.linked(origin.key());
     QueueValue target = target(other);
     if (target == null || target == letters) {

@@ -7,6 +7,8 @@ import io.miniredis.server.queue.value.FlowIndex;
 import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.MemoryStall;
+import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
@@ -17,9 +19,11 @@ import java.util.Iterator;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides which flows may grow, so that any backlog of them drains.
+ * Decides which flows may grow, so that a backlog of them drains.
  *
  * <p>A flow needs memory until it ends, and nobody knows beforehand how much: its children are
  * small, and their results may be large. If all flows grew side by side, they would fill the server
@@ -39,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Flows that sleep, await a value or are dead count as other data, so they hold up nobody. But
  * they too will need memory to end, so younger flows leave them the last of it.
+ *
+ * <p>No rule can ensure that all flows end: sleepers may wake and each need more than is left. Such
+ * a {@link MemoryStall} is reported to the operator.
  *
  * <p>Only the leader decides. A delivery that is held back changes nothing, and a gather that waits
  * is an operation.
@@ -82,6 +89,7 @@ final class FlowAdmission {
   /** A value of this length needs less memory than the end of its job frees. */
   static final int FREE_LENGTH = 128;
 
+  private static final Logger LOG = LoggerFactory.getLogger(FlowAdmission.class);
   private static final long MIN_PLENTY = 4L * JobFlow.MAX_SIZE;
 
   /** How long the oldest flow waits for others to free memory, if it would fit barely, or not. */
@@ -105,11 +113,27 @@ final class FlowAdmission {
     return Math.max(MIN_PLENTY, call.memory().limit() / 3);
   }
 
+  /**
+   * The free memory. A gather must find as much as when it was woken, although its request now
+   * fills a buffer, or it would be sent over and over.
+   */
+  private static long available(Call call, Stage stage) {
+    return stage == Stage.GATHER
+        ? call.memory().availableWithoutBuffers()
+        : call.memory().available();
+  }
+
+  private static boolean hasReserveLeft(Call call, Stage stage) {
+    return stage == Stage.GATHER
+        ? call.memory().hasReserveLeftWithoutBuffers()
+        : call.memory().hasReserveLeft();
+  }
+
   /** Whether the flow of a job may go on to a stage that takes some bytes. */
   private static boolean admits(
       Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
-    long free = call.memory().available() - bytes;
-    boolean fits = bytes == 0 || (free >= 0 && call.memory().hasReserveLeft());
+    long free = available(call, stage) - bytes;
+    boolean fits = bytes == 0 || (free >= 0 && hasReserveLeft(call, stage));
     QueueValue top = free >= plenty(call) ? null : queueOfRoot(call, queue, job);
     FlowIndex flows = top == null ? null : top.flows().index();
     JobParent parent = job.flow().parent();
@@ -119,7 +143,6 @@ final class FlowAdmission {
     }
     if (!fits) {
       flows.noteExhaustion(call.monotonicMillis().now());
-      return false;
     }
     QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
     long held =
@@ -133,7 +156,9 @@ final class FlowAdmission {
     boolean returns =
         stage == Stage.RESUME || FlowIndex.wasDormant(job) || FlowIndex.wasDormant(root);
     int quarters = returns ? stage.keptOnReturn() : stage.kept();
-    if (quarters * kept > 0 && free < quarters * kept / 4) {
+    long needed = bytes + quarters * kept / 4;
+    if (!fits || (quarters * kept > 0 && free < quarters * kept / 4)) {
+      noteRefusal(call, queue, job, flows.stall(), needed);
       return false;
     }
 
@@ -143,7 +168,33 @@ final class FlowAdmission {
     if (stage.stores()) {
       flows.noteStore(root, stage == Stage.RESULT ? bytes : 0, admits);
     }
+    if (!admits) {
+      noteRefusal(call, queue, job, flows.stall(), needed);
+    } else if (stage.stores() || stage == Stage.CHILD) {
+      flows.stall().end(); // the root's queue does not see the progress of grandchildren
+    }
     return admits;
+  }
+
+  /** Notes that a job has to wait for memory, and warns if the flows of its root's queue stall. */
+  private static void noteRefusal(
+      Call call, QueueValue queue, QueueJob job, MemoryStall stall, long needed) {
+    long now = call.monotonicMillis().now();
+    stall.refused(needed, queue.flows().index().waitsForMemory(), now);
+    JobParent parent = job.flow().parent();
+    boolean knowsKey = parent != null || Flows.queueOrNull(call) == queue; // Q.GET has several
+    if (knowsKey && stall.takeWarning(now)) {
+      long free = call.memory().available();
+      LOG.warn(
+          "The flows of queue {} have waited for memory for {} seconds without progress: they need {} bytes,"
+              + " and {} are free. Raise maxmemory or the heap, delete other data, or cancel some flows",
+          OperationReader.shortened(parent == null ? call.arg(1) : Slice.of(parent.root()))
+              .replaceAll("\\p{Cntrl}", "?"),
+          stall.millis(now) / 1000,
+          // Flows that would fit wait for the turn, which none needs while memory is plenty.
+          stall.needed() > free ? stall.needed() : stall.needed() + plenty(call),
+          free);
+    }
   }
 
   /** The wish of a job to go on to a stage, while memory is not plenty. */
@@ -163,13 +214,13 @@ final class FlowAdmission {
           collector == null || isResult
               ? known
               : collector.flow().expectedResults(0, flows.lastResult());
-      long free = call.memory().available() - bytes;
+      long free = available(call, stage) - bytes;
       long level = Math.min(plenty(call), 2 * (held + bytes + guessed)) / 8 * stage.eighths;
       long now = call.monotonicMillis().now();
       boolean mayDisplace = free >= level / 2 || (stage == Stage.RESUME && flows.isExhausted(now));
       return free - guessed >= level
           || (flows.takeTurn(root, now, mayDisplace)
-              && canEnd(call, flows, collector == null ? job : collector, bytes + known));
+              && canEnd(call, stage, flows, collector == null ? job : collector, bytes + known));
     }
   }
 
@@ -177,8 +228,9 @@ final class FlowAdmission {
    * Whether a job has room for the bytes that it is expected to need, and a margin for its next
    * step. That is a guess, so it holds a flow back only while other flows are freeing memory.
    */
-  private static boolean canEnd(Call call, FlowIndex flows, QueueJob job, long needed) {
-    long free = call.memory().available();
+  private static boolean canEnd(
+      Call call, Stage stage, FlowIndex flows, QueueJob job, long needed) {
+    long free = available(call, stage);
     long margin = Math.min(call.memory().limit() / 8, job.flow().size() + needed);
     long patience = free >= needed ? TIGHT_MILLIS : UNSAFE_MILLIS;
     return needed == 0
@@ -408,7 +460,8 @@ final class FlowAdmission {
       } else if (bytes > 0) {
         return;
       } else if (key != null) {
-        QueueOperations.DEFER.apply(call, queue, job, gather.forMemory());
+        QueueOperations.DEFER.apply(
+            call, queue, job, GatherTimeouts.continued(call, job, gather, gather.forMemory()));
         call.changed(1, QueueEvents.SUSPEND);
       } else {
         wakeInTurn(call, queue, line, now);

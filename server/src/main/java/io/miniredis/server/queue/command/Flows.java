@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.ChildOutcome;
 import io.miniredis.server.queue.value.DeferredGather;
+import io.miniredis.server.queue.value.FlowIndex;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.JobParent;
@@ -40,6 +41,10 @@ final class Flows {
    * own effects. All reports are delivered in the same commit, so that no result is ever lost.
    */
   static void settle(Call call, int key, QueueValue queue) {
+    FlowIndex flows = queue.flowIndex();
+    if (flows != null) {
+      flows.lastFinish(queue.totals(), call.monotonicMillis().now());
+    }
     if (queue.hasFlowWork()) {
       work(call, key, queue, Integer.MAX_VALUE, AT_ONCE);
     }
@@ -302,6 +307,9 @@ final class Flows {
    */
   static int wakeOrCheck(Call call, QueueValue queue, QueueJob job, int max) {
     long now = call.monotonicMillis().now();
+    if (job.deadline() <= now) {
+      GatherTimeouts.prolong(call, queue, job);
+    }
     if (job.deadline() <= now) {
       wake(call, queue, job);
       return 0;

@@ -110,9 +110,9 @@ final class JobReply {
       map.put("children-unfinished", children.unfinished());
       map.put("children-failed", children.failed());
     }
-    JobStep failed = job.flow().failed();
+    Slice failed = job.flow().failedName();
     if (failed != null) {
-      map.put("failed-step", failed.name());
+      map.put("failed-step", failed);
     }
     if (!job.flow().sent().isEmpty()) {
       map.key("sent").array(job.flow().sent().size());

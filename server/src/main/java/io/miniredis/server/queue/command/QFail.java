@@ -16,8 +16,8 @@ import io.miniredis.server.value.bytes.Slice;
  * others, {@code delayed} for DELAY milliseconds or by the queue's BACKOFF and JITTER, {@code dead}
  * after MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once,
  * or if a put with REPLACE RESET takes its place. ERROR stores the reason for Q.JOB: a line, and
- * perhaps a stack trace, of at most 8 KiB together. STEP names the gather or await whose failure
- * this is, so that Q.RETRY can tell whether it would recur.
+ * perhaps a stack trace, of at most 8 KiB together. STEP names the step whose failure this is, so
+ * that Q.RETRY can tell whether it would recur. The job shows that name until its next delivery.
  *
  * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, or with DELAY waits
  * that long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered
@@ -51,20 +51,19 @@ final class QFail implements Command {
       release(call, queue, job, options.delay);
       return;
     }
-    if (options.step > 0) {
-      QueueArguments.step(job, call.arg(options.step));
-    }
     Slice error =
         options.error > 0 ? History.affordableError(call, call.arg(options.error)) : new Slice();
     History.failedAttempt(call, queue, job, error);
     if (options.error > 0) {
       QueueOperations.ERROR.apply(call, queue, job, error);
     }
+    if (options.step > 0
+        && job.successor() == null
+        && (job.hasFlow() || call.memory().hasReserveLeft())) {
+      QueueOperations.ATTRIBUTE.apply(
+          call, 1, queue, job, JobAttribute.FAILED_STEP, call.arg(options.step));
+    }
     if (options.dead || queue.isSpent(job)) {
-      if (options.step > 0 && job.successor() == null) {
-        QueueOperations.ATTRIBUTE.apply(
-            call, 1, queue, job, JobAttribute.FAILED_STEP, call.arg(options.step));
-      }
       DeadLetters.deadLetter(call, queue, job, false);
       call.reply().simple("dead");
       Flows.settle(call, 1, queue);

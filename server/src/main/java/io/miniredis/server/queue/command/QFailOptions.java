@@ -1,7 +1,9 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.JobStep;
 
 /** The options of Q.FAIL. */
 final class QFailOptions {
@@ -36,6 +38,10 @@ final class QFailOptions {
         o.error = options.value();
       } else if (options.option("STEP")) {
         o.step = options.value();
+        if (call.length(o.step) == 0 || call.length(o.step) > JobStep.MAX_NAME_LENGTH) {
+          throw CommandError.of(
+              "ERR the name of a step must have from 1 to " + JobStep.MAX_NAME_LENGTH + " bytes");
+        }
       } else if (options.option("DELIVERY")) {
         QueueArguments.integer(call, options.value(), "DELIVERY");
         o.delivery = options.value();

@@ -35,20 +35,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Puts the children of a leased job, all or none, and suspends the job until none of them is
  * unfinished. They inherit its headers, its priority where their queue has priorities, and its
- * group where that does not order them. TIMEOUT cancels those that are unfinished by then.
+ * group where that does not order them. TIMEOUT, which starts when they are put, cancels those that
+ * are unfinished by then.
  *
  * <p>While a queue of the children is at its MAXSIZE or memory is short, the job is suspended
- * without them, and gathers again when {@link FlowAdmission} has woken it.
+ * without them, and gathers again when {@link FlowAdmission} has woken it. {@link GatherTimeouts}
+ * bounds that wait.
  *
  * <p>Replies with the state of the job. That is {@code leased} if there is nothing to wait for, as
- * when a later delivery repeats the command; any other has ended the delivery. After Q.RETRY of the
- * dead job, it repeats the children that have failed: it retries dead ones, also from their
- * dead-letter queue, and puts the others again. An obsolete job is released as by Q.SLEEP.
+ * when a later delivery repeats the command, which needs only the DIGESTS of the payloads; any
+ * other has ended the delivery. After Q.RETRY of the dead job, it repeats the children that have
+ * failed: it retries dead ones, also from their dead-letter queue, and puts the others again. An
+ * obsolete job is released as by Q.SLEEP.
  *
  * <p>Checked in this order: the arguments, the right to put the children (NOPERM), as in Q.STEP,
- * that a repetition has the same children, the type of their queue, that it is not shut down
- * (QUEUESHUTDOWN) and has leases, that it has priorities if one is given, that the children are not
- * in the ordered group of their parent.
+ * that a repetition has not mixed up the children, the type of their queue, that it is not shut
+ * down (QUEUESHUTDOWN) and has leases, that it has priorities if one is given, that the children
+ * are not in the ordered group of their parent.
  */
 final class QGather implements Command {
   private static final int NAME = 3;
@@ -60,6 +63,8 @@ final class QGather implements Command {
   private static final CommandError NO_LEASES =
       CommandError.of(
           "ERR the queue of the children has LEASE 0, so they would be done before they have run");
+  private static final CommandError NEEDS_PAYLOADS =
+      CommandError.of("ERR this gather has children to put, so it needs VALUES instead of DIGESTS");
   private static final CommandError DEADLOCK =
       CommandError.of(
           "ERR the children would wait for their parent, which has the turn in the same group");
@@ -69,7 +74,8 @@ final class QGather implements Command {
               "Q.GATHER",
               -10,
               "key id name DELIVERY n INTO destination [GROUP name] [PRIORITY p]"
-                  + " [HEADER name value [HEADER name value ...]] VALUES count [payload [payload ...]]"
+                  + " [HEADER name value [HEADER name value ...]]"
+                  + " <VALUES count [payload [payload ...]] | DIGESTS count [digest [digest ...]]>"
                   + " [INTO destination [argument [argument ...]]] [TIMEOUT ms]")
           .keys(
               KeySpec.readWrite(1, KeySpec.Use.ACCESS, KeySpec.Use.UPDATE),
@@ -100,23 +106,37 @@ final class QGather implements Command {
     QueueJob job = QueueArguments.held(call, queue, 2, DELIVERY);
     JobStep step = job.flow().step(call.arg(NAME));
     Flows.checkStep(call, job, JobStep.Type.GATHER, JobChildren.size(wanted.queues, wanted.count));
-    long digest = wanted.digest(call);
-    JobChildren stored = step == null ? null : step.children();
-    JobChildren former = stored != null && stored.digest() == digest ? stored : null;
-    if (stored != null && former == null && !stored.isReplaceable()) {
-      throw otherChildren(call, stored);
-    }
+    JobChildren former = repeated(call, wanted, step == null ? null : step.children());
     if (former != null && !former.retries()) {
       call.reply().simple(JobState.LEASED.label());
+    } else if (wanted.hasDigests && wanted.count > 0) {
+      throw NEEDS_PAYLOADS;
     } else if (!Flows.releaseIfObsolete(call, queue, job)) {
-      new Gather(call, queue, job, wanted, former).run(digest);
+      new Gather(call, queue, job, wanted, former).run();
       call.reply().simple(job.state().label());
       Flows.settle(call, 1, queue);
       call.changed(1, wanted.count > 0 ? QueueEvents.SUSPEND : QueueEvents.STEP);
     }
   }
 
-  private static CommandError otherChildren(Call call, JobChildren stored) {
+  /** The stored children if the command means them; null if there are none, or it replaces them. */
+  private static @Nullable JobChildren repeated(
+      Call call, QGatherOptions wanted, @Nullable JobChildren stored) {
+    if (stored == null) {
+      return null;
+    }
+    long[] digests = wanted.digests(call);
+    String mixUp = wanted.mixUp(stored, digests);
+    if (stored.isReplaceable() && !wanted.hasDigests) {
+      return mixUp == null && Arrays.equals(digests, stored.digests()) ? stored : null;
+    }
+    if (mixUp != null) {
+      throw otherChildren(call, stored, mixUp);
+    }
+    return stored;
+  }
+
+  private static CommandError otherChildren(Call call, JobChildren stored, String mixUp) {
     return CommandError.of(
         "ERR the step "
             + call.arg(NAME)
@@ -124,8 +144,10 @@ final class QGather implements Command {
             + stored.count()
             + " children"
             + (stored.count() == 0 ? "" : " in " + Slice.of(stored.queue(0)))
-            + ", and now names other payloads, queues or another order: compute them in an earlier"
-            + " step. To gather the new ones, retry the dead job with Q.RETRY ... FROM "
+            + ", and now names "
+            + mixUp
+            + ": compute the payloads in an earlier step. To gather the new ones, and to repeat"
+            + " all later steps, retry the dead job with Q.RETRY ... FROM "
             + call.arg(NAME));
   }
 
@@ -159,25 +181,25 @@ final class QGather implements Command {
       DeferredGather last = job.flow().deferred();
       deferred = last != null && last.name().contentEquals(call.arg(NAME)) ? last : null;
       now = call.monotonicMillis().now();
-      long end =
+      deadline =
           wanted.timeout == 0
               ? JobStep.NEVER
               : call.monotonicMillis().after(wanted.timeout) - job.putAt();
       started = deferred == null ? now - job.putAt() : deferred.started();
-      deadline = deferred == null ? end : deferred.deadline();
       ids = new long[wanted.count];
       if (former != null) {
         Arrays.setAll(ids, former::id);
       }
     }
 
-    void run(long digest) {
+    void run() {
       wanted.sections.forEach(this::check);
       long overhead = wanted.sections.stream().mapToLong(this::overhead).sum();
       long bytes = overhead + wanted.sections.stream().mapToLong(this::payloadBytes).sum();
-      boolean isLate = now - job.putAt() >= deadline;
-      DeferredGather wait = isLate || wanted.count == 0 ? null : waitFor(bytes);
-      if (wait != null) {
+      DeferredGather wait = wanted.count == 0 ? null : waitFor(bytes);
+      wait = wait == null ? null : GatherTimeouts.continued(call, job, deferred, wait);
+      boolean isLate = wait != null && now - job.putAt() >= wait.timeout().deadline();
+      if (wait != null && !isLate) {
         QueueOperations.DEFER.apply(call, queue, job, wait);
         return;
       }
@@ -199,7 +221,7 @@ final class QGather implements Command {
               ids,
               i -> isDone(i) ? ChildOutcome.DONE : rest,
               token,
-              digest,
+              wanted.digests(call),
               childBytes);
       QueueOperations.GATHER.apply(
           call, queue, job, call.arg(NAME), children, started, deadline, now);
@@ -260,8 +282,12 @@ final class QGather implements Command {
     private @Nullable DeferredGather waitFor(long bytes) {
       FlowAdmission.checkFits(call, job, bytes);
       Slice name = Slice.of(call.arg(NAME).toBytes());
+      DeferredGather.Timeout timeout =
+          wanted.timeout == 0
+              ? DeferredGather.Timeout.NONE
+              : new DeferredGather.Timeout(wanted.timeout, wanted.queues, deadline, 0);
       if (!FlowAdmission.admitsChildren(call, queue, job, bytes)) {
-        return new DeferredGather(name, null, 0, 0, bytes, started, deadline);
+        return new DeferredGather(name, null, 0, 0, bytes, started, timeout);
       }
       int[] counts = new int[wanted.queues.size()];
       wanted.sections.forEach(
@@ -276,7 +302,7 @@ final class QGather implements Command {
           if (othersFirst
               || FlowAdmission.isFull(
                   target, FlowAdmission.isShared(call, job, key), 0, delivered)) {
-            return new DeferredGather(name, key, counts[i], delivered, bytes, started, deadline);
+            return new DeferredGather(name, key, counts[i], delivered, bytes, started, timeout);
           }
         }
       }
@@ -374,7 +400,7 @@ final class QGather implements Command {
                 other, 1, target, child, JobAttribute.HEADERS, Slice.of(headers));
           }
         } else if (child.state() == JobState.DEAD) {
-          JobStep from = former == null ? null : stepToRepeat(former, child);
+          Slice from = former == null ? null : stepToRepeat(former, child);
           if (from != null) {
             QueueOperations.REWIND.apply(other, target, child, from);
           }
@@ -388,7 +414,7 @@ final class QGather implements Command {
 
     /** Looks for a dead child in the history of its queue, and notes its result if it is done. */
     private boolean wasDoneMeanwhile(QueueValue target, int index) {
-      JobStep step = job.flow().last();
+      JobStep step = job.flow().step(call.arg(NAME));
       if (former == null || step == null || former.outcome(index) != ChildOutcome.DEAD) {
         return false;
       }
@@ -408,9 +434,11 @@ final class QGather implements Command {
   }
 
   /** A retry from a gather also retries each dead child from the step that it has died of. */
-  private static @Nullable JobStep stepToRepeat(JobChildren children, QueueJob child) {
+  private static @Nullable Slice stepToRepeat(JobChildren children, QueueJob child) {
     JobStep failed = children.isReplaceable() ? child.flow().failed() : null;
-    return failed == null || failed.outcome() == JobStep.Outcome.DONE ? null : failed;
+    return failed == null || failed.outcome() == JobStep.Outcome.DONE
+        ? null
+        : Slice.of(failed.name());
   }
 
   private static boolean hasPriorities(@Nullable QueueValue queue) {

@@ -8,11 +8,12 @@ import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobHeaders;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.bytes.Xxh3;
-import io.miniredis.server.value.module.Hasher;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,9 +31,12 @@ final class QGatherOptions {
     new KeySpec.Option("PRIORITY", 1),
     new KeySpec.Option("HEADER", 2),
     new KeySpec.Option("VALUES", KeySpec.Option.COUNTED),
+    new KeySpec.Option("DIGESTS", KeySpec.Option.COUNTED),
     new KeySpec.Option("TIMEOUT", 1)
   };
 
+  private static final CommandError BAD_DIGEST =
+      CommandError.of("ERR a digest must have 16 hexadecimal digits");
   private static final CommandError TOO_MANY =
       CommandError.of(
           "ERR a step can gather at most "
@@ -102,6 +106,9 @@ final class QGatherOptions {
 
   int count;
 
+  /** Whether the sections have the digests of their payloads instead of those. */
+  boolean hasDigests;
+
   QGatherOptions(Call call) {
     int next = INTO - 1;
     do {
@@ -143,7 +150,12 @@ final class QGatherOptions {
         headers.add(options.value());
       } else if (options.option("TIMEOUT")) {
         timeout = QueueArguments.millis(call, options.value(), "TIMEOUT", 1);
-      } else if (options.option("VALUES")) {
+      } else if (options.option("VALUES") || options.option("DIGESTS")) {
+        boolean areDigests = call.argIs(options.value() - 1, "DIGESTS");
+        if (into > INTO && areDigests != hasDigests) {
+          throw CommandError.SYNTAX;
+        }
+        hasDigests = areDigests;
         int payloads = options.value() + 1;
         int n = (int) call.longArg(payloads - 1, 0, call.argc() - payloads, QMPut.COUNT);
         if (n > JobChildren.MAX_COUNT - count) {
@@ -161,15 +173,58 @@ final class QGatherOptions {
     throw QMPut.COUNT;
   }
 
-  /** See {@link JobChildren#digest}. It does not depend on how the children form sections. */
-  long digest(Call call) {
-    long digest = 0;
+  /** See {@link JobChildren#digests}. */
+  long[] digests(Call call) {
+    MessageDigest sha256 = sha256();
+    long[] digests = new long[count];
     for (Section section : sections) {
-      long queue = Xxh3.hash(call.arg(section.key));
       for (int i = section.first; i < section.end(); i++) {
-        digest = Hasher.mix(Hasher.mix(digest, queue), Xxh3.hash(section.payload(call, i)));
+        Slice word = section.payload(call, i);
+        if (hasDigests) {
+          digests[i] = parseDigest(word);
+        } else {
+          sha256.update(word.array(), word.offset(), word.length());
+          digests[i] = ByteBuffer.wrap(sha256.digest()).getLong();
+        }
       }
     }
-    return digest;
+    return digests;
+  }
+
+  private static long parseDigest(Slice word) {
+    if (word.length() != 2 * Long.BYTES
+        || !word.toString().chars().allMatch(HexFormat::isHexDigit)) {
+      throw BAD_DIGEST;
+    }
+    return HexFormat.fromHexDigitsToLong(word.toString());
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /**
+   * What proves that the stored results belong to other children; null if nothing does. A payload
+   * that merely differs proves nothing, since its encoder may have changed.
+   */
+  @Nullable String mixUp(JobChildren stored, long[] digests) {
+    if (count != stored.count()) {
+      return count + " children";
+    }
+    long[] sorted = stored.digests().clone();
+    Arrays.sort(sorted);
+    for (int i = 0; i < count; i++) {
+      if (!Arrays.equals(queues.get(queueIndexes[i]), stored.queue(i))) {
+        return "another queue at position " + i;
+      }
+      if (digests[i] != stored.digests()[i] && Arrays.binarySearch(sorted, digests[i]) >= 0) {
+        return "the payload of another child at position " + i;
+      }
+    }
+    return null;
   }
 }

@@ -31,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
  * job that is not retried keeps its own.
  *
- * <p>With FROM, a dead job runs that step and the later ones again. Without it, a job that has died
- * of a step whose outcome is final, or of such a child, stays dead, since it would die the same
- * way: if no other job is retried, the reply is an error that says so.
+ * <p>With FROM, a dead job runs that step and the later ones again; with ALL, each job that has
+ * died in that step. Without FROM, a job that has died of a step whose outcome is final, or of such
+ * a child, stays dead, since it would die the same way: if no other job is retried, the reply is an
+ * error that says so.
  *
  * <p>Checked in this order: the options, for PAYLOAD the right to put jobs (NOPERM), that the queue
  * exists (NOQUEUE) and is one, that it was not shut down with IMMEDIATE (QUEUESHUTDOWN), since no
@@ -44,7 +45,7 @@ final class QRetry implements Command {
   private static final int MAX_DEPTH = 32; // of the descendants that are looked at
 
   static final CommandSpec Q_RETRY =
-      CommandSpec.queue("Q.RETRY", -3, "key <id [FROM step] [PAYLOAD payload] | ALL>")
+      CommandSpec.queue("Q.RETRY", -3, "key <id [FROM step] [PAYLOAD payload] | ALL [FROM step]>")
           .updates(1)
           .locksAll() // letters come from any queue
           .docs("0.1.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
@@ -63,7 +64,7 @@ final class QRetry implements Command {
         throw CommandError.SYNTAX;
       }
     }
-    if (call.argc() > 3 && call.argIs(2, "ALL")) {
+    if (payload != null && call.argIs(2, "ALL")) {
       throw CommandError.SYNTAX;
     }
     if (payload != null) {
@@ -79,12 +80,18 @@ final class QRetry implements Command {
       addDead(queue, jobs);
       queue.forEach(JobState.DELAYED, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
       queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
+      if (step != null) {
+        keepFailedIn(jobs, step);
+      }
     } else if (job != null) {
       jobs.add(job);
     }
     checkOrigins(call, jobs);
-    JobStep from = step == null || job == null ? null : stepOfDead(job, step);
-    if (from == null && !call.isReplayed()) {
+    if (step != null) {
+      for (QueueJob each : jobs) {
+        checkRewind(each, step);
+      }
+    } else if (!call.isReplayed()) {
       leaveOutFutile(call, jobs);
     }
     if (payload != null && job != null) {
@@ -92,7 +99,7 @@ final class QRetry implements Command {
     }
     int n = 0;
     for (QueueJob each : jobs) {
-      if (retry(call, queue, each, payload, from)) {
+      if (retry(call, queue, each, payload, step)) {
         n++;
       }
     }
@@ -120,12 +127,29 @@ final class QRetry implements Command {
     jobs.addAll(holding);
   }
 
-  private static JobStep stepOfDead(QueueJob job, Slice name) {
+  /**
+   * Keeps the jobs that have died in a step; of those, the ones that can return to it, if any can.
+   */
+  private static void keepFailedIn(List<QueueJob> jobs, Slice step) {
+    jobs.removeIf(job -> !job.flow().hasFailedIn(step));
+    if (jobs.stream().anyMatch(job -> cursorPast(job, step) == null)) {
+      jobs.removeIf(job -> cursorPast(job, step) != null);
+    }
+  }
+
+  private static @Nullable JobStep cursorPast(QueueJob job, Slice name) {
+    JobStep step = job.flow().step(name);
+    return step == null ? null : job.flow().cursorPast(step);
+  }
+
+  private static void checkRewind(QueueJob job, Slice name) {
     if (job.state() != JobState.DEAD && job.origin() == null) {
       throw CommandError.of("ERR FROM needs a dead job, and this one is " + job.state().label());
     }
-    JobStep from = QueueArguments.step(job, name);
-    JobStep cursor = job.flow().cursorPast(from);
+    if (!job.flow().hasFailedIn(name)) {
+      QueueArguments.step(job, name);
+    }
+    JobStep cursor = cursorPast(job, name);
     if (cursor != null) {
       throw CommandError.of(
           "ERR the cursor "
@@ -134,7 +158,6 @@ final class QRetry implements Command {
               + name
               + ", so the job might not reach that step again: retry it FROM the cursor");
     }
-    return from;
   }
 
   /** Removes the jobs that would die the same way; throws if those are all. */
@@ -158,7 +181,9 @@ final class QRetry implements Command {
   private static boolean isFutile(Call call, QueueJob job, int depth) {
     JobStep failed = job.flow().failed();
     JobChildren open = job.flow().open();
-    if (failed == null || failed.outcome() == JobStep.Outcome.DONE) {
+    if (failed == null
+        || failed.outcome() == JobStep.Outcome.DONE
+        || (job.state() != JobState.DEAD && job.origin() == null)) {
       return false;
     }
     if (open == null || open != failed.children()) {
@@ -215,7 +240,7 @@ final class QRetry implements Command {
   }
 
   private static boolean retry(
-      Call call, QueueValue queue, QueueJob job, @Nullable Slice payload, @Nullable JobStep from) {
+      Call call, QueueValue queue, QueueJob job, @Nullable Slice payload, @Nullable Slice from) {
     JobOrigin origin = job.origin();
     if (!isIdle(job)) {
       return false;

@@ -15,10 +15,10 @@ import io.miniredis.server.value.bytes.Slice;
 
 /**
  * Replies with the steps of a job in their order, each as a map: name, type, outcome, started and
- * ended (milliseconds since the epoch; -1 while it waits), and by type value; duration; or queues,
- * children, unfinished, failed, first-failed (an index, or -1) and retries (1 if the next Q.GATHER
- * repeats the failed children). Of a finished job, the history keeps the first five, children and
- * failed.
+ * ended (milliseconds since the epoch; -1 while it waits), and by type value (of a failed step, its
+ * failure); duration; or queues, children, unfinished, failed, first-failed (an index, or -1) and
+ * retries (1 if the next Q.GATHER repeats the failed children). Of a finished job, the history
+ * keeps the first five, children and failed.
  *
  * <p>With the name of a gather it replies with {@code count} of its children from {@code start} on,
  * each as an array: id, outcome, the result or the error or nil, and queue.
@@ -108,7 +108,7 @@ final class QSteps implements Command {
       map.put("retries", children.retries() ? 1 : 0);
     } else if (step.type() == JobStep.Type.SLEEP) {
       map.put("duration", Slice.of(step.value()).asLong());
-    } else if (step.outcome() != JobStep.Outcome.DONE) {
+    } else if (step.type() == JobStep.Type.AWAIT && step.outcome() != JobStep.Outcome.DONE) {
       map.key("value").nil();
     } else {
       JobReply.bulk(map.key("value"), Slice.of(step.value()));

@@ -3,6 +3,9 @@ package io.miniredis.server.queue.value;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param count the children for that queue
  * @param delivered the deliveries of that queue before the wait
  * @param childrenBytes the heap that all children will take
- * @param started as in a {@link JobStep}, like {@code deadline}
+ * @param started as in a {@link JobStep}
  */
 public record DeferredGather(
     Slice name,
@@ -22,33 +25,70 @@ public record DeferredGather(
     long delivered,
     long childrenBytes,
     long started,
-    long deadline) {
-  private static final int OBJECT_BYTES = 56 + 2 * 48;
+    Timeout timeout) {
+  private static final int OBJECT_BYTES = 56 + 2 * 48 + 64;
   private static final int NO_QUEUE = -1;
+
+  /**
+   * Ends the wait when the {@linkplain DeferredGather#watchedQueues watched queues} have finished
+   * no job for a time.
+   *
+   * @param millis that time; 0 for no timeout
+   * @param queues the keys of the children's queues; empty without a timeout
+   * @param deadline as in a {@link JobStep}
+   * @param finished the jobs that the watched queues had finished when the deadline was set
+   */
+  public record Timeout(long millis, List<byte[]> queues, long deadline, long finished) {
+    public static final Timeout NONE = new Timeout(0, List.of(), JobStep.NEVER, 0);
+  }
 
   /** The same gather, waiting for memory. */
   public DeferredGather forMemory() {
-    return new DeferredGather(name, null, 0, 0, childrenBytes, started, deadline);
+    return new DeferredGather(name, null, 0, 0, childrenBytes, started, timeout);
+  }
+
+  /** The same gather with another deadline. */
+  public DeferredGather until(long deadline, long finished) {
+    Timeout moved = new Timeout(timeout.millis, timeout.queues, deadline, finished);
+    return new DeferredGather(name, fullQueue, count, delivered, childrenBytes, started, moved);
+  }
+
+  /** The queues whose backlog it waits behind: the full one, or else those of its timeout. */
+  public List<byte[]> watchedQueues() {
+    return fullQueue == null ? timeout.queues : List.of(fullQueue.toBytes());
+  }
+
+  /** The queues that it watches now, or may watch later. */
+  List<byte[]> linkedQueues() {
+    return Stream.concat(Stream.ofNullable(fullQueue).map(Slice::toBytes), timeout.queues.stream())
+        .toList();
   }
 
   private int textsLength() {
-    return name.length() + (fullQueue == null ? 0 : fullQueue.length());
+    return name.length()
+        + (fullQueue == null ? 0 : fullQueue.length())
+        + JobChildren.keysSize(timeout.queues);
   }
 
   long bytes() {
-    return OBJECT_BYTES + HeapSize.ofContent(textsLength());
+    return OBJECT_BYTES
+        + HeapSize.ofContent(textsLength())
+        + timeout.queues.size() * HeapSize.ofBytes(0);
   }
 
   /** The value of {@link JobAttribute#DEFERRED}. */
   Slice pack() {
-    ByteBuffer out = ByteBuffer.allocate(3 * Integer.BYTES + 4 * Long.BYTES + textsLength());
+    ByteBuffer out = ByteBuffer.allocate(4 * Integer.BYTES + 6 * Long.BYTES + textsLength());
     JobStep.putText(out, name.toBytes());
     if (fullQueue == null) {
       out.putInt(NO_QUEUE);
     } else {
       JobStep.putText(out, fullQueue.toBytes());
     }
-    out.putInt(count).putLong(delivered).putLong(childrenBytes).putLong(started).putLong(deadline);
+    out.putInt(count).putLong(delivered).putLong(childrenBytes).putLong(started);
+    out.putLong(timeout.millis);
+    JobChildren.packKeys(out, timeout.queues);
+    out.putLong(timeout.deadline).putLong(timeout.finished);
     return Slice.of(out.array());
   }
 
@@ -57,6 +97,11 @@ public record DeferredGather(
     int length = in.getInt();
     Slice queue = length == NO_QUEUE ? null : Slice.of(JobStep.text(in, length).toBytes());
     return new DeferredGather(
-        name, queue, in.getInt(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        name, queue, in.getInt(), in.getLong(), in.getLong(), in.getLong(), unpackTimeout(in));
+  }
+
+  private static Timeout unpackTimeout(ByteBuffer in) {
+    long millis = Objects.checkIndex(in.getLong(), QueueOptions.MAX_MILLIS + 1);
+    return new Timeout(millis, JobChildren.unpackKeys(in), in.getLong(), in.getLong());
   }
 }

@@ -98,6 +98,9 @@ public final class FlowIndex {
   private final Map<Long, Line> forMemory = new LinkedHashMap<>();
   private final Map<Long, Line> forQueues = new LinkedHashMap<>();
   private final TreeMap<Long, Integer> dormant = new TreeMap<>(); // jobs, by their flow
+  private final MemoryStall stall = new MemoryStall();
+  private long finished = -1; // jobs of the queue
+  private long finishedAt;
   private long serial;
   private long dormantBytes;
   private long deadBytes; // of these
@@ -303,6 +306,28 @@ public final class FlowIndex {
       withoutWorker += (queue == null ? 0 : 1) - (flow.noWorker == null ? 0 : 1);
       flow.noWorker = queue;
     }
+  }
+
+  /**
+   * Notes how many jobs the queue has finished, and returns the tick at which this server first saw
+   * that number.
+   */
+  public long lastFinish(QueueStats totals, long now) {
+    if (finished != totals.finished()) {
+      finished = totals.finished();
+      finishedAt = now;
+    }
+    return finishedAt;
+  }
+
+  /** The wait for memory of the flows whose roots are in this queue. */
+  public MemoryStall stall() {
+    return stall;
+  }
+
+  /** Whether deliveries or gathers wait for memory, so that the queue polls for it. */
+  public boolean waitsForMemory() {
+    return holdsDeliveries || !forMemory.isEmpty();
   }
 
   /** Whether no flow has begun, and no job of one is ready. */

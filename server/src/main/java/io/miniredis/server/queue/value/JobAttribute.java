@@ -43,6 +43,6 @@ public enum JobAttribute {
   SENT,
   /** The packed {@link DeferredGather}. */
   DEFERRED,
-  /** The name of the step with whose failure the job has died. */
+  /** The name of the step in which the last delivery has failed. */
   FAILED_STEP
 }

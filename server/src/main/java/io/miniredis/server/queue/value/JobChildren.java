@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class JobChildren {
   public static final int MAX_COUNT = 10_000;
 
-  private static final int SIZE_OF_CHILD = Long.BYTES + Short.BYTES + 1 + Integer.BYTES;
+  private static final int SIZE_OF_CHILD = 2 * Long.BYTES + Short.BYTES + 1 + Integer.BYTES;
 
-  private static final int OBJECT_BYTES = 88 + 5 * 24;
+  private static final int OBJECT_BYTES = 88 + 6 * 24;
   private static final int NO_VALUE = -1;
   private static final ChildOutcome[] OUTCOMES = ChildOutcome.values();
 
@@ -41,7 +41,7 @@ public final class JobChildren {
   private final byte[] outcomes;
   private final byte[] @Nullable [] values;
   private final long token;
-  private final long digest;
+  private final long[] digests;
   private final int childBytes;
   private final int keysSize;
   Phase phase = Phase.OPEN;
@@ -63,13 +63,13 @@ public final class JobChildren {
       long[] ids,
       IntFunction<ChildOutcome> outcome,
       long token,
-      long digest,
+      long[] digests,
       int childBytes) {
     this.queues = List.copyOf(queues);
     this.queueIndexes = queueIndexes;
     this.ids = ids;
     this.token = token;
-    this.digest = digest;
+    this.digests = digests;
     this.childBytes = childBytes;
     keysSize = keysSize(queues);
     outcomes = new byte[ids.length];
@@ -100,9 +100,9 @@ public final class JobChildren {
     return awaited.stream().mapToObj(queues::get).toList();
   }
 
-  /** A hash of their queues and payloads, in their order. */
-  public long digest() {
-    return digest;
+  /** The first 8 bytes of the SHA-256 of each payload. Must not be changed. */
+  public long[] digests() {
+    return digests;
   }
 
   /**
@@ -214,7 +214,7 @@ public final class JobChildren {
 
   /** Returns a copy without the results. */
   JobChildren withoutValues() {
-    return new JobChildren(queues, queueIndexes, ids, this::outcome, token, digest, childBytes);
+    return new JobChildren(queues, queueIndexes, ids, this::outcome, token, digests, childBytes);
   }
 
   /** The length of {@link #pack}, which is the same on every server. */
@@ -228,10 +228,23 @@ public final class JobChildren {
   }
 
   private static long size(int keysSize, int count) {
-    return 3L * Integer.BYTES + 2 * Long.BYTES + 1 + keysSize + (long) SIZE_OF_CHILD * count;
+    return 3L * Integer.BYTES + Long.BYTES + 1 + keysSize + (long) SIZE_OF_CHILD * count;
   }
 
-  private static int keysSize(List<byte[]> queues) {
+  static void packKeys(ByteBuffer out, List<byte[]> keys) {
+    out.putInt(keys.size());
+    keys.forEach(key -> JobStep.putText(out, key));
+  }
+
+  static List<byte[]> unpackKeys(ByteBuffer in) {
+    List<byte[]> keys = new ArrayList<>();
+    for (int left = in.getInt(); left > 0; left--) {
+      keys.add(JobStep.text(in).toBytes());
+    }
+    return keys;
+  }
+
+  static int keysSize(List<byte[]> queues) {
     return queues.stream().mapToInt(key -> Integer.BYTES + key.length).sum();
   }
 
@@ -259,13 +272,12 @@ public final class JobChildren {
   }
 
   void pack(ByteBuffer out) {
-    out.putInt(queues.size());
-    queues.forEach(key -> JobStep.putText(out, key));
+    packKeys(out, queues);
     out.putInt(ids.length);
     for (int i = 0; i < ids.length; i++) {
-      out.putShort(queueIndexes[i]).putLong(ids[i]);
+      out.putShort(queueIndexes[i]).putLong(ids[i]).putLong(digests[i]);
     }
-    out.putLong(token).putLong(digest).putInt(childBytes).put((byte) phase.ordinal());
+    out.putLong(token).putInt(childBytes).put((byte) phase.ordinal());
     for (int i = 0; i < ids.length; i++) {
       out.put(outcomes[i]);
       byte[] value = values[i];
@@ -278,16 +290,15 @@ public final class JobChildren {
   }
 
   static JobChildren unpack(ByteBuffer in) {
-    List<byte[]> queues = new ArrayList<>();
-    for (int left = in.getInt(); left > 0; left--) {
-      queues.add(JobStep.text(in).toBytes());
-    }
+    List<byte[]> queues = unpackKeys(in);
     int count = Objects.checkIndex(in.getInt(), MAX_COUNT + 1);
     short[] queueIndexes = new short[count];
     long[] ids = new long[count];
+    long[] digests = new long[count];
     for (int i = 0; i < count; i++) {
       queueIndexes[i] = in.getShort();
       ids[i] = in.getLong();
+      digests[i] = in.getLong();
     }
     JobChildren children =
         new JobChildren(
@@ -296,7 +307,7 @@ public final class JobChildren {
             ids,
             i -> ChildOutcome.UNFINISHED,
             in.getLong(),
-            in.getLong(),
+            digests,
             in.getInt());
     children.phase = Phase.values()[in.get()];
     for (int i = 0; i < count; i++) {

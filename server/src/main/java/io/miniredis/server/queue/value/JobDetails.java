@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobDetails {
   private static final int OBJECT_BYTES = 56;
-  private static final int ORIGIN_BYTES = 72;
+  private static final int ORIGIN_BYTES = 80;
 
   /** The message of the last failure. */
   byte @Nullable [] error;

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
 import java.util.Iterator;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,7 @@ public final class JobFlow {
   int index;
   long number; // of a root; 0 until it has begun
   @Nullable DeferredGather deferred;
-  @Nullable JobStep failed;
+  byte @Nullable [] failed;
 
   // Each server's own, for its FlowIndex:
   FlowIndex.@Nullable Ticket ticket;
@@ -69,9 +71,18 @@ public final class JobFlow {
     return deferred;
   }
 
-  /** The step with whose failure the job has died, if its worker has named one. */
+  /** The name of the step in which the last delivery has failed, if its worker has named one. */
+  public @Nullable Slice failedName() {
+    return failed == null ? null : Slice.of(failed);
+  }
+
+  /** That step, if it is stored. One whose failure has left the handler at once is not. */
   public @Nullable JobStep failed() {
-    return failed;
+    return failed == null ? null : step(Slice.of(failed));
+  }
+
+  public boolean hasFailedIn(Slice name) {
+    return failed != null && name.contentEquals(failed);
   }
 
   /** The key of a queue that the job waits for, and that had no worker at the last check. */
@@ -97,7 +108,7 @@ public final class JobFlow {
     return last != null && last.outcome() == JobStep.Outcome.WAITING;
   }
 
-  /** In the order in which they were {@linkplain #put added}. Must not be changed. */
+  /** In the order in which the handler has reached them. Must not be changed. */
   public Collection<JobStep> steps() {
     return steps == null ? List.of() : steps.values();
   }
@@ -112,7 +123,7 @@ public final class JobFlow {
         .takeWhile(earlier -> earlier != step)
         .filter(
             earlier ->
-                earlier.type() == JobStep.Type.VALUE
+                earlier.wasOverwritten
                     && earlier.started <= step.started
                     && earlier.ended > step.ended)
         .findFirst()
@@ -195,25 +206,58 @@ public final class JobFlow {
    * be repeated: the handler has not reached that, so a deployment has added the step before it.
    */
   void put(JobStep step) {
-    if (steps == null) {
-      steps = new LinkedHashMap<>();
-    }
-    JobStep old = steps.put(step.key(), step);
+    JobStep before = last;
+    JobChildren open = open();
+    JobStep old = steps == null ? null : steps.get(step.key());
     if (old != null) {
       tally(old, -1);
     }
     tally(step, 1);
-    JobChildren open = open();
-    if (old != null || last == null || open == null) {
-      last = old == null || old == last ? step : last;
-    } else if (step.type() == JobStep.Type.VALUE && open.retries()) {
-      steps.remove(last.key());
-      steps.put(last.key(), last);
-    } else {
-      open.phase = JobChildren.Phase.FINAL;
-      last = step;
+    if (old != null && old != last && step.type() == JobStep.Type.VALUE) {
+      Objects.requireNonNull(steps).put(step.key(), step);
+      return;
     }
-    failed = failed == old ? null : failed;
+    moveToEnd(step);
+    if (before != null && open != null && open.retries() && step.type() == JobStep.Type.VALUE) {
+      moveToEnd(before);
+    } else if (before != old) {
+      makeFinal(open);
+    }
+  }
+
+  /** Adds a step of a saved job. */
+  void restore(JobStep step) {
+    tally(step, 1);
+    moveToEnd(step);
+  }
+
+  private void moveToEnd(JobStep step) {
+    if (steps == null) {
+      steps = new LinkedHashMap<>();
+    }
+    steps.remove(step.key());
+    steps.put(step.key(), step);
+    last = step;
+  }
+
+  /** The handler has passed a gather, unless that is yet to be repeated. */
+  private static void makeFinal(@Nullable JobChildren children) {
+    if (children != null && !children.retries()) {
+      children.phase = JobChildren.Phase.FINAL;
+    }
+  }
+
+  /** Moves the steps that the handler has passed before the one that it has reached. */
+  void reorder(JobStep reached, Set<JobStep> passed) {
+    JobChildren open = open();
+    steps().stream()
+        .dropWhile(step -> step != reached)
+        .filter(step -> !passed.contains(step))
+        .toList()
+        .forEach(this::moveToEnd);
+    if (open != open()) {
+      makeFinal(open);
+    }
   }
 
   void addSent(JobStep value) {
@@ -236,8 +280,15 @@ public final class JobFlow {
 
   /**
    * Removes a step and all later ones. But a gather with failed children keeps those that are done.
+   * A step that has failed without being stored comes after all others.
    */
-  void rewind(JobStep from) {
+  void rewind(Slice name) {
+    JobStep from = step(name);
+    failed = null;
+    if (from == null) {
+      makeFinal(open());
+      return;
+    }
     JobChildren children = from.children();
     boolean keeps = children != null && children.failed() > 0;
     boolean reached = false;
@@ -256,7 +307,6 @@ public final class JobFlow {
       children.phase = JobChildren.Phase.REWOUND;
     }
     steps = last == null ? null : steps;
-    failed = null;
   }
 
   void changeLast(Consumer<JobStep> change) {
@@ -286,6 +336,7 @@ public final class JobFlow {
     return OBJECT_BYTES
         + (parent == null ? 0 : parent.bytes())
         + (deferred == null ? 0 : deferred.bytes())
+        + (failed == null ? 0 : HeapSize.ofBytes(failed.length))
         + (steps == null ? 0 : MAP_BYTES)
         + (sent == null ? 0 : MAP_BYTES)
         + stepsBytes;
@@ -305,7 +356,7 @@ public final class JobFlow {
       visitor.accept(JobAttribute.DEFERRED, deferred.pack());
     }
     if (failed != null) {
-      visitor.accept(JobAttribute.FAILED_STEP, Slice.of(failed.name()));
+      visitor.accept(JobAttribute.FAILED_STEP, Slice.of(failed));
     }
   }
 }

@@ -11,9 +11,10 @@ import java.util.HexFormat;
  * @param deliveries the number of deliveries there
  * @param priority the priority there
  * @param id the id there, one character per byte; empty if the letter has kept it
+ * @param died the milliseconds from the put of the job to its death
  */
-public record JobOrigin(String queue, int deliveries, long priority, String id) {
-  private static final int PARTS = 3;
+public record JobOrigin(String queue, int deliveries, long priority, String id, long died) {
+  private static final int PARTS = 4;
 
   /** Parses {@link #toString}. */
   public static JobOrigin parse(Slice text) {
@@ -24,10 +25,11 @@ public record JobOrigin(String queue, int deliveries, long priority, String id) 
     String[] priorityAndId = parts[1].split(":", 2);
     byte[] id = HexFormat.of().parseHex(priorityAndId.length == 1 ? "" : priorityAndId[1]);
     return new JobOrigin(
-        parts[2],
+        parts[3],
         Integer.parseInt(parts[0]),
         Long.parseLong(priorityAndId[0]),
-        Slice.of(id).toString());
+        Slice.of(id).toString(),
+        Long.parseLong(parts[2]));
   }
 
   /** The key. */
@@ -44,10 +46,10 @@ public record JobOrigin(String queue, int deliveries, long priority, String id) 
     return id.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Returns {@code deliveries priority[:id] queue}, with the id in hexadecimal digits. */
+  /** Returns {@code deliveries priority[:id] died queue}, with the id in hexadecimal digits. */
   @Override
   public String toString() {
     String formerId = id.isEmpty() ? "" : ":" + HexFormat.of().formatHex(idBytes());
-    return deliveries + " " + priority + formerId + " " + queue;
+    return deliveries + " " + priority + formerId + " " + died + " " + queue;
   }
 }

@@ -20,7 +20,7 @@ public final class JobStep {
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final int OBJECT_BYTES = 56 + 56; // with its entry in the map of its job
-  private static final int HEAD = 2 + 2 * Integer.BYTES + 3 * Long.BYTES;
+  private static final int HEAD = 3 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
   /** What a step stores. */
   public enum Type {
@@ -39,11 +39,21 @@ public final class JobStep {
     }
   }
 
+  /** What a worker stores in a step of the type {@link Type#VALUE}. */
+  public enum Content {
+    /** What the work has returned. The first one of a name renews the attempts of its job. */
+    RESULT,
+    /** A position, which may be overwritten. */
+    CURSOR,
+    /** What the work has thrown. */
+    FAILED
+  }
+
   /** How a step has ended. */
   public enum Outcome {
     WAITING,
     DONE,
-    /** A child has failed. */
+    /** A child has failed, or the work has thrown and the handler has gone on. */
     FAILED,
     TIMEOUT,
     /** Its job has left the queue while it waited. */
@@ -89,6 +99,7 @@ public final class JobStep {
   final long deadline;
   byte[] value = QueueNode.NO_RECORD;
   long ended;
+  boolean wasOverwritten; // with another value
   private Outcome outcome = Outcome.WAITING; // that of a gather follows from its children
 
   /** Creates a step that waits. */
@@ -131,7 +142,9 @@ public final class JobStep {
     return children == null ? outcome : children.outcome();
   }
 
-  /** The value, or the milliseconds of a sleep in decimal digits. Must not be changed. */
+  /**
+   * The value, the failure, or the milliseconds of a sleep in decimal digits. Must not be changed.
+   */
   public byte[] value() {
     return value;
   }
@@ -164,7 +177,7 @@ public final class JobStep {
     out.put((byte) type.ordinal()).put((byte) outcome().ordinal());
     putText(out, name());
     putText(out, value);
-    out.putLong(started).putLong(ended).putLong(deadline);
+    out.putLong(started).putLong(ended).putLong(deadline).put((byte) (wasOverwritten ? 1 : 0));
     if (children != null) {
       children.pack(out);
     }
@@ -182,9 +195,11 @@ public final class JobStep {
     long started = in.getLong();
     long ended = in.getLong();
     long deadline = in.getLong();
+    boolean wasOverwritten = in.get() != 0;
     JobChildren children = type == Type.GATHER ? JobChildren.unpack(in) : null;
     JobStep step = new JobStep(name, type, started, deadline, children);
     step.value = value.toBytes();
+    step.wasOverwritten = wasOverwritten;
     step.end(outcome, ended);
     return step;
   }

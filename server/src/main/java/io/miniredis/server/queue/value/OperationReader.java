@@ -32,7 +32,7 @@ public final class OperationReader {
     LEASED("leased job"),
     /** Leased, or still held by a consumer after the end of its lease. */
     HELD("leased job"),
-    DEAD("dead job"),
+    DISCARDABLE("dead job"),
     SUSPENDED("suspended job"),
     /** The job that was put last with its id, which may be the successor of a leased one. */
     NEWEST("job");
@@ -52,7 +52,7 @@ public final class OperationReader {
         case LEASED -> job.state() == JobState.LEASED;
         case HELD -> job.isHeld();
         case SUSPENDED -> job.state() == JobState.SUSPENDED;
-        case DEAD -> job.state() == JobState.DEAD;
+        case DISCARDABLE -> job.isDiscardable();
       };
     }
   }

@@ -5,11 +5,13 @@ import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,20 +129,33 @@ public final class QueueFlows {
   // ---- steps
 
   /** Stores the value of a step, which {@link JobFlow#check} has accepted, at a tick. */
-  void store(QueueJob job, Slice name, Slice value, long at) {
+  void store(QueueJob job, Slice name, Slice value, JobStep.Content content, long at) {
     JobStep old = job.flow().step(name);
     JobStep last = job.flow().last();
     long delivered = job.deliveredAt() - job.putAt();
     long started =
         old != null ? old.started : last == null ? delivered : Math.max(delivered, last.ended);
-    put(
-        job,
-        JobStep.of(
-            name,
-            JobStep.Type.VALUE,
-            value.toBytes(),
-            started,
-            Math.max(started, at - job.putAt())));
+    JobStep step = new JobStep(name, JobStep.Type.VALUE, started, JobStep.NEVER, null);
+    step.value = value.toBytes();
+    step.wasOverwritten =
+        old != null && (old.wasOverwritten || !Arrays.equals(old.value, step.value));
+    step.end(
+        content == JobStep.Content.FAILED ? JobStep.Outcome.FAILED : JobStep.Outcome.DONE,
+        Math.max(started, at - job.putAt()));
+    put(job, step);
+    if (old == null && content == JobStep.Content.RESULT && job.state != JobState.DEAD) {
+      job.deliveries = Math.min(1, job.deliveries); // this is the first attempt at the next step
+    }
+  }
+
+  /** See {@link JobFlow#reorder}. */
+  void reorder(QueueJob job, JobStep reached, Set<JobStep> passed) {
+    change(job, flow -> flow.reorder(reached, passed));
+  }
+
+  /** Forgets the step in which the last delivery of a job has failed. */
+  void forgetFailure(QueueJob job) {
+    change(job, flow -> flow.failed = null);
   }
 
   /** Stores a sleep, and suspends its leased job until a tick. */
@@ -191,11 +206,13 @@ public final class QueueFlows {
   }
 
   /**
-   * Stores a gather or repeats the open one, and ends the delivery of its job if it has children.
+   * Stores a gather or repeats the one of its name, and ends the delivery of its job if it has
+   * children.
    */
   void gather(QueueJob job, JobStep step, long at, long now) {
     JobChildren children = Objects.requireNonNull(step.children());
-    JobChildren former = job.flow().open();
+    JobStep old = job.flow().step(Slice.of(step.name()));
+    JobChildren former = old == null ? null : old.children();
     if (former != null) {
       children.keepResults(former);
     }
@@ -216,6 +233,12 @@ public final class QueueFlows {
           flow.deferred = gather;
         });
     jobs.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
+  }
+
+  /** Moves the deadline of a gather that waits for room. Its job keeps its place in the line. */
+  void prolong(QueueJob job, long deadline, long finished) {
+    DeferredGather gather = Objects.requireNonNull(job.flow().deferred);
+    jobs.details(job, details -> details.flow.deferred = gather.until(deadline, finished));
   }
 
   private void waitIn(QueueJob job, JobStep step, long at, long now) {
@@ -264,6 +287,7 @@ public final class QueueFlows {
   /** Stores the outcome of a child. Returns whether that has made the parent ready. */
   boolean settle(
       QueueJob parent, int index, ChildOutcome outcome, byte @Nullable [] value, long at) {
+    this.index.stall().end();
     boolean waited = parent.flow().awaitsChildren();
     Consumer<JobStep> change =
         step -> {
@@ -294,7 +318,7 @@ public final class QueueFlows {
   }
 
   /** Lets a job run a step and the later ones again. A late consumer can no longer store any. */
-  void rewind(QueueJob job, JobStep from) {
+  void rewind(QueueJob job, Slice from) {
     change(job, flow -> flow.rewind(from));
     job.delivery = 0;
   }
@@ -306,6 +330,7 @@ public final class QueueFlows {
   }
 
   private void put(QueueJob job, JobStep step) {
+    index.stall().end();
     change(
         job,
         flow -> {
@@ -341,15 +366,12 @@ public final class QueueFlows {
       parents.put(open.token(), job);
       open.queues().forEach(this::link);
     }
-    Slice fullQueue = fullQueue(job);
-    if (fullQueue != null) {
-      link(fullQueue.toBytes());
-    }
+    queuesOfDeferred(job).forEach(this::link);
   }
 
-  private static @Nullable Slice fullQueue(QueueJob job) {
+  private static List<byte[]> queuesOfDeferred(QueueJob job) {
     DeferredGather deferred = job.flow().deferred;
-    return deferred == null ? null : deferred.fullQueue();
+    return deferred == null ? List.of() : deferred.linkedQueues();
   }
 
   private JobFlow flowOf(JobDetails details) {
@@ -399,6 +421,7 @@ public final class QueueFlows {
       parents.remove(open.token(), job);
     }
     index.remove(job);
+    index.stall().end();
     size--;
   }
 
@@ -501,10 +524,7 @@ public final class QueueFlows {
             if (open != null) {
               open.queues().forEach(key -> visitor.link(Slice.of(key), true));
             }
-            Slice fullQueue = fullQueue(job);
-            if (fullQueue != null) {
-              visitor.link(fullQueue, true);
-            }
+            queuesOfDeferred(job).forEach(key -> visitor.link(Slice.of(key), true));
           });
     }
   }
@@ -544,7 +564,12 @@ public final class QueueFlows {
         require(
             job.flow().step(Slice.of(step.name())) == null && !job.flow().isWaiting(), attribute);
         require(step.outcome() != JobStep.Outcome.WAITING || mayWait, attribute);
-        put(job, step);
+        change(
+            job,
+            flow -> {
+              begin(job);
+              flow.restore(step);
+            });
       }
       case SENT -> {
         JobStep sent = JobStep.parse(value, JobStep::unpack);
@@ -556,8 +581,8 @@ public final class QueueFlows {
         change(job, flow -> flow.deferred = deferred);
       }
       case FAILED_STEP -> {
-        require(job.flow().step(value) != null, attribute);
-        change(job, flow -> flow.failed = flow.step(value));
+        require(!value.isEmpty() && value.length() <= JobStep.MAX_NAME_LENGTH, attribute);
+        change(job, flow -> flow.failed = value.toBytes());
       }
       default -> throw new IllegalArgumentException(attribute + " is no attribute of a flow");
     }

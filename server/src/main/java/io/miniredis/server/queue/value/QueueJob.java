@@ -216,7 +216,8 @@ public class QueueJob extends QueueNode {
   public final long deadline() {
     DeferredGather deferred = flow().deferred;
     JobStep last = flow().last();
-    long after = deferred != null ? deferred.deadline() : last == null ? 0 : last.deadline;
+    long after =
+        deferred != null ? deferred.timeout().deadline() : last == null ? 0 : last.deadline;
     return after == JobStep.NEVER
         ? after
         : MoreMath.clamp(putAt() + after, 0, OperationReader.LATEST);
@@ -301,6 +302,13 @@ public class QueueJob extends QueueNode {
   /** Whether the job is ready or delayed. */
   public final boolean isWaiting() {
     return state == JobState.READY || state == JobState.DELAYED;
+  }
+
+  /**
+   * Whether DEADAGE and MAXDEAD may delete it: it is dead, or a dead letter that nobody works on.
+   */
+  public final boolean isDiscardable() {
+    return state == JobState.DEAD || (origin() != null && isWaiting());
   }
 
   /** Whether its delivery may depend on the time: it has a TTL or a group. */

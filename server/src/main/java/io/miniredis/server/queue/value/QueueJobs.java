@@ -37,7 +37,7 @@ final class QueueJobs {
   private QueueOptions options;
   @Nullable QueueFlows flows; // created with the first step or child
   private boolean restoring;
-  private @Nullable LetterCounts letters; // null without dead letters
+  private @Nullable LetterIndex letters; // null without dead letters
   private long bytes;
   long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
   private final Slice text = new Slice();
@@ -229,15 +229,15 @@ final class QueueJobs {
     return byId.scan(cursor, visitor);
   }
 
-  /** The counts of the dead letters; null if there are none. */
-  @Nullable LetterCounts letters() {
+  /** The dead letters; null if there are none. */
+  @Nullable LetterIndex letters() {
     return letters;
   }
 
   private void countLetter(QueueJob job, int change) {
     JobOrigin origin = job.origin();
     if (origin != null) {
-      LetterCounts counted = letters == null ? new LetterCounts() : letters;
+      LetterIndex counted = letters == null ? new LetterIndex() : letters;
       counted.count(job, origin, change);
       letters = counted.total() == 0 ? null : counted;
     }

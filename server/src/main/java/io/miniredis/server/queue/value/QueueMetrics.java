@@ -8,6 +8,8 @@ import io.miniredis.server.value.PinnedValue;
  * @param oldestMillis how long the first of the waiting jobs could have been taken, or 0
  * @param gathersWaiting the suspended jobs whose gather waits for memory or for a full queue
  * @param noWorker the suspended jobs that wait for a queue without a worker
+ * @param stalledMillis see {@link MemoryStall}
+ * @param unattendedMillis how long a job could have been taken, while none was leased; or 0
  * @param busySince the tick of the last delivery to a worker that renews its leases and holds some,
  *     or 0
  */
@@ -21,6 +23,8 @@ public record QueueMetrics(
     long suspended,
     long gathersWaiting,
     long noWorker,
+    long stalledMillis,
+    long unattendedMillis,
     long dead,
     long put,
     long done,
@@ -43,6 +47,10 @@ public record QueueMetrics(
         queue.count(JobState.SUSPENDED),
         flows == null ? 0 : flows.deferredGathers(),
         flows == null ? 0 : flows.withoutWorker(),
+        flows == null ? 0 : flows.stall().millis(now),
+        queue.count(JobState.LEASED) == 0 && queue.canGet()
+            ? Math.max(0, now - Math.max(queue.readySince(), queue.lastTick()))
+            : 0,
         queue.count(JobState.DEAD),
         totals.put(),
         totals.done(),
@@ -58,6 +66,11 @@ public record QueueMetrics(
     return QueueValue.TYPE.name();
   }
 
+  /** Whether the queue has no job in any state. */
+  public boolean isEmpty() {
+    return waiting + delayed + leased + suspended + dead == 0;
+  }
+
   /** The sums of two queues, with the database and key of this one. */
   public QueueMetrics plus(QueueMetrics other) {
     return new QueueMetrics(
@@ -70,6 +83,8 @@ public record QueueMetrics(
         suspended + other.suspended,
         gathersWaiting + other.gathersWaiting,
         noWorker + other.noWorker,
+        Math.max(stalledMillis, other.stalledMillis),
+        Math.max(unattendedMillis, other.unattendedMillis),
         dead + other.dead,
         put + other.put,
         done + other.done,

@@ -2,8 +2,8 @@ package io.miniredis.server.queue.value;
 
 import static io.miniredis.server.engine.spec.KeyspaceEvent.UNNAMED;
 import static io.miniredis.server.queue.value.OperationReader.Jobs.ANY;
-import static io.miniredis.server.queue.value.OperationReader.Jobs.DEAD;
 import static io.miniredis.server.queue.value.OperationReader.Jobs.DELAYED;
+import static io.miniredis.server.queue.value.OperationReader.Jobs.DISCARDABLE;
 import static io.miniredis.server.queue.value.OperationReader.Jobs.HELD;
 import static io.miniredis.server.queue.value.OperationReader.Jobs.LEASED;
 import static io.miniredis.server.queue.value.OperationReader.Jobs.NEWEST;
@@ -580,10 +580,14 @@ public final class QueueOperations {
       register(
           new OfJob("STALE", QueueEvents.STALE, NEWEST, (queue, job, now) -> queue.dropStale(job)));
 
-  /** A dead job is deleted because of DEADAGE or MAXDEAD. */
+  /** A dead job or a dead letter is deleted because of DEADAGE or MAXDEAD. */
   public static final OfJob DISCARD =
       register(
-          new OfJob("DISCARD", QueueEvents.DISCARD, DEAD, (queue, job, now) -> queue.discard(job)));
+          new OfJob(
+              "DISCARD",
+              QueueEvents.DISCARD,
+              DISCARDABLE,
+              (queue, job, now) -> queue.discard(job)));
 
   // ---- steps
 
@@ -610,6 +614,12 @@ public final class QueueOperations {
               QueueEvents.READY,
               Jobs.SUSPENDED,
               (queue, job, at, now) -> queue.flows().wake(job, at)));
+
+  /** Steps that a handler has passed move before the stored one that it has reached. */
+  public static final StepOperations.Reorder REORDER = register(new StepOperations.Reorder());
+
+  /** A gather that waits for room gets a later deadline, since the backlog has moved. */
+  public static final StepOperations.Prolong PROLONG = register(new StepOperations.Prolong());
 
   /** A job forgets a step and the later ones. */
   public static final StepOperations.Rewind REWIND = register(new StepOperations.Rewind());

@@ -60,6 +60,11 @@ public final class QueueStats {
     return skipped;
   }
 
+  /** Jobs that were completed or became dead. */
+  public long finished() {
+    return done + dead;
+  }
+
   void countFailure(boolean leaseEnded) {
     failed += leaseEnded ? 0 : 1;
     expired += leaseEnded ? 1 : 0;

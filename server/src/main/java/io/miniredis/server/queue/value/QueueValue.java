@@ -13,6 +13,7 @@ import io.miniredis.server.value.module.ModuleType;
 import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -47,7 +48,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final ModuleType MODULE_TYPE =
       new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
-  private static final int OBJECT_BYTES = 496; // including options and counters
+  private static final int OBJECT_BYTES = 504; // including options and counters
 
   private QueueOptions options;
   private byte[] deadLetterKey;
@@ -66,6 +67,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   private boolean shutDown;
   private long idleCheck; // the tick of the next one
   private long activity; // at the last one
+  private long letterCheck; // the tick at which retention next looks at dead letters
   private boolean emptied; // shut down immediately: returning jobs are dropped
   private final Slice text = new Slice();
 
@@ -116,6 +118,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   void options(QueueOptions changed) {
     boolean reorders = changed.order() != options.order();
     options = changed;
+    letterCheck = 0;
     deadLetterKey = changed.deadLetterKey();
     linkedHash = hash(deadLetterKey);
     history.limit(changed);
@@ -517,7 +520,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     if (jobs.flows != null) {
       jobs.flows.forEachLink(visitor);
     }
-    LetterCounts letters = jobs.letters();
+    LetterIndex letters = jobs.letters();
     if (letters != null) {
       for (String key : letters.origins()) {
         visitor.link(Slice.of(key.getBytes(StandardCharsets.ISO_8859_1)), false);
@@ -527,13 +530,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** The number of jobs, in any state, that are dead letters of other queues. */
   public int letters() {
-    LetterCounts letters = jobs.letters();
+    LetterIndex letters = jobs.letters();
     return letters == null ? 0 : letters.total();
   }
 
   /** The dead letter of the job that had an id in the queue of a key, or null. */
   public @Nullable QueueJob letter(Slice origin, Slice id) {
-    LetterCounts letters = jobs.letters();
+    LetterIndex letters = jobs.letters();
     QueueJob same = find(id);
     JobOrigin its = same == null ? null : same.origin();
     if (its != null && its.id().isEmpty() && origin.contentEquals(its.key())) {
@@ -544,8 +547,37 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** The number of the {@link #letters} that come from a key. */
   public int lettersFrom(Slice origin) {
-    LetterCounts letters = jobs.letters();
-    return letters == null ? 0 : letters.from(origin.toString());
+    LetterIndex letters = jobs.letters();
+    return letters == null ? 0 : letters.from(origin.toString()).size();
+  }
+
+  /**
+   * The {@link #letters} that come from a key, or all for null, the oldest first. Must not be
+   * changed.
+   */
+  public Collection<DeadLetter> lettersByAge(@Nullable Slice origin) {
+    LetterIndex letters = jobs.letters();
+    if (letters == null) {
+      return List.of();
+    }
+    return origin == null ? letters.all() : letters.from(origin.toString());
+  }
+
+  /**
+   * The tick at which to apply DEADAGE and MAXDEAD to the letters in this queue, and to its own in
+   * its dead-letter queue; Long.MAX_VALUE if there is no need.
+   */
+  public long nextLetterCheck() {
+    boolean hasLetters = deadLetterKey.length > 0 || jobs.letters() != null;
+    return hasLetters
+            && (options.value(QueueOption.DEADAGE) > 0 || options.value(QueueOption.MAXDEAD) > 0)
+        ? letterCheck
+        : Long.MAX_VALUE;
+  }
+
+  /** Sets {@link #nextLetterCheck}. A new letter or new options make it due at once. */
+  public void checkLettersAt(long tick) {
+    letterCheck = tick;
   }
 
   /**
@@ -579,6 +611,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     long next =
         Math.min(
             Math.min(jobs.nextDue(), history.nextDue()), Math.min(nextDeadDue(), nextIdleCheck()));
+    next = Math.min(next, nextLetterCheck());
     next = pauseEnd == 0 ? next : Math.min(next, pauseEnd);
     next = jobs.flows == null ? next : Math.min(next, jobs.flows.index().nextCheck());
     return rates == null ? next : Math.min(next, rates.nextDue(options));
@@ -642,6 +675,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
         && countPausedGroups() == 0
         && unfinished() == 0
         && count(JobState.DEAD) == 0
+        && nextLetterCheck() == Long.MAX_VALUE
         && !history.isNeeded()
         && (rates == null || rates.isEmpty())
         && repeats.isEmpty()
@@ -773,6 +807,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     job.countDeliveries(1);
     totals.delivered++;
     jobs.timed(job, JobState.LEASED, until, now);
+    if (job.flow().failed != null && job.origin() == null) {
+      flows().forgetFailure(job);
+    }
   }
 
   /**
@@ -946,6 +983,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void attribute(QueueJob job, JobAttribute attribute, Slice value) {
     jobs.attribute(job, attribute, value);
+    letterCheck = attribute == JobAttribute.ORIGIN ? 0 : letterCheck;
   }
 
   /** Whether a held job has reached the maximum number of deliveries. */
@@ -1050,6 +1088,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Removes a dead job that moves to the dead-letter queue. */
   void removeDead(QueueJob job) {
+    letterCheck = 0;
     totals.dead++;
     forgetId(job);
     jobs.remove(job, JobOutcome.MOVED);

@@ -4,8 +4,10 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +19,21 @@ public final class StepOperations {
 
   public static final class Step extends QueueOperation {
     Step() {
-      super("STEP id name value at", QueueEvents.STEP);
+      super("STEP id name value at [content]", QueueEvents.STEP);
     }
 
-    public void apply(Call call, QueueValue queue, QueueJob job, Slice name, Slice value, long at) {
+    public void apply(
+        Call call,
+        QueueValue queue,
+        QueueJob job,
+        Slice name,
+        Slice value,
+        long at,
+        JobStep.Content content) {
       check(job, Jobs.HELD);
-      queue.flows().store(job, name, value, at);
-      begin(call, 1).id(job).text(name).text(value).number(at).end();
+      queue.flows().store(job, name, value, content, at);
+      OperationWriter out = begin(call, 1).id(job).text(name).text(value).number(at);
+      (content == JobStep.Content.RESULT ? out : out.constant(content)).end();
     }
 
     @Override
@@ -32,7 +42,44 @@ public final class StepOperations {
       Slice name = in.text();
       Slice value = in.text();
       checkStep(in, job, name, JobStep.Type.VALUE);
-      apply(in.call(), in.queue(), job, name, value, in.time());
+      long at = in.time();
+      JobStep.Content content =
+          in.hasNext() ? in.constant(JobStep.Content.values()) : JobStep.Content.RESULT;
+      apply(in.call(), in.queue(), job, name, value, at, content);
+    }
+  }
+
+  public static final class Reorder extends QueueOperation {
+    Reorder() {
+      super("REORDER id name passed [passed ...]", QueueEvents.STEP);
+    }
+
+    public void apply(
+        Call call, QueueValue queue, QueueJob job, JobStep reached, Set<JobStep> passed) {
+      check(job, Jobs.HELD);
+      queue.flows().reorder(job, reached, passed);
+      OperationWriter out = begin(call, 1).id(job).text(Slice.of(reached.name()));
+      passed.forEach(step -> out.text(Slice.of(step.name())));
+      out.end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.HELD);
+      JobStep reached = step(in, job);
+      Set<JobStep> passed = new LinkedHashSet<>();
+      while (in.hasNext()) {
+        passed.add(step(in, job));
+      }
+      apply(in.call(), in.queue(), job, reached, passed);
+    }
+
+    private static JobStep step(OperationReader in, QueueJob job) {
+      JobStep step = job.flow().step(in.word());
+      if (step == null || job.flow().isWaiting()) {
+        throw in.error("the job cannot have passed this step");
+      }
+      return step;
     }
   }
 
@@ -121,11 +168,32 @@ public final class StepOperations {
       if (!job.isHeld() && job.state() != JobState.SUSPENDED) {
         throw in.error("the job is neither leased nor suspended");
       }
-      Slice fullQueue = gather.fullQueue();
-      if (fullQueue != null) {
-        in.call().permissions().require(fullQueue, true, true);
-      }
+      gather
+          .linkedQueues()
+          .forEach(key -> in.call().permissions().require(Slice.of(key), true, true));
       apply(in.call(), in.queue(), job, gather);
+    }
+  }
+
+  public static final class Prolong extends QueueOperation {
+    Prolong() {
+      super("PROLONG id deadline finished", QueueEvents.STEP);
+    }
+
+    /** See {@link DeferredGather.Timeout}. */
+    public void apply(Call call, QueueValue queue, QueueJob job, long deadline, long finished) {
+      check(job, Jobs.SUSPENDED);
+      queue.flows().prolong(job, deadline, finished);
+      begin(call, 1).id(job).number(deadline).number(finished).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      QueueJob job = in.job(Jobs.SUSPENDED);
+      if (job.flow().deferred() == null) {
+        throw in.error("the job does not wait for room");
+      }
+      apply(in.call(), in.queue(), job, in.number(), in.number());
     }
   }
 
@@ -134,16 +202,18 @@ public final class StepOperations {
       super("REWIND id name", QueueEvents.STEP);
     }
 
-    public void apply(Call call, QueueValue queue, QueueJob job, JobStep from) {
+    public void apply(Call call, QueueValue queue, QueueJob job, Slice from) {
       queue.flows().rewind(job, from);
-      begin(call, 1).id(job).text(Slice.of(from.name())).end();
+      begin(call, 1).id(job).text(from).end();
     }
 
     @Override
     void replay(OperationReader in) {
       QueueJob job = in.job(Jobs.ANY);
-      JobStep from = job.flow().step(in.word());
-      if (from == null || job.state() == JobState.SUSPENDED || job.state() == JobState.LEASED) {
+      Slice from = in.text();
+      if ((job.flow().step(from) == null && !job.flow().hasFailedIn(from))
+          || job.state() == JobState.SUSPENDED
+          || job.state() == JobState.LEASED) {
         throw in.error("the job cannot return to this step");
       }
       apply(in.call(), in.queue(), job, from);
@@ -282,7 +352,7 @@ public final class StepOperations {
     JobStep step = job.flow().step(name);
     boolean waits = type != JobStep.Type.VALUE;
     if (job.flow().isWaiting()
-        || (waits && step != null && step != job.flow().last())
+        || (waits && type != JobStep.Type.GATHER && step != null && step != job.flow().last())
         || (step != null && step.type() != type)
         || (waits && job.successor() != null)) {
       throw in.error("the job cannot have this step");

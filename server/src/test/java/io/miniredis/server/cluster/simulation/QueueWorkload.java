@@ -489,6 +489,7 @@ final class QueueWorkload {
             gather(delivery);
           } else if (steps.startsWith("[")) {
             require(job.stepStoredAt > sentAt, job, "has lost its step");
+            delivery.mayBeUncounted = true; // the step renews the attempts
             report(
                 delivery,
                 delivery.command("Q.STEP", " charge paid"),

@@ -179,11 +179,11 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     String job = delivery.group(1) + " " + delivery.group(2);
     String number = " DELIVERY " + delivery.group(3);
     if (simulation.oneIn(3)) {
+      String step = "Q.STEP " + job + " " + anyOf("one", "two") + " " + payload();
       return anyOf(
-              "Q.EXTEND " + job + " " + time(),
-              "Q.PROGRESS " + job + " 40" + maybe("MESSAGE " + payload()),
-              "Q.STEP " + job + " " + anyOf("one", "two") + " " + payload())
-          + number;
+          "Q.EXTEND " + job + " " + time() + number,
+          "Q.PROGRESS " + job + " 40" + maybe("MESSAGE " + payload()) + number,
+          step + number + anyOf("", " CURSOR", " FAILED"));
     }
     deliveries.remove(index);
     lastEnded = delivery.group(2);
@@ -205,7 +205,12 @@ final class ScratchQueues implements ReplayWorkload.Subject {
     }
     return anyOf(
         "Q.DONE " + job + maybe("RESULT " + payload()) + number + maybe("REPEATABLE"),
-        "Q.FAIL " + job + maybe("DELAY " + anyOf("0", time())) + maybe("ERROR oops") + number,
+        "Q.FAIL "
+            + job
+            + maybe("DELAY " + anyOf("0", time()))
+            + maybe("ERROR oops")
+            + rarely("STEP one")
+            + number,
         "Q.FAIL " + job + " DEAD" + maybe("ERROR fatal") + maybe("STEP all") + number,
         "Q.FAIL " + job + " RELEASE" + maybe("DELAY " + time()) + number,
         "Q.SLEEP " + job + " nap " + time() + number,
@@ -250,7 +255,10 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private String retry() {
     String options =
         maybe("FROM " + anyOf("one", "all", "all", "nap", "answer")) + maybe("PAYLOAD again");
-    return "Q.RETRY " + anyOf(main, other) + " " + anyOf("ALL", anyId() + options);
+    return "Q.RETRY "
+        + anyOf(main, other)
+        + " "
+        + anyOf("ALL" + rarely("FROM all"), anyId() + options);
   }
 
   private String option() {

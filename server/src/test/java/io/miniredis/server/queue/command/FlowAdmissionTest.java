@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.testing.TestLogs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,7 @@ class FlowAdmissionTest {
           Map.entry("half", "c 10 book, 1"),
           Map.entry("swells", "70000, sleep, 600000, 1"),
           Map.entry("wakes", "sleep, 100000, c 500 tiny, 1"),
+          Map.entry("stalls", "50000, sleep, c 2000 tiny, 1"),
           Map.entry("stuck", "typo 3 page, 1"));
 
   private final LocalEngine local = new LocalEngine();
@@ -65,6 +67,7 @@ class FlowAdmissionTest {
 
   @BeforeEach
   void littleMemory() {
+    TestLogs.takeWarnings();
     run("CONFIG SET maxmemory 3mb");
   }
 
@@ -96,6 +99,7 @@ class FlowAdmissionTest {
       work(round);
     }
 
+    assertThat(TestLogs.takeWarnings()).noneMatch(line -> line.contains("waited for memory"));
     assertThat(wasHeldBack).as("the backlog was too large for the server").isTrue();
     assertThat(client.send("INFO queues")).doesNotContainPattern("total_(failed|expired)=[1-9]");
   }
@@ -292,6 +296,44 @@ class FlowAdmissionTest {
     send("Q.GATHER", job, "s", " INTO c VALUES 1 page");
     send("Q.DONE", take("c", 1).getFirst(), "RESULT " + huge, "");
     assertThat(client.send("Q.STEPS q 1 s 0 1")).contains("dead 'the flow does not fit");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"raise", "delete", "cancel"})
+  void aStallIsReportedAndEndsWhenTheBytesThatItNeedsAreFree(String remedy) {
+    run("Q.CREATE c RESULTS 0; Q.MPUT q VALUES 12" + " stalls".repeat(12));
+    take("q", 12).forEach(this::handle);
+    for (int i = 1; local.engine.memory().available() > 800_000; i++) {
+      run("SET other" + i + " " + "x".repeat(20_000));
+    }
+    TestLogs.takeWarnings();
+    for (int second = 0; second < 120; second++) {
+      workForASecond(12);
+    }
+    assertThat(client.send("INFO queues")).containsPattern("stalled_ms=[6-9]\\d{4},.*key=q");
+    List<String> warnings = TestLogs.takeWarnings();
+    assertThat(warnings).singleElement().asString().contains("The flows of queue q have waited");
+    long needed = Long.parseLong(warnings.getFirst().replaceAll(".*need (\\d+) bytes.*", "$1"));
+    assertThat(needed).isBetween(800_000L, 1_200_000L);
+
+    for (int i = 1; local.engine.memory().available() < needed; i++) {
+      switch (remedy) {
+        case "raise" -> run("CONFIG SET maxmemory " + ((3 << 20) + 20_000 * i));
+        case "delete" -> assertThat(client.send("DEL other" + i)).isEqualTo(":1");
+        default -> {
+          assertThat(client.send("Q.CANCEL q " + i)).isEqualTo(":1");
+          finished++;
+        }
+      }
+    }
+    assertThat(client.send("Q.JOB q 12")).as("its steps are kept").contains("steps :2 ");
+    for (int second = 0; finished < 12; second++) {
+      assertThat(second).as(() -> client.send("INFO queues")).isLessThan(300);
+      take("c", 2000).forEach(this::handle);
+      workForASecond(12);
+    }
+    assertThat(client.send("INFO queues")).doesNotContainPattern("stalled_ms=[1-9]");
   }
 
   private void work(int round) {

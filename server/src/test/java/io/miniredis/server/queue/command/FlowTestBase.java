@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 abstract class FlowTestBase extends ChangeLogTestBase {
   private static final Pattern JOB = Pattern.compile("\\[(\\w+) (\\S+) (\\S+) :\\d+ :(\\d+)]");
 
-  private String lastDelivery = "0";
+  String lastDelivery = "0";
 
   /** Sends a command, in which # stands for the option DELIVERY of the job that was taken last. */
   String send(String command) {

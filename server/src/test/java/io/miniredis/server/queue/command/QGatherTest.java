@@ -176,7 +176,7 @@ class QGatherTest extends FlowTestBase {
   }
 
   @Test
-  void aTimeoutIncludesTheWaitForRoom() {
+  void aGatherTimesOutBehindABacklogThatStandsStill() {
     String gather = GATHER + "c VALUES 1 x TIMEOUT 50";
     run("Q.CREATE c MAXSIZE 1; Q.PUT c other; " + PARENT + "; " + gather + "; pass 50; Q.GET q");
 
@@ -190,12 +190,16 @@ class QGatherTest extends FlowTestBase {
     "c VALUES 2 de fr, +leased",
     "c GROUP g VALUES 1 de INTO c VALUES 1 fr TIMEOUT 5, +leased",
     "c VALUES 2 fr de, -ERR the step s has gathered 2 children",
-    "c VALUES 2 def r, -ERR the step s has gathered 2 children",
+    "c VALUES 2 DE FR, +leased",
+    "c DIGESTS 2 959a45d44e6fcf58 501c26b2571a1f7f, +leased",
+    "c DIGESTS 2 67ad8f41a7bb0a18 501c26b2571a1f7f, -ERR the step s has gathered 2 children",
+    "c DIGESTS 2 de fr, -ERR a digest must have",
+    "c VALUES 1 de INTO c DIGESTS 1 67ad8f41a7bb0a18, -ERR syntax",
     "c VALUES 3 es de fr, -ERR the step s has gathered 2 children",
     "d VALUES 2 de fr, -ERR the step s has gathered 2 children",
     "c VALUES 0, -ERR the step s has gathered 2 children"
   })
-  void aReplayMustNameTheSameChildren(String children, String reply) {
+  void onlyProofOfAMixUpFailsAReplay(String children, String reply) {
     run(PARENT + "; " + GATHER + "c VALUES 2 de fr; Q.GET c COUNT 2 LEASE 0; Q.GET q");
 
     assertThat(send(GATHER + children)).startsWith(reply);
@@ -321,5 +325,52 @@ class QGatherTest extends FlowTestBase {
     run("Q.DONE q p");
 
     assertThat(send("Q.JOB q p")).contains("steps :6 ");
+  }
+
+  @Test
+  void digestsPutNoChildren() {
+    run(PARENT);
+    assertThat(send(GATHER + "c DIGESTS 1 0123456789abcdef")).contains("needs VALUES");
+  }
+
+  @Test
+  void aTimeoutStartsWhenTheChildrenArePutBehindABacklogThatMoves() {
+    String gather = GATHER + "c VALUES 1 x TIMEOUT 1000";
+    holdBehindFourChildren(gather);
+    for (int i = 1; i <= 4; i++) {
+      pass(900);
+      assertThat(send("Q.JOB q p")).contains("waits-for maxsize");
+      run("Q.GET c; Q.DONE c " + i);
+      reload("q");
+      reload("c");
+    }
+    run("pass 5000; Q.GET q; " + gather + "; pass 999");
+    assertThat(send("Q.STEPS q p s 0 9")).isEqualTo("[[5 unfinished nil c]]");
+    pass(1);
+    assertThat(send("Q.STEPS q p s 0 9")).isEqualTo("[[5 timeout nil c]]");
+  }
+
+  @Test
+  void aHeldGatherTimesOutOneTimeoutAfterTheLastJobOfTheFullQueue() {
+    String gather = GATHER + "c VALUES 1 x INTO busy VALUES 1 y TIMEOUT 1000";
+    holdBehindFourChildren(gather);
+    run("pass 100; Q.GET c; Q.DONE c 1; pass 999; Q.PUT busy z; Q.GET busy; Q.DONE busy 1");
+    assertThat(send("Q.JOB q p")).contains("waits-for maxsize");
+    run("pass 1; Q.GET q; " + gather);
+    assertThat(send("Q.STEPS q p s 0 1")).isEqualTo("[[0 timeout nil c]]");
+  }
+
+  private void holdBehindFourChildren(String gather) {
+    run("Q.CREATE c MAXSIZE 1; Q.PUT r first; Q.GET r; Q.GATHER r 1 s # INTO c VALUES 4 a b c d");
+    run(PARENT + "; " + gather);
+  }
+
+  @Test
+  void aSleepThatADeploymentAddsDoesNotUndoTheRetryOfAGather() {
+    run(DIES_AFTER_AN_ALERT + "; Q.RETRY q p FROM s; Q.GET q; Q.SLEEP q p added 1 #; pass 1");
+    reload("q");
+    run("Q.GET q; " + GATHER + "c VALUES 2 a b");
+    assertThat(drain("c")).isEqualTo("b");
+    assertThat(send("Q.STEPS q p s 0 9")).isEqualTo("[[1 done A c] [2 done nil c]]");
   }
 }

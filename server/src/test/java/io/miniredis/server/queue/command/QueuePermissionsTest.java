@@ -183,12 +183,12 @@ class QueuePermissionsTest extends LinkedKeysTest {
 
   @Test
   void anAppliedOriginNeedsItsPattern() {
-    assertNeeds("~dead", "%W~x", "x", "Q.APPLY", "dead", "ATTRIBUTE", "k", "ORIGIN", "1 0 x");
+    assertNeeds("~dead", "%W~x", "x", "Q.APPLY", "dead", "ATTRIBUTE", "k", "ORIGIN", "1 0 0 x");
   }
 
   @Test
   void anAppliedOriginNeedsTheRightToPutJobsThere() {
-    String[] command = {"Q.APPLY", "dead", "ATTRIBUTE", "k", "ORIGIN", "1 0 x"};
+    String[] command = {"Q.APPLY", "dead", "ATTRIBUTE", "k", "ORIGIN", "1 0 0 x"};
     assertDenied(user("~* -q.put (~dead +q.put)"), "puts jobs", "command", "q.put", command);
   }
 

@@ -235,14 +235,15 @@ class QueueStepsTest extends QueueTestBase {
 
   /** Otherwise a worker would ask for the repetition at every delivery, without end. */
   @Test
-  void aGatherThatIsNoLongerRepeatedDoesNotSaySo() {
+  void aGatherSaysThatItIsRepeatedOnlyUntilItIs() {
     gather("c VALUES 1 a");
     sendAll("Q.GET c; Q.FAIL c 1 DEAD");
     retryAfterAFailedChild();
     sendAll("Q.GATHER q p added" + held + " INTO c VALUES 0");
 
+    assertThat(send("Q.STEPS q p")).contains("retries :1");
+    assertThat(gather("c VALUES 1 a")).isEqualTo("+suspended");
     assertThat(send("Q.STEPS q p")).doesNotContain("retries :1");
-    assertThat(gather("c VALUES 1 a")).isEqualTo("+leased");
   }
 
   @Test

@@ -119,7 +119,10 @@ public final class QueueSamples {
         queue.fail(job, true);
         queue.delay(job, 0, now);
       }
-      case 10 -> queue.flows().store(job, Slice.of("step"), Slice.of("value"), now);
+      case 10 ->
+          queue
+              .flows()
+              .store(job, Slice.of("step"), Slice.of("value"), JobStep.Content.RESULT, now);
       case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, now);
       case 12 -> gather(queue, job, random, now);
       case 13 -> queue.flows().await(job, Slice.of("answer"), now, now + 70, now);
@@ -129,7 +132,14 @@ public final class QueueSamples {
               .flows()
               .defer(
                   job,
-                  new DeferredGather(Slice.of("all"), Slice.of("full"), 2, 5, 900, 0, 80),
+                  new DeferredGather(
+                      Slice.of("all"),
+                      Slice.of("full"),
+                      2,
+                      5,
+                      900,
+                      0,
+                      new DeferredGather.Timeout(80, List.of(new byte[] {'c'}), 80, 4)),
                   now);
       default -> {}
     }
@@ -145,7 +155,7 @@ public final class QueueSamples {
             new long[] {1, 2},
             i -> ChildOutcome.UNFINISHED,
             job.delivery(),
-            3,
+            new long[] {3, 4},
             400);
     queue
         .flows()

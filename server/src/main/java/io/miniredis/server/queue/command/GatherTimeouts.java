@@ -1,0 +1,73 @@
+package io.miniredis.server.queue.command;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.DeferredGather;
+import io.miniredis.server.queue.value.QueueEvents;
+import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
+import io.miniredis.server.queue.value.QueueValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timeout of a gather that waits for room. It begins anew with each job that the backlog ahead
+ * finishes, so it ends only a wait behind a backlog that stands still.
+ */
+final class GatherTimeouts {
+  private GatherTimeouts() {}
+
+  /**
+   * Returns a wait with the deadline that follows from the progress so far.
+   *
+   * @param former how the same gather has waited until now; null if it has not
+   */
+  static DeferredGather continued(
+      Call call, QueueJob job, @Nullable DeferredGather former, DeferredGather wait) {
+    long millis = wait.timeout().millis();
+    if (millis == 0) {
+      return wait;
+    }
+    long deadline = wait.timeout().deadline();
+    if (former != null && former.timeout().millis() != 0) {
+      Progress progress = progress(call, former);
+      deadline = former.timeout().deadline();
+      if (progress.finished != former.timeout().finished()) {
+        deadline = Math.max(deadline, progress.at + millis - job.putAt());
+      }
+    }
+    return wait.until(deadline, progress(call, wait).finished);
+  }
+
+  /**
+   * Moves the deadline of a suspended job of the queue at argument 1, if it waits behind a backlog
+   * that has moved.
+   */
+  static void prolong(Call call, QueueValue queue, QueueJob job) {
+    DeferredGather gather = job.flow().deferred();
+    if (gather == null) {
+      return;
+    }
+    DeferredGather.Timeout timeout = continued(call, job, gather, gather).timeout();
+    if (timeout.deadline() != gather.timeout().deadline()) {
+      QueueOperations.PROLONG.apply(call, queue, job, timeout.deadline(), timeout.finished());
+      call.changed(1, QueueEvents.STEP);
+    }
+  }
+
+  /** The jobs that some queues have finished, and the tick of the last one. */
+  private record Progress(long finished, long at) {}
+
+  private static Progress progress(Call call, DeferredGather gather) {
+    long finished = 0;
+    long at = 0;
+    for (byte[] key : gather.watchedQueues()) {
+      QueueValue queue = Flows.linked(call, key);
+      if (queue != null) {
+        finished += queue.totals().finished();
+        at =
+            Math.max(
+                at, queue.flows().index().lastFinish(queue.totals(), call.monotonicMillis().now()));
+      }
+    }
+    return new Progress(finished, at);
+  }
+}

@@ -1,0 +1,58 @@
+package io.miniredis.server.queue.value;
+
+/**
+ * How long the flows of a queue have been refused memory, while none of them has stored anything or
+ * ended. Only the leader knows that, and it decides nothing by it.
+ */
+public final class MemoryStall {
+  /** Whatever still waits for memory asks again within this time. */
+  private static final long RETRY_MILLIS = 5000;
+
+  private static final long FIRST_WARNING_MILLIS = 30_000;
+  private static final long NEXT_WARNING_MILLIS = 300_000;
+
+  private long since; // 0 without a stall
+  private long lastRefusal;
+  private long nextWarning;
+  private long needed;
+
+  MemoryStall() {}
+
+  /**
+   * Notes a refusal at a tick.
+   *
+   * @param bytes what must be free for the request, once its flow has the turn
+   * @param hasWaited whether something is known to have waited since the last refusal
+   */
+  public void refused(long bytes, boolean hasWaited, long now) {
+    if (since == 0 || (!hasWaited && now - lastRefusal > RETRY_MILLIS)) {
+      since = now;
+      nextWarning = now + FIRST_WARNING_MILLIS;
+      needed = 0;
+    }
+    lastRefusal = now;
+    needed = Math.max(needed, bytes);
+  }
+
+  /** Notes that a flow has made progress. */
+  public void end() {
+    since = 0;
+  }
+
+  /** The duration until a tick; 0 if there is no stall. */
+  public long millis(long now) {
+    return since == 0 || now - lastRefusal > RETRY_MILLIS ? 0 : Math.max(0, now - since);
+  }
+
+  /** The bytes that must be free for the largest of the refused requests. */
+  public long needed() {
+    return needed;
+  }
+
+  /** Returns whether a warning is due, which the caller then logs. */
+  public boolean takeWarning(long now) {
+    boolean isDue = now >= nextWarning;
+    nextWarning = isDue ? now + NEXT_WARNING_MILLIS : nextWarning;
+    return isDue;
+  }
+}
