@@ -201,7 +201,7 @@ public final class JobInfo<T> {
     return noWorker;
   }
 
-  /** The gather whose failure has made the job dead, for {@link QueueAdmin#retryFrom}. */
+  /** The step in which the last delivery has failed, for {@link QueueAdmin#retryFrom}. */
   public Optional<String> failedStep() {
     return failedStep;
   }

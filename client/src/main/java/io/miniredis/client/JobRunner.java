@@ -395,11 +395,10 @@ final class JobRunner {
     warn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
     Request<String> request =
         Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how(job, failure));
-    for (Throwable each : ErrorText.chain(failure)) {
-      if (each instanceof ChildFailedException gather) {
-        request.arguments.add("STEP").add(PendingCalls.key(gather.step()));
-        break;
-      }
+    StepRunner steps = job.stepRunner;
+    String step = steps == null ? null : steps.failures.stepOf(failure);
+    if (step != null) {
+      request.arguments.add("STEP").add(PendingCalls.key(step));
     }
     CompletableFuture<Boolean> died =
         request
@@ -478,7 +477,7 @@ final class JobRunner {
       how =
           verdict(failure) instanceof DoNotRetryException
               ? FailOptions.defaults().deadNow()
-              : options.retry().afterFailure(job.raw.deliveries(), failure);
+              : options.retry().afterFailure(job.attempt(), failure);
     } catch (RuntimeException e) {
       LOG.warn("the retry policy threw an exception, using the queue's settings", e);
       how = FailOptions.defaults();

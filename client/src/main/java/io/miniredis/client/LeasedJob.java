@@ -56,6 +56,12 @@ final class LeasedJob {
     this.leasedAt = fetchedAt;
   }
 
+  /** The number of this delivery, as the server counts it now. */
+  int attempt() {
+    StepRunner steps = stepRunner;
+    return steps != null && steps.hasRenewedAttempts ? 1 : raw.deliveries();
+  }
+
   long leaseNanos() {
     return TimeUnit.MILLISECONDS.toNanos(raw.leaseMillis());
   }

@@ -189,6 +189,16 @@ public final class QueueAdmin<T> {
     return Queue.await(link.send(QueueCommands.number(Keyword.RETRY, arguments().add("ALL"))));
   }
 
+  /**
+   * Like {@link #retryFrom}, for all dead jobs whose {@linkplain JobInfo#failedStep failed step}
+   * has this name; returns their number.
+   */
+  public long retryAllFrom(String step) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add("ALL").add("FROM").add(PendingCalls.key(step));
+    return Queue.await(link.send(new Request<>(Keyword.RETRY, arguments, false, Replies::number)));
+  }
+
   /** Removes all ready, delayed and dead jobs; returns their number. */
   public long purge() {
     return Queue.await(link.send(QueueCommands.number(Keyword.PURGE, arguments())));

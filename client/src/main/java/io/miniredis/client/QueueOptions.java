@@ -296,7 +296,9 @@ public final class QueueOptions {
     return time("DEADAGE");
   }
 
-  /** Sets the time for which dead jobs are kept; zero for no limit. */
+  /**
+   * Sets the time for which dead jobs are kept, also in the dead-letter queue; zero for no limit.
+   */
   public QueueOptions deadAge(Duration kept) {
     return with("DEADAGE", kept);
   }
@@ -306,7 +308,7 @@ public final class QueueOptions {
     return (int) number("MAXDEAD");
   }
 
-  /** Sets the maximum number of dead jobs; 0 for no limit. */
+  /** Sets the maximum number of dead jobs, also in the dead-letter queue; 0 for no limit. */
   public QueueOptions maxDead(int maxDead) {
     return with("MAXDEAD", maxDead);
   }

@@ -10,8 +10,9 @@ public interface RetryPolicy {
    * Returns the options for failing the job. The worker adds the exception as the error text unless
    * one is set.
    *
-   * @param deliveries number of deliveries, including this one
-   * @param failure the exception of the handler
+   * @param deliveries number of deliveries, including this one, since the job last waited or
+   *     completed a step
+   * @param failure the exception of the handler; for a {@link StepFailedException}, the original
    */
   FailOptions afterFailure(int deliveries, Throwable failure);
 

@@ -1,7 +1,10 @@
 package io.miniredis.client;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,11 @@ final class StepRunner {
     /** Completes when the caller has a place again. */
     CompletableFuture<Void> reenter();
   }
+
+  final StepFailures failures = new StepFailures();
+
+  /** Whether a step has succeeded, which makes this delivery the first attempt at the next. */
+  volatile boolean hasRenewedAttempts;
 
   private final LeasedJob job;
   private final RetryingSender stores;
@@ -84,6 +92,36 @@ final class StepRunner {
     if (handlerEnded && working.isEmpty()) {
       allStored.complete(null);
     }
+  }
+
+  /** Whether the step that this thread has begun is inside the work of another. */
+  synchronized boolean isNested() {
+    return Collections.frequency(working, Thread.currentThread()) > 1;
+  }
+
+  /**
+   * Returns what a step throws for an exception of its work. One that only tells of the end of the
+   * delivery, or of a cancellation, is no outcome of the step.
+   */
+  synchronized RuntimeException failed(String name, Exception thrown) {
+    List<Throwable> chain = ErrorText.chain(thrown);
+    boolean isCancelled =
+        chain.stream()
+            .anyMatch(
+                each -> each instanceof InterruptedException || each instanceof JobSuspension);
+    if (!isCancelled && fatal == null && !job.lost && !job.hasEnded() && !job.isAborted()) {
+      return failures.add(name, thrown, Set.copyOf(working));
+    }
+    if (thrown instanceof RuntimeException unchecked) {
+      return unchecked;
+    }
+    if (thrown instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+    CancellationException cancelled =
+        new CancellationException("step " + name + " was interrupted");
+    cancelled.initCause(thrown);
+    return cancelled;
   }
 
   private boolean isSuspendedByAnotherThread() {
@@ -199,7 +237,8 @@ final class StepRunner {
     if (hasWork) {
       waitFor(allStored);
     }
-    return outcome(thrown);
+    Throwable outcome = outcome(thrown);
+    return outcome == null ? null : failures.verdict(outcome);
   }
 
   private synchronized @Nullable Throwable outcome(@Nullable Throwable thrown) {

@@ -3,17 +3,20 @@ package io.miniredis.client;
 import io.lettuce.core.protocol.CommandArgs;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every delivery runs the handler from its beginning. A step that is stored returns its value
  * instead of running again; code outside of steps runs each time. A step that was interrupted
- * before it was stored, as by a crash, does run again.
+ * before it was stored, as by a crash, does run again. The first success of a step renews the job's
+ * attempts, and {@link StepFailedException} says when a failure is stored.
  *
  * <p>{@link #gather}, {@link #await} and {@link #sleep} end the handler with a {@link
  * JobSuspension}, so the job holds no thread and no lease while it waits. Its attempts then begin
@@ -61,31 +65,16 @@ public final class Steps {
   private static final int CHILDREN_PER_READ = 1000;
   private static final int MAX_NAME_LENGTH = 512;
   private static final String CURSOR = "cursor";
+  private static final String UNKNOWN_DIGEST = "0".repeat(16);
 
   /** Stands for null, which an empty value cannot: that is also the empty string. */
   private static final byte[] NULL = "\0null".getBytes(StandardCharsets.US_ASCII);
 
-  /**
-   * The work of a step that has a value.
-   *
-   * @param <T> the type of the value
-   * @param <E> the checked exception that it may throw
-   */
+  /** The work of a step without a value. */
   @FunctionalInterface
-  public interface Computation<T, E extends Exception> {
-    /** Returns the value, which may be null. */
-    T compute() throws E;
-  }
-
-  /**
-   * The work of a step without a value.
-   *
-   * @param <E> the checked exception that it may throw
-   */
-  @FunctionalInterface
-  public interface Action<E extends Exception> {
+  public interface Action {
     /** Does the work. */
-    void run() throws E;
+    void run() throws Exception;
   }
 
   private final PendingCalls client;
@@ -95,6 +84,7 @@ public final class Steps {
   private final Map<Type, Codec<?>> codecs = new ConcurrentHashMap<>();
   private final Map<String, String> used = new ConcurrentHashMap<>(); // how, by name
   private final Map<String, byte[]> saved = new ConcurrentHashMap<>(); // in this delivery
+  private final StepOrder order = new StepOrder();
   private volatile @Nullable Map<String, QueueInfo.Facts> stored; // before it
 
   Steps(PendingCalls client, LeasedJob job, StepRunner runner, StepSupport support) {
@@ -108,60 +98,87 @@ public final class Steps {
    * Computes and stores a value, or returns the stored one. Also the first call returns a decoded
    * copy, so that all deliveries see the same.
    *
-   * @throws E if the work throws it; nothing is stored then
+   * @param work may return null
+   * @throws StepFailedException if the work throws an exception, or its failure is stored. An
+   *     {@link Error} passes as it is, and is never stored
+   * @throws java.util.concurrent.CancellationException if the work is interrupted; nothing is
+   *     stored
    */
-  public <T, E extends Exception> T run(
-      String name, Class<T> type, Computation<? extends T, E> work) throws E {
+  public <T> T run(String name, Class<T> type, Callable<? extends T> work) {
     return compute(name, type, work);
   }
 
-  /** Like {@link #run(String, Class, Computation)}, for work without a value. */
-  public <E extends Exception> void run(String name, Action<E> work) throws E {
+  /** Like {@link #run(String, Class, Callable)}, for work without a value. */
+  public void run(String name, Action work) {
     runner.begin();
     try {
-      if (begin(name, "value") == null) {
-        work.run();
-        store(name, new byte[0]);
+      if (replay(name) == null) {
+        attempt(
+            name,
+            () -> {
+              work.run();
+              return null;
+            });
+        storeResult(name, new byte[0]);
       }
     } finally {
       runner.end();
     }
   }
 
-  /** Like {@link #run(String, Class, Computation)}, for a list. */
-  public <T, E extends Exception> List<T> list(
-      String name, Class<T> elementType, Computation<? extends List<? extends T>, E> work)
-      throws E {
+  /** Like {@link #run(String, Class, Callable)}, for a list. */
+  public <T> List<T> list(
+      String name, Class<T> elementType, Callable<? extends List<? extends T>> work) {
     return compute(name, new StepCodecs.ListOf(elementType), work);
   }
 
   @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"}) // null if the work returns null
-  private <T, E extends Exception> T compute(String name, Type type, Computation<?, E> work)
-      throws E {
+  private <T> T compute(String name, Type type, Callable<?> work) {
     Codec<Object> codec = codec(type);
     runner.begin();
     try {
-      QueueInfo.Facts step = begin(name, "value");
-      if (step != null) {
-        return decode(name, type, codec, Replies.bytes(step.get("value")));
+      byte[] replayed = replay(name);
+      if (replayed != null) {
+        return decode(name, type, codec, replayed);
       }
-      byte[] bytes = encode(name, codec, work.compute());
+      byte[] bytes = encode(name, codec, attempt(name, work));
       T copy;
       try {
         copy = decode(name, type, codec, bytes);
       } catch (QueueCodecException e) {
         throw runner.fatal(new DoNotRetryException(String.valueOf(e.getMessage()), e.getCause()));
       }
-      store(name, bytes);
+      storeResult(name, bytes);
       return copy;
     } finally {
       runner.end();
     }
   }
 
+  /** Begins a step with work. Returns its stored value or null, or throws its stored failure. */
+  private byte @Nullable [] replay(String name) {
+    QueueInfo.Facts step = begin(name, "value");
+    if (step == null) {
+      return null;
+    }
+    byte[] value = Replies.bytes(step.get("value"));
+    if (step.text("outcome").equals("failed")) {
+      throw runner.failures.blame(new StepFailedException(name, value), name, true);
+    }
+    return value;
+  }
+
+  private @Nullable Object attempt(String name, Callable<?> work) {
+    try {
+      return work.call();
+    } catch (Exception e) {
+      throw runner.failed(name, e);
+    }
+  }
+
   /**
    * Stores a cursor, such as the position of a long job in its input. Unlike other steps, it can be
-   * stored any number of times.
+   * stored any number of times. It does not renew the job's attempts.
    */
   public void save(String name, Object value) {
     runner.beginStore();
@@ -169,7 +186,8 @@ public final class Steps {
       support.beforeStep(name);
       use(name, CURSOR);
       byte[] bytes = encode(name, codec(value.getClass()), value);
-      store(name, bytes);
+      storeFailures(false);
+      store(name, bytes, "CURSOR");
       saved.put(name, bytes.clone());
     } finally {
       runner.end();
@@ -203,6 +221,9 @@ public final class Steps {
    *
    * @param timeout at least 1 ms, in whole milliseconds of the server's time
    * @return the first value that was sent; empty after the timeout
+   * @throws QueueCodecException if the value cannot be decoded. Unless the handler catches that or
+   *     has stored a later step, the job is dead at once, and {@link QueueAdmin#retryFrom} lets it
+   *     wait for another value
    */
   public <T> Optional<T> await(String name, Class<T> type, Duration timeout) {
     return awaited(name, type, Objects.requireNonNull(timeout, "timeout"));
@@ -224,9 +245,14 @@ public final class Steps {
       throw suspend(name, Keyword.AWAIT, withTimeout(held(named(name)), timeout));
     }
     Object value = step.get("value");
-    return value == null
-        ? Optional.empty()
-        : Optional.ofNullable(decode(name, type, codec, Replies.bytes(value)));
+    try {
+      return value == null
+          ? Optional.empty()
+          : Optional.ofNullable(decode(name, type, codec, Replies.bytes(value)));
+    } catch (QueueCodecException e) {
+      // A value that has led to later steps did decode once, so a deployment is at fault.
+      throw runner.failures.blame(e, name, order.isLast(name));
+    }
   }
 
   /**
@@ -240,7 +266,8 @@ public final class Steps {
    *
    * @param queue the name of the children's queue
    * @param payloads at most 10,000; each is encoded by its class. Every delivery must give the same
-   *     bytes in the same order, or the job is dead
+   *     ones in the same order, in any encoding. The job is dead if their queue or number differs,
+   *     or if one has moved to another position; other changes are not detected
    * @return the results in the order of the payloads; null for a child without one
    * @throws ChildFailedException if a child is dead, cancelled or lost
    */
@@ -253,8 +280,9 @@ public final class Steps {
    * Like {@link #gather(String, String, Collection, Class)}, with a timeout, at which the
    * unfinished children are cancelled.
    *
-   * @param timeout at least 1 ms, in whole milliseconds of the server's time; it includes a wait
-   *     for room
+   * @param timeout at least 1 ms, in whole milliseconds of the server's time, from when the
+   *     children are put. A wait for room times out only if the backlog ahead finishes no job for
+   *     this long
    * @throws ChildFailedException also after the {@linkplain ChildFailedException#timedOut timeout}
    */
   public <R> List<R> gather(
@@ -317,18 +345,20 @@ public final class Steps {
 
   private void requireDone(String name, QueueInfo.@Nullable Facts step) {
     if (step != null && step.number("failed") > 0) {
-      throw new ChildFailedException(
-          name,
-          step.text("outcome").equals("timeout"),
-          outcome(name, read(name, step.number("first-failed"), 1).get(0), Void.class),
-          step.number("failed"),
-          step.number("children"));
+      ChildFailedException failure =
+          new ChildFailedException(
+              name,
+              step.text("outcome").equals("timeout"),
+              outcome(name, read(name, step.number("first-failed"), 1).get(0), Void.class),
+              step.number("failed"),
+              step.number("children"));
+      throw runner.failures.blame(failure, name, false);
     }
   }
 
   /**
-   * Returns a gather whose children have ended, or null if it has none; else suspends the job. One
-   * that has ended is sent again, so that the server compares its children.
+   * Returns a gather whose children have ended, or null if it has none; else suspends the job. Of
+   * one that has ended, the server gets only the digests, to detect a mix-up.
    */
   private QueueInfo.@Nullable Facts gathered(
       String name, List<? extends Children<?>> children, @Nullable Duration timeout) {
@@ -343,13 +373,16 @@ public final class Steps {
     }
     CommandArgs<byte[], byte[]> arguments = held(named(name));
     for (Children<?> section : sections) {
-      List<byte[]> payloads = encodePayloads(name, section);
       arguments.add("INTO").add(PendingCalls.key(section.queue));
       if (puts) {
+        List<byte[]> payloads = encodePayloads(name, section);
         intercepted(name, section, payloads).addTo(arguments);
+        arguments.add("VALUES").add(payloads.size());
+        payloads.forEach(arguments::add);
+      } else {
+        arguments.add("DIGESTS").add(section.payloads.size());
+        section.payloads.forEach(payload -> arguments.add(digest(payload)));
       }
-      arguments.add("VALUES").add(payloads.size());
-      payloads.forEach(arguments::add);
     }
     if (puts) {
       throw suspend(name, Keyword.GATHER, withTimeout(arguments, timeout));
@@ -358,14 +391,31 @@ public final class Steps {
       String queue = children.isEmpty() ? job.queue : children.get(0).queue;
       arguments.add("INTO").add(PendingCalls.key(queue)).add("VALUES").add(0);
     }
-    if (!runner.send(name, QueueCommands.text(Keyword.GATHER, arguments)).equals("leased")) {
-      throw runner.suspend(name, null);
+    try {
+      if (!runner.send(name, QueueCommands.text(Keyword.GATHER, arguments)).equals("leased")) {
+        throw runner.suspend(name, null);
+      }
+    } catch (DoNotRetryException e) {
+      // Naming a gather with failed children would rule out a plain retry after a rollback.
+      throw step != null && step.number("failed") == 0 ? runner.failures.blame(e, name, false) : e;
+    }
+    if (step == null) {
+      order.pass(name);
     }
     return sections.isEmpty() ? null : step;
   }
 
-  private List<byte[]> encodePayloads(String name, Children<?> children) {
+  private String digest(Object payload) {
+    try {
+      byte[] bytes = codec(payload.getClass()).encode(payload);
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, Long.BYTES);
+    } catch (Exception e) {
+      return UNKNOWN_DIGEST; // the results do not depend on today's encoder
+    }
+  }
 
+  private List<byte[]> encodePayloads(String name, Children<?> children) {
     List<byte[]> encoded = new ArrayList<>(children.payloads.size());
     for (Object payload : children.payloads) {
       if (payload == null) {
@@ -445,7 +495,33 @@ public final class Steps {
   private QueueInfo.@Nullable Facts begin(String name, String type) {
     support.beforeStep(name);
     use(name, type);
-    return stored(name, type);
+    QueueInfo.Facts step = stored(name, type);
+    storeFailures(!type.equals("value"));
+    if (step != null) {
+      reach(name);
+    }
+    return step;
+  }
+
+  /** Stores the failures from which the handler goes on to a step or a wait. */
+  private void storeFailures(boolean waits) {
+    for (StepFailedException failure : runner.failures.leftBehind(waits, runner.isNested())) {
+      store(failure.step(), StepFailedException.describe(failure), "FAILED");
+      runner.failures.stored(failure);
+    }
+  }
+
+  /** Keeps the steps that the handler has passed before a stored one, for a retry from that. */
+  private void reach(String name) {
+    List<String> passed = order.reach(name);
+    if (!passed.isEmpty()) {
+      CommandArgs<byte[], byte[]> arguments = held(named(name).add("")).add("AFTER");
+      passed.forEach(each -> arguments.add(PendingCalls.key(each)));
+      runner.send(name, QueueCommands.text(Keyword.STEP, arguments));
+    }
+    if (runner.failures.isHandlerThread()) { // concurrent steps have another order in each replay
+      order.pass(name);
+    }
   }
 
   private void use(String name, String how) {
@@ -486,13 +562,14 @@ public final class Steps {
     Map<String, QueueInfo.Facts> steps = stored;
     if (steps == null) {
       steps = runner.send(name, new Request<>(Keyword.STEPS, held(ofJob()), true, Steps::byName));
+      order.load(steps.keySet());
       stored = steps;
     }
     return steps;
   }
 
   private static Map<String, QueueInfo.Facts> byName(@Nullable Object reply) {
-    Map<String, QueueInfo.Facts> steps = new HashMap<>();
+    Map<String, QueueInfo.Facts> steps = new LinkedHashMap<>();
     for (Object each : Replies.list(reply)) {
       QueueInfo.Facts step = new QueueInfo.Facts(each);
       steps.put(step.text("name"), step);
@@ -500,8 +577,16 @@ public final class Steps {
     return steps;
   }
 
-  private void store(String name, byte[] value) {
-    runner.send(name, QueueCommands.text(Keyword.STEP, held(named(name).add(value))));
+  private void storeResult(String name, byte[] value) {
+    store(name, value);
+    runner.hasRenewedAttempts = true;
+  }
+
+  private void store(String name, byte[] value, String... options) {
+    CommandArgs<byte[], byte[]> arguments = held(named(name).add(value));
+    Arrays.stream(options).forEach(arguments::add);
+    runner.send(name, QueueCommands.text(Keyword.STEP, arguments));
+    order.pass(name);
   }
 
   private JobSuspension suspend(

@@ -14,11 +14,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -119,6 +123,195 @@ class StepsTest {
 
     assertThat(result(id)).isEqualTo("[Page[number=1]] null ''");
     assertThat(calls).containsExactly("list", "null", "empty", "send", "send");
+  }
+
+  private void failOnce(String name) throws IOException {
+    calls.add(name);
+    if (broken.add(name)) {
+      throw new IOException("declined: " + name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStepInAFinallyBlockMakesAFailureFinal(boolean inAnotherThread) throws Exception {
+    String id =
+        start(
+            steps -> {
+              Runnable pay =
+                  () -> {
+                    try {
+                      steps.run("card", () -> failOnce("card"));
+                    } finally {
+                      steps.run("close", () -> calls.add("close"));
+                    }
+                  };
+              return CompletableFuture.runAsync(
+                      pay, inAnotherThread ? task -> new Thread(task).start() : Runnable::run)
+                  .join();
+            });
+
+    assertThatThrownBy(() -> result(id)).hasMessageContaining("declined");
+    assertThat(parents.admin().info().delivered()).isOne();
+    assertThatThrownBy(() -> parents.admin().retry(id)).hasMessageContaining("FROM card");
+    assertThat(parents.admin().retryAllFrom("card")).isOne();
+    assertThat(result(id)).isEqualTo("null");
+    assertThat(calls).containsExactly("card", "close", "card", "close");
+  }
+
+  @Test
+  void aReplayThrowsWhatTheFirstRunHasThrown() throws Exception {
+    String id =
+        start(
+            steps -> {
+              try {
+                steps.run("pay", () -> steps.run("card", () -> failOnce("card")));
+              } catch (StepFailedException e) {
+                calls.add(
+                    e.step() + " " + e.errorType() + " " + e.errorMessage() + " " + e.getCause());
+              }
+              steps.sleep("ship", Duration.ZERO);
+              return "";
+            });
+
+    result(id);
+    String seen = "pay java.io.IOException declined: card null";
+    assertThat(calls).containsExactly("card", seen, seen);
+  }
+
+  @Test
+  void theNextTaskOfAPoolMakesNoFailureFinal() throws Exception {
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    String id =
+        start(
+            steps -> {
+              Future<?> card = pool.submit(() -> steps.run("card", () -> failOnce("card")));
+              pool.submit(() -> steps.run("beside", () -> calls.add("beside"))).get();
+              return card.get();
+            });
+
+    result(id);
+    pool.shutdown();
+    assertThat(calls).containsExactly("card", "beside", "card");
+  }
+
+  @Test
+  void norDoesTheNextElementOfAParallelStream() throws Exception {
+    String id =
+        start(
+            steps ->
+                IntStream.range(0, 20)
+                    .parallel()
+                    .mapToObj(
+                        i ->
+                            CompletableFuture.runAsync(
+                                () -> steps.run("s" + i, () -> failOnce("s" + i)), Runnable::run))
+                    .toList()
+                    .stream()
+                    .map(CompletableFuture::join)
+                    .toList()
+                    .size());
+
+    assertThat(result(id)).isEqualTo("20");
+    assertThat(calls).hasSize(40);
+  }
+
+  @Test
+  void anInterruptionIsNoOutcome() throws Exception {
+    String id =
+        start(
+            steps -> {
+              try {
+                return steps.run(
+                    "card",
+                    String.class,
+                    () -> {
+                      if (broken.add("card")) {
+                        throw new InterruptedException();
+                      }
+                      return "paid";
+                    });
+              } finally {
+                steps.run("close", () -> calls.add("close"));
+              }
+            });
+
+    assertThat(result(id)).isEqualTo("paid");
+    assertThat(calls).containsExactly("close");
+  }
+
+  @Test
+  void thePolicyGetsTheOriginalAndTheRenewedAttempts() throws Exception {
+    Handler<String> handler =
+        job -> {
+          for (String name : List.of("a", "b", "c", "d")) {
+            parents.steps(job).run(name, () -> failOnce(name));
+          }
+          parents
+              .steps(job)
+              .run("parse", () -> calls.add("" + Integer.parseInt(call("parse", "x"))));
+        };
+    RetryPolicy policy = RetryPolicy.ofQueue().atMost(2).deadOn(NumberFormatException.class);
+    workers.add(Worker.builder(parents, handler).retry(policy).start());
+    String id = parents.put("");
+
+    assertThatThrownBy(() -> result(id)).hasMessageContaining("NumberFormatException");
+    assertThat(calls).hasSize(9).containsOnlyOnce("parse");
+    assertThat(parents.admin().job(id).orElseThrow().failedStep()).contains("parse");
+  }
+
+  @Test
+  void aBadValueIsCorrectedWithoutRepeatingTheStepsThatADeploymentHasAdded() throws Exception {
+    AtomicBoolean deployed = new AtomicBoolean();
+    startChildren();
+    String id =
+        start(
+            steps -> {
+              if (deployed.get()) {
+                steps.run("added", () -> calls.add("added"));
+                steps.gather("more", "children", List.of("child"));
+              }
+              return steps.await("approval", Page.class);
+            });
+    awaitSuspended();
+    deployed.set(true);
+    parents.send(id, "approval", "yes");
+
+    assertThatThrownBy(() -> result(id)).hasMessageContaining("cannot decode step approval");
+    assertThat(parents.admin().info().failed()).as("at once").isOne();
+    assertThat(parents.send(id, "approval", new Page(1))).isFalse();
+    parents.admin().retryFrom(id, "approval");
+    parents.send(id, "approval", new Page(2));
+    assertThat(result(id)).isEqualTo("Page[number=2]");
+    assertThat(calls).containsExactly("added", "child");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void theFirstLinkStillWorksAfterAReminder(int days) throws Exception {
+    Handler<String> handler =
+        job -> calls.add("" + approval(parents.steps(job), job.id(), children));
+    workers.add(Worker.builder(parents, handler).start());
+    String id = parents.put("");
+    awaitSuspended();
+    server.clock().advance(DAY.multipliedBy(days));
+    assertThat(children.admin().info().delayed()).isEqualTo(days == 0 ? 1 : 0);
+    if (days > 0) {
+      assertThat(children.get().payload()).isEqualTo(id);
+    }
+
+    assertThat(parents.send(id, "approval", "yes")).isTrue();
+    parents.join();
+    assertThat(calls).containsExactly("Optional[yes]");
+    assertThat(children.admin().info().delayed()).isZero();
+  }
+
+  private static Optional<String> approval(Steps steps, String id, Queue<String> reminders) {
+    PutOptions tomorrow = PutOptions.defaults().id("remind-" + id).delay(Duration.ofDays(1));
+    steps.run("schedule-reminder", () -> reminders.put(id, tomorrow));
+    Optional<String> answer = steps.await("approval", String.class, Duration.ofDays(3));
+    steps.run("cancel-reminder", () -> reminders.cancel("remind-" + id));
+    return answer;
   }
 
   @Test
@@ -333,7 +526,7 @@ class StepsTest {
     String id =
         start(
             steps -> {
-              Steps.Action<RuntimeException> pay =
+              Steps.Action pay =
                   () -> {
                     paying.countDown();
                     Await.latch(mayPay);
@@ -525,7 +718,7 @@ class StepsTest {
             });
 
     assertThatThrownBy(() -> result(id)).hasMessageContainingAll("step x was refused", "FROM");
-    parents.admin().retryFrom(id, "x");
+    assertThat(parents.admin().retryAllFrom("x")).isOne();
     assertThat(result(id)).isEqualTo(after);
   }
 

@@ -15,6 +15,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.RetryLaterException;
+import io.miniredis.client.StepFailedException;
 import io.miniredis.client.Worker;
 import io.miniredis.client.WorkerBuilder;
 import java.lang.reflect.InvocationTargetException;
@@ -219,8 +220,11 @@ final class ListenerMethod {
   }
 
   private static void recordError(Observation observation, @Nullable Throwable failure) {
-    if (failure != null
-        && !(failure instanceof RetryLaterException || failure instanceof JobSuspension)) {
+    boolean postpones =
+        failure instanceof RetryLaterException
+            || (failure instanceof StepFailedException step
+                && step.errorType().equals(RetryLaterException.class.getName()));
+    if (failure != null && !postpones && !(failure instanceof JobSuspension)) {
       observation.error(failure);
     }
   }

@@ -13,6 +13,7 @@ import io.miniredis.client.Job;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
+import io.miniredis.client.StepFailedException;
 import io.miniredis.client.Steps;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -174,6 +176,51 @@ class StepsListenerTest {
               assertThat(jobs.queue("orders", String.class).result(id, MINUTE).orElseThrow())
                   .asString(StandardCharsets.UTF_8)
                   .isEqualTo("Optional[Approval[approvedBy=ann]] [{to=parcels}]");
+            });
+  }
+
+  static class Payments {
+    final List<String> calls = new CopyOnWriteArrayList<>();
+
+    static final class Declined extends Exception {
+      private static final long serialVersionUID = 1;
+    }
+
+    @QueueListener("payments")
+    void pay(Steps steps) {
+      try {
+        steps.run("card", this::charge);
+      } catch (StepFailedException e) {
+        if (!e.errorType().equals(Declined.class.getName())) {
+          throw e; // the card is tried again
+        }
+        steps.run("invoice", this::sendInvoice);
+      }
+      steps.sleep("ship", Duration.ZERO);
+    }
+
+    private void charge() throws Declined {
+      calls.add("card");
+      throw new Declined();
+    }
+
+    private void sendInvoice() {
+      calls.add("invoice");
+    }
+  }
+
+  @Test
+  void aFailureThatTheListenerHasCaughtDoesNotRunAgain() {
+    application
+        .withBean(Payments.class)
+        .run(
+            context -> {
+              Queue<String> payments =
+                  context.getBean(QueueTemplate.class).queue("payments", String.class);
+              payments.put("");
+              assertThat(payments.join(MINUTE)).isTrue();
+              assertThat(payments.admin().info().done()).isOne();
+              assertThat(context.getBean(Payments.class).calls).containsExactly("card", "invoice");
             });
   }
 
