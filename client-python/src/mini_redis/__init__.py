@@ -11,6 +11,7 @@ from ._errors import (
     QueueFull,
     QueueShutDown,
     RetryLater,
+    StepFailed,
     StepTimeout,
 )
 from ._job import Job
@@ -40,6 +41,7 @@ __all__ = [
     "QueueOptions",
     "QueueShutDown",
     "RetryLater",
+    "StepFailed",
     "StepTimeout",
     "Steps",
     "Worker",

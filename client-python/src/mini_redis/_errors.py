@@ -41,7 +41,28 @@ class RetryLater(Exception):
         self.delay = delay
 
 
-class StepFailed(DoNotRetry):
+class StepFailed(Exception):
+    """The work of Steps.run has raised an exception, in this delivery or an earlier one.
+
+    If it leaves the handler, the step is retried, and the original decides how. If the handler goes
+    on to another step or wait, also in `finally`, later deliveries raise it again without running
+    the work. A job that then fails with it is dead, until it is retried from that step.
+    """
+
+    def __init__(self, step: str, error: str) -> None:
+        super().__init__(step, error)
+        self.step = step
+        #: The name of the original's class, and the first 1,000 characters of its message.
+        self.error_type, _, self.error_message = error.partition(": ")
+        self._error = error
+        self._original: Exception | None = None  # no __cause__, since a replay has none
+        self._is_final = False
+
+    def __str__(self) -> str:
+        return f"step {self.step} has failed with {self._error}"
+
+
+class WaitFailed(DoNotRetry):
     """A wait has ended badly, and would do so again in every delivery."""
 
     def __init__(self, message: str, step: str) -> None:
@@ -49,16 +70,20 @@ class StepFailed(DoNotRetry):
         self.step = step
 
 
-class ChildFailed(StepFailed):
+class ChildFailed(WaitFailed):
     """A child of Steps.gather is dead, cancelled or lost, or has not finished in time."""
 
 
-class StepTimeout(StepFailed, TimeoutError):
+class StepTimeout(WaitFailed, TimeoutError):
     """The timeout of Steps.await_ or Steps.gather has passed."""
 
 
 class GatherTimeout(ChildFailed, StepTimeout):
     """The timeout of a gather has cancelled children."""
+
+
+class UndecodableValue(WaitFailed, ValueError):
+    """The value that a job has just received cannot be decoded."""
 
 
 class Suspension(BaseException):

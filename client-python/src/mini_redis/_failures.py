@@ -3,8 +3,9 @@
 import asyncio
 import traceback
 from collections.abc import Iterator
+from typing import TypeGuard
 
-from ._errors import DoNotRetry, QueueError, RetryLater, StepFailed, Suspension
+from ._errors import DoNotRetry, QueueError, RetryLater, StepFailed, Suspension, WaitFailed
 from ._protocol import Command, millis
 
 _MAX_SUMMARY = 1000
@@ -19,7 +20,9 @@ def fail_words(error: BaseException | str) -> Command:
         return release_words(delay)
     chains = _chains(error)
     fatal = [chain for chain in chains if isinstance(_verdict(chain), DoNotRetry)]
-    steps = [each.step for chain in chains for each in chain if isinstance(each, StepFailed)]
+    causes = [each for chain in fatal + chains for each in chain]
+    steps = [each.step for each in reversed(causes) if _is_final(each)]
+    steps += [each.step for each in causes if isinstance(each, (StepFailed, WaitFailed))]
     report = _summary((fatal or chains)[0]) + "\n" + "".join(traceback.format_exception(error))
     return (
         *fail_words(report),
@@ -52,12 +55,22 @@ def is_interruption(error: BaseException) -> bool:
     return isinstance(error, (KeyboardInterrupt, SystemExit, GeneratorExit))
 
 
+def contains(error: BaseException | None, part: BaseException) -> bool:
+    """Whether an exception is another one, or has it among its causes or members."""
+    return error is not None and any(part in chain for chain in _chains(error))
+
+
+def _is_final(error: BaseException) -> TypeGuard[StepFailed]:
+    return isinstance(error, StepFailed) and error._is_final
+
+
 def _chains(error: BaseException) -> list[list[BaseException]]:
     """Each failure with its causes, the outermost first. Suspensions count only if all are."""
 
     def walk(path: list[BaseException]) -> Iterator[list[BaseException]]:
         last = path[-1]
-        inner = last.exceptions if isinstance(last, BaseExceptionGroup) else [last.__cause__]
+        cause = last._original if isinstance(last, StepFailed) else last.__cause__
+        inner = last.exceptions if isinstance(last, BaseExceptionGroup) else [cause]
         unseen = [each for each in inner if each is not None and each not in path]
         for each in unseen:
             yield from walk([*path, each])
@@ -73,6 +86,8 @@ def _suspends(chain: list[BaseException]) -> bool:
 
 
 def _verdict(chain: list[BaseException]) -> DoNotRetry | RetryLater | None:
+    if any(map(_is_final, chain)):
+        return DoNotRetry()
     for each in chain:
         if isinstance(each, (DoNotRetry, RetryLater)):
             return each
@@ -83,5 +98,6 @@ def _verdict(chain: list[BaseException]) -> DoNotRetry | RetryLater | None:
 
 def _summary(chain: list[BaseException]) -> str:
     """The first line of a job's error, which the console shows."""
+    chain = [each for each in chain if not isinstance(each, StepFailed) or each._is_final] or chain
     parts = [f"{type(each).__name__}: {each}"[: _MAX_SUMMARY // len(chain)] for each in chain]
     return " ".join("; caused by ".join(parts).splitlines())

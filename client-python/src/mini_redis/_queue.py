@@ -255,9 +255,13 @@ class Queue(Generic[T]):
         command = ("Q.RETRY", self.name, id, *optional("FROM", from_step))
         return bool(await self._call(*command, once=True))
 
-    async def retry_all(self) -> int:
-        """Makes the dead jobs ready, and returns their number."""
-        return int(await self._call("Q.RETRY", self.name, "ALL", once=True))
+    async def retry_all(self, *, from_step: str | None = None) -> int:
+        """Makes the dead jobs ready, and returns their number.
+
+        With `from_step`, only those that have died in that step, which then runs again.
+        """
+        command = ("Q.RETRY", self.name, "ALL", *optional("FROM", from_step))
+        return int(await self._call(*command, once=True))
 
     async def pause(self, seconds: float | None = None, *, group: str | None = None) -> None:
         """Stops the deliveries of the queue or of one job group, for a time or until `resume`."""

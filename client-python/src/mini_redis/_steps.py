@@ -1,6 +1,7 @@
 """The named steps of a job, which the server keeps until the job is finished."""
 
 import asyncio
+import hashlib
 import inspect
 import weakref
 from collections.abc import Awaitable, Callable, Iterable, Mapping
@@ -9,9 +10,21 @@ from dataclasses import dataclass
 from typing import Any, Literal, NoReturn, Protocol, TypeVar, Unpack, cast, overload
 
 from ._codecs import JSON, Codec
-from ._errors import ChildFailed, DoNotRetry, GatherTimeout, NotLeased, StepTimeout, Suspension
+from ._errors import (
+    ChildFailed,
+    DoNotRetry,
+    GatherTimeout,
+    NotLeased,
+    StepFailed,
+    StepTimeout,
+    Suspension,
+    UndecodableValue,
+    WaitFailed,
+)
+from ._failures import is_suspension
 from ._lease import Lease
 from ._protocol import LOG, Command, GatherOptions, fields, millis, option_words, text
+from ._replay import Failures, Order
 from ._threads import in_thread, is_async
 
 _CHILDREN_PER_READ = 1000
@@ -58,6 +71,8 @@ class Steps:
         self._stored: dict[str, dict[str, Any]] | None = None
         self._loading = asyncio.Lock()
         self._used: set[str] = set()
+        self._failures = Failures()
+        self._order = Order()
         #: Sent once the handler has ended, so that deliveries never overlap.
         self._wait: Command | None = None
         self._suspended = False
@@ -75,22 +90,46 @@ class Steps:
 
         The first call also returns a decoded copy, so that all deliveries see the same. A function
         that is not async runs in a thread. If the server refuses the value for now, the store is
-        repeated, and not the work.
+        repeated, and not the work. The first success renews the job's attempts.
+
+        Raises StepFailed if the work raises an Exception, or if its failure is stored.
         """
         running = self._lease.track(self._lease.link.loop.create_future())
         token = _ENCLOSING.set(running)
         try:
             step = await self._begin(name, "value")
-            stored = step["value"] if step else await self._compute(name, work, args)
+            if step and step["outcome"] == b"failed":
+                failure = StepFailed(name, text(step["value"]))
+                failure._is_final = True
+                raise failure
+            stored = step["value"] if step else await self._attempt(name, work, args)
         finally:
             running.set_result(None)
             _ENCLOSING.reset(token)
         return None if stored in _NO_VALUE else JSON.decode(stored)
 
+    async def _attempt(self, name: str, work: Callable[..., Any], args: Command) -> bytes:
+        try:
+            return await self._compute(name, work, args)
+        except Exception as error:
+            lease = self._lease
+            if lease.fatal or lease.is_interrupted or not lease.is_open or is_suspension(error):
+                raise  # the end of the delivery is no outcome of the step
+            raise self._failures.add(name, error)
+
+    async def _store_failures(self, failures: list[StepFailed]) -> None:
+        for failure in failures:
+            failure._is_final = True  # a cancellation does not stop the command
+            command = self._lease.command("Q.STEP", failure.step, failure._error)
+            await self._call(failure.step, (*command, "FAILED"))
+            self._failures.stored(failure)
+            self._order.passed(failure.step)
+
     async def _compute(self, name: str, work: Callable[..., Any], args: Command) -> bytes:
         async def store(value: Any) -> bytes:
             stored = self._encode(name, JSON, value)
             await self._call(name, self._lease.command("Q.STEP", name, stored))
+            self._order.passed(name)
             return stored
 
         async def call_and_store() -> Awaitable[Any] | bytes:
@@ -114,6 +153,8 @@ class Steps:
         """Suspends the job until Queue.send gives it a value of this name, and returns that.
 
         Raises StepTimeout, a TimeoutError, after `timeout` seconds on the server's clock.
+        Raises ValueError if the value cannot be decoded. Unless a later step is stored, that makes
+        the job dead at once, and a retry from this step waits for another value.
         """
         step = await self._begin(name, "await")
         if step is None or step["outcome"] == b"waiting":
@@ -126,7 +167,10 @@ class Steps:
             return codec.decode(step["value"])
         except Exception as error:
             advice = "to send another one, retry the dead job from that step"
-            raise ValueError(f"cannot decode the value of step {name}: {advice}") from error
+            message = f"cannot decode the value of step {name}: {advice}"
+            if self._order.is_last(name):
+                raise UndecodableValue(message, name) from error
+            raise ValueError(message) from error  # it did decode once, before a deployment
 
     async def gather(
         self,
@@ -140,8 +184,10 @@ class Steps:
         """Puts a child for each payload, only once, and returns their results in that order.
 
         It takes a queue and its payloads, or a dict of several queues with theirs. Every delivery
-        must pass the same ones. Raises ChildFailed if a child is dead, cancelled or lost. After
-        `timeout` seconds, unfinished children are cancelled, and that is also a StepTimeout.
+        must pass the same ones, in any encoding. Raises ChildFailed if a child is dead, cancelled
+        or lost. `timeout` seconds after the children are put, unfinished ones are cancelled, and
+        that is also a StepTimeout. A wait for room times out only if the backlog ahead finishes no
+        job for that long.
         """
         children = await self.gather_settled(name, queue, payloads, timeout=timeout, **options)
         share = f"of {len(children)} children of step {name}"
@@ -174,24 +220,36 @@ class Steps:
             raise TypeError("a gather takes a queue and its payloads, or a dict of both")
         words = option_words(options, GatherOptions)
         step = await self._begin(name, "gather")
-        sections = [
-            (target, [self._encode(name, target.codec, item) for item in items])
-            for target, items in given
-        ]
+        puts = step is None or step["retries"]
+
+        def word(codec: Codec[Any], item: Any) -> bytes:
+            return self._encode(name, codec, item) if puts else _digest(codec, item)
+
+        form = "VALUES" if puts else "DIGESTS"
+        sections = [(to, [word(to.codec, item) for item in items]) for to, items in given]
         targets = [target for target, values in sections for _ in values]
 
         def command(*words: Any) -> Command:
             into = [
                 word
                 for target, values in sections
-                for word in ("INTO", target.name, *words, "VALUES", len(values), *values)
+                for word in ("INTO", target.name, *words, form, len(values), *values)
             ]
             nothing = ("INTO", self._lease.queue, "VALUES", 0)
             return (*self._lease.command("Q.GATHER", name), *(into or nothing))
 
-        if targets and (step is None or step["retries"]):
+        if targets and puts:
             await self._suspend((*command(*words), *_timeout_words(timeout)), set(targets))
-        if await self._call(name, command()) != b"leased":  # the server compares the children
+        try:
+            state = await self._call(name, command())  # the server looks for a mix-up
+        except DoNotRetry as error:
+            # Naming a gather with failed children would rule out a plain retry after a rollback.
+            if error is self._lease.fatal and step and not step["failed"]:
+                self._lease.fatal = WaitFailed(str(error), name)
+            raise
+        if step is None:
+            self._order.passed(name)
+        if state != b"leased":
             self._wait, self._suspended = command(), True
             self._lease.drop()
             raise Suspension
@@ -209,11 +267,13 @@ class Steps:
         if name in self._used:
             raise DoNotRetry(f"two steps have the name {name}: give each its own")
         self._used.add(name)
+        await self._store_failures(self._failures.left_behind(self._handler))
         async with self._loading:
             if self._stored is None:
                 read = self._lease.command("Q.STEPS")
                 steps = map(fields, await self._lease.call("the reading of its steps", read))
                 self._stored = {text(step["name"]): step for step in steps}
+                self._order = Order(self._stored)
         self._require_running()
         step = self._stored.get(name)
         if step is not None and text(step["type"]) != kind:
@@ -222,7 +282,16 @@ class Steps:
             )
         if kind != "value":
             self._warn_if_held_up(name, is_new=step is None)
+        if step is not None:
+            await self._reach(name)
         return step
+
+    async def _reach(self, name: str) -> None:
+        """Keeps the steps that the handler has passed before a stored one, for a retry from it."""
+        if passed := self._order.reach(name):
+            await self._call(name, (*self._lease.command("Q.STEP", name, ""), "AFTER", *passed))
+        if self._handler in (None, asyncio.current_task()):  # concurrent steps have no order
+            self._order.passed(name)
 
     def _require_running(self) -> None:
         """No work starts whose value could not be stored, nor in `finally` after a suspension."""
@@ -273,6 +342,9 @@ class Steps:
             async with self._loading:  # and a second wait shows before any child is put
                 pass
             await self._lease.idle()
+            while self._lease.is_open and (caught := self._failures.caught()):
+                await self._store_failures(caught)
+                await self._lease.idle()
         except BaseException:
             self._wait = None
             raise
@@ -287,6 +359,13 @@ class Steps:
             return codec.encode(value)
         except Exception as error:
             raise self._lease.condemn(f"cannot encode a value of step {name}") from error
+
+
+def _digest(codec: Codec[Any], payload: Any) -> bytes:
+    try:
+        return hashlib.sha256(codec.encode(payload)).hexdigest()[:16].encode()
+    except Exception:  # the results do not depend on today's encoder
+        return b"0" * 16
 
 
 def _timeout_words(timeout: float | None) -> Command:
