@@ -36,6 +36,9 @@ export function SendValue({ name, id, step, onDone, onClose }) {
 export function RetryFromStep({ name, id, failed, onDone, onClose }) {
   const steps = useLoad(() => run('Q.STEPS', name, id), [name, id]);
   const names = (steps.data ?? []).map((step) => startOf(step.name));
+  // A step whose failure has left the handler is not stored.
+  if (steps.data && failed && !names.some((step) => show(step) === show(failed)))
+    names.push(startOf(failed));
   const [chosen, choose] = useState(/** @type {number | null} */ (null));
   const index = chosen ?? names.findIndex((step, i) => step === failed || i === names.length - 1);
   async function action() {
