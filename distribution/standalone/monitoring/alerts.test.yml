@@ -542,3 +542,166 @@ tests:
             exp_annotations:
               summary: The replica bad has no link to its master, so its data is stale.
               runbook: docs/reference/alerts.md#miniredismasterlinkdown
+  - name: MiniRedisMemoryAlmostFull
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad"}', values: 95x4 50x4 }
+      - { series: 'miniredis_memory_limit_bytes{job="mini-redis", instance="bad"}', values: 100x9 }
+      - { series: 'miniredis_memory_heap_limit_bytes{job="mini-redis", instance="bad"}', values: 900x9 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad-heap"}', values: 95x4 50x4 }
+      - { series: 'miniredis_memory_limit_bytes{job="mini-redis", instance="bad-heap"}', values: 0x9 }
+      - { series: 'miniredis_memory_heap_limit_bytes{job="mini-redis", instance="bad-heap"}', values: 100x9 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good"}', values: 95x4 50x4 }
+      - { series: 'miniredis_memory_limit_bytes{job="mini-redis", instance="good"}', values: 0x9 }
+      - { series: 'miniredis_memory_heap_limit_bytes{job="mini-redis", instance="good"}', values: 900x9 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="cache"}', values: 95x4 50x4 }
+      - { series: 'miniredis_memory_limit_bytes{job="mini-redis", instance="cache"}', values: 100x9 }
+      - { series: 'miniredis_memory_heap_limit_bytes{job="mini-redis", instance="cache"}', values: 900x9 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="member"}', values: 95x4 50x4 }
+      - { series: 'miniredis_memory_limit_bytes{job="mini-redis", instance="member"}', values: 100x9 }
+      - { series: 'miniredis_memory_heap_limit_bytes{job="mini-redis", instance="member"}', values: 900x9 }
+      - { series: 'miniredis_evicted_keys_total{job="mini-redis", instance="cache"}', values: 0+5x9 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="member"}', values: 0x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisMemoryAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The data on bad takes more than 90 % of its memory limit.
+              runbook: docs/reference/alerts.md#miniredismemoryalmostfull
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad-heap }
+            exp_annotations:
+              summary: The data on bad-heap takes more than 90 % of its memory limit.
+              runbook: docs/reference/alerts.md#miniredismemoryalmostfull
+      - { eval_time: 40m, alertname: MiniRedisMemoryAlmostFull }
+  # Two members export each queue: "bad" must raise one alert, which then clears.
+  - name: MiniRedisQueueNoWorker
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_unattended_seconds{job="mini-redis", instance="a", queue="bad"}', values: 90x4 0x4 }
+      - { series: 'miniredis_queue_unattended_seconds{job="mini-redis", instance="b", queue="bad"}', values: 90x4 0x4 }
+      - { series: 'miniredis_queue_unattended_seconds{job="mini-redis", instance="a", queue="good"}', values: 90x9 }
+      - { series: 'miniredis_queue_unattended_seconds{job="mini-redis", instance="b", queue="good"}', values: 90x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="bad", event="done"}', values: 5x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="bad", event="done"}', values: 5x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="good", event="done"}', values: 0+5x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="good", event="done"}', values: 0+5x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueNoWorker
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: Queue bad has jobs, and no worker takes them.
+              runbook: docs/reference/alerts.md#miniredisqueuenoworker
+      - { eval_time: 40m, alertname: MiniRedisQueueNoWorker }
+  - name: MiniRedisQueueJobsWaitTooLong
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="a", queue="bad"}', values: 400x4 0x4 }
+      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="b", queue="bad"}', values: 400x4 0x4 }
+      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="a", queue="good"}', values: 200x9 }
+      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="b", queue="good"}', values: 200x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueJobsWaitTooLong
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: A job of queue bad has waited for more than 5 minutes.
+              runbook: docs/reference/alerts.md#miniredisqueuejobswaittoolong
+      - { eval_time: 40m, alertname: MiniRedisQueueJobsWaitTooLong }
+  - name: MiniRedisQueueDeadJobs
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="bad", event="dead"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="bad", event="dead"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="good", event="dead"}', values: 7x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="good", event="dead"}', values: 7x9 }
+      - { series: 'miniredis_queue_jobs{job="mini-redis", instance="a", queue="bad", state="dead"}', values: 0x9 }
+      - { series: 'miniredis_queue_jobs{job="mini-redis", instance="b", queue="bad", state="dead"}', values: 0x9 }
+      - { series: 'miniredis_queue_jobs{job="mini-redis", instance="a", queue="good", state="dead"}', values: 7x9 }
+      - { series: 'miniredis_queue_jobs{job="mini-redis", instance="b", queue="good", state="dead"}', values: 7x9 }
+      - { series: 'miniredis_queue_jobs{job="mini-redis", instance="a", queue="new", state="dead"}', values: _x4 1x5 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueDeadJobs
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: Jobs of queue bad have died.
+              runbook: docs/reference/alerts.md#miniredisqueuedeadjobs
+          - exp_labels: { severity: warning, job: mini-redis, queue: new }
+            exp_annotations:
+              summary: Jobs of queue new have died.
+              runbook: docs/reference/alerts.md#miniredisqueuedeadjobs
+      - { eval_time: 40m, alertname: MiniRedisQueueDeadJobs }
+  - name: MiniRedisQueueStalled
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_stalled_seconds{job="mini-redis", instance="a", queue="bad"}', values: 90x4 0x4 }
+      - { series: 'miniredis_queue_stalled_seconds{job="mini-redis", instance="b", queue="bad"}', values: 0x9 }
+      - { series: 'miniredis_queue_stalled_seconds{job="mini-redis", instance="a", queue="good"}', values: 30x9 }
+      - { series: 'miniredis_queue_stalled_seconds{job="mini-redis", instance="b", queue="good"}', values: 0x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: The flows of queue bad wait for memory, and none makes progress.
+              runbook: docs/reference/alerts.md#miniredisqueuestalled
+      - { eval_time: 40m, alertname: MiniRedisQueueStalled }
+  - name: MiniRedisQueueStaleJobs
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="bad", event="stale"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="bad", event="stale"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="good", event="stale"}', values: 7x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="good", event="stale"}', values: 7x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueStaleJobs
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: Jobs of queue bad have reached their TTL before a delivery.
+              runbook: docs/reference/alerts.md#miniredisqueuestalejobs
+      - { eval_time: 40m, alertname: MiniRedisQueueStaleJobs }
+  - name: MiniRedisQueueLeasesExpire
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="bad", event="expired"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="bad", event="expired"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="good", event="expired"}', values: 0+2x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="good", event="expired"}', values: 0+2x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueLeasesExpire
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: Workers of queue bad keep losing their leases.
+              runbook: docs/reference/alerts.md#miniredisqueueleasesexpire
+      - { eval_time: 40m, alertname: MiniRedisQueueLeasesExpire }
+  - name: MiniRedisQueueMostJobsFail
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="bad", event="failed"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="bad", event="failed"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="good", event="failed"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="good", event="failed"}', values: 0+9x4 36x4 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="bad", event="done"}', values: 0+1x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="bad", event="done"}', values: 0+1x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="a", queue="good", event="done"}', values: 0+20x9 }
+      - { series: 'miniredis_queue_jobs_total{job="mini-redis", instance="b", queue="good", event="done"}', values: 0+20x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisQueueMostJobsFail
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, queue: bad }
+            exp_annotations:
+              summary: Most deliveries of queue bad fail.
+              runbook: docs/reference/alerts.md#miniredisqueuemostjobsfail
+      - { eval_time: 40m, alertname: MiniRedisQueueMostJobsFail }

@@ -269,3 +269,75 @@ groups:
         annotations:
           summary: "The replica {{ $labels.instance }} has no link to its master, so its data is stale."
           runbook: docs/reference/alerts.md#miniredismasterlinkdown
+      - alert: MiniRedisMemoryAlmostFull
+        # A cache is meant to be full, and a group has MiniRedisMemoryNearLimit.
+        expr: |
+          (miniredis_memory_used_bytes / (miniredis_memory_limit_bytes > 0) > 0.9
+            or miniredis_memory_used_bytes / miniredis_memory_heap_limit_bytes > 0.9)
+            unless increase(miniredis_evicted_keys_total[1h]) > 0
+            unless miniredis_cluster_leader
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The data on {{ $labels.instance }} takes more than 90 % of its memory limit."
+          runbook: docs/reference/alerts.md#miniredismemoryalmostfull
+  # Every member and replica exports the same queues, so these rules take the maximum.
+  # The counters of queue="*" jump when queues enter or leave that sum.
+  - name: mini-redis-queues
+    rules:
+      - alert: MiniRedisQueueNoWorker
+        # The workers of a queue with LEASE 0 hold no leases.
+        expr: |
+          max by (job, namespace, db, queue) (miniredis_queue_unattended_seconds) > 60
+            unless max by (job, namespace, db, queue) (increase(miniredis_queue_jobs_total{event="done", queue!="*"}[10m])) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Queue {{ $labels.queue }} has jobs, and no worker takes them."
+          runbook: docs/reference/alerts.md#miniredisqueuenoworker
+      - alert: MiniRedisQueueJobsWaitTooLong
+        expr: max by (job, namespace, db, queue) (miniredis_queue_oldest_waiting_seconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A job of queue {{ $labels.queue }} has waited for more than 5 minutes."
+          runbook: docs/reference/alerts.md#miniredisqueuejobswaittoolong
+      - alert: MiniRedisQueueDeadJobs
+        # The second part covers a queue whose first scrape has dead jobs already.
+        expr: |
+          max by (job, namespace, db, queue) (increase(miniredis_queue_jobs_total{event="dead", queue!="*"}[10m])) > 0
+            or (max by (job, namespace, db, queue) (miniredis_queue_jobs{state="dead"}) > 0
+              unless max by (job, namespace, db, queue) (miniredis_queue_jobs{state="dead"} offset 10m) > 0)
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs of queue {{ $labels.queue }} have died."
+          runbook: docs/reference/alerts.md#miniredisqueuedeadjobs
+      - alert: MiniRedisQueueStalled
+        expr: max by (job, namespace, db, queue) (miniredis_queue_stalled_seconds) > 60
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The flows of queue {{ $labels.queue }} wait for memory, and none makes progress."
+          runbook: docs/reference/alerts.md#miniredisqueuestalled
+      - alert: MiniRedisQueueStaleJobs
+        expr: max by (job, namespace, db, queue) (increase(miniredis_queue_jobs_total{event="stale", queue!="*"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs of queue {{ $labels.queue }} have reached their TTL before a delivery."
+          runbook: docs/reference/alerts.md#miniredisqueuestalejobs
+      - alert: MiniRedisQueueLeasesExpire
+        expr: max by (job, namespace, db, queue) (rate(miniredis_queue_jobs_total{event="expired", queue!="*"}[10m])) > 0.01
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Workers of queue {{ $labels.queue }} keep losing their leases."
+          runbook: docs/reference/alerts.md#miniredisqueueleasesexpire
+      - alert: MiniRedisQueueMostJobsFail
+        expr: |
+          max by (job, namespace, db, queue) (rate(miniredis_queue_jobs_total{event="failed", queue!="*"}[10m]))
+            > max by (job, namespace, db, queue) (rate(miniredis_queue_jobs_total{event="done", queue!="*"}[10m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Most deliveries of queue {{ $labels.queue }} fail."
+          runbook: docs/reference/alerts.md#miniredisqueuemostjobsfail

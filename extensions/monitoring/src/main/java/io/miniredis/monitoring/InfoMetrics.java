@@ -33,6 +33,7 @@ final class InfoMetrics {
       gauge pubsub_topics{kind="shard"} pubsubshard_channels
       gauge memory_used_bytes used_memory Memory in use, as maxmemory counts it.
       gauge memory_limit_bytes maxmemory Memory limit (maxmemory); 0 means no limit.
+      gauge memory_heap_limit_bytes jvm_heap_limit Data that the heap can hold, whatever maxmemory is.
       gauge memory_peak_bytes used_memory_peak Peak memory usage.
       gauge memory_clients_bytes mem_clients_normal Memory of clients and their buffers.
       gauge network_direct_memory_bytes network_direct_memory Off-heap network buffers of the whole JVM.
@@ -146,6 +147,8 @@ final class InfoMetrics {
       gauge queue_jobs{state="suspended"} suspended
       gauge queue_jobs{state="dead"} dead
       gauge queue_oldest_waiting_seconds oldest_waiting_ms Time since the oldest waiting job became ready.
+      gauge queue_unattended_seconds unattended_ms Time for which a job could have been delivered, while none was leased.
+      gauge queue_stalled_seconds stalled_ms Time for which flows have waited for memory without progress. 0 on followers.
       gauge queue_blocked_jobs{reason="no_room"} gathers_waiting Suspended jobs whose gather waits for room, or for a queue without a worker.
       gauge queue_blocked_jobs{reason="no_worker"} no_worker
       counter queue_jobs_total{event="put"} total_put Jobs of a queue, by event.

@@ -58,10 +58,11 @@ class MetricsTest {
   }
 
   @Test
-  void theAlarmRulesOfTheGuideSeeAQueueInTrouble() throws Exception {
-    String rules = Files.readString(Path.of("../../docs/guides/observability.md"));
+  void theShippedAlertsSeeAQueueInTrouble() throws Exception {
+    String rules = Files.readString(Path.of("../../distribution/standalone/monitoring/alerts.yml"));
     List<MatchResult> series =
-        Pattern.compile("(?<![`\\w])(miniredis_queue_\\w+)(?:\\{(.+?)})?")
+        // A stall needs a full server: see FlowAdmissionTest.
+        Pattern.compile("(miniredis_queue_(?!stalled)\\w+)(?:\\{([^,}]+))?")
             .matcher(rules)
             .results()
             .toList();
@@ -77,6 +78,7 @@ class MetricsTest {
       send(jedis, "Q.GET q LEASE 1");
       send(jedis, "Q.GET q"); // blocks until the lease has ended
       send(jedis, "Q.PUT q waiting");
+      send(jedis, "Q.PUT unattended job");
       send(jedis, "Q.PUT q stale TTL 1");
       Pattern zero = Pattern.compile(" 0(\\.0)?$");
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
