@@ -11,7 +11,7 @@ from . import RESULTS, ROOT, Failure, builds, catalogue, charts
 from .figures import Figures
 
 # The most important ones come first, in case the time runs out.
-PUBLISHED = ("workloads", "applications", "cpu-per-op", "embedded-startup", "memory", "queue", "latency", "startup",
+PUBLISHED = ("workloads", "applications", "cpu-per-op", "embedded-startup", "memory", "queue", "queue-group", "latency", "startup",
              "group", "group-recovery", "large-values", "scaling", "large-collections", "hostile-clients")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
 CHARTS = ROOT / "docs/images/charts"
