@@ -21,10 +21,10 @@ class FailingDiskTest {
 
   @AfterEach
   void close() {
-    assertThat(TestLogs.takeErrors()).isNotEmpty(); // the failure is logged
     disk.broken(false);
-    persistence.end();
+    persistence.end(); // until then, the writer's thread may log
     local.close();
+    assertThat(TestLogs.takeErrors()).isNotEmpty(); // the failure is logged
   }
 
   private void awaitFailure() {
