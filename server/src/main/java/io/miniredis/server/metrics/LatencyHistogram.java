@@ -8,7 +8,7 @@ import java.util.Arrays;
  * its value, so percentiles have an error below 1.6 %. Durations below 128 ns are exact; those
  * above {@value #MAX_NANOS} ns count as that.
  *
- * <p>One thread records; others may read slightly stale counts.
+ * <p>One thread records; others may read slightly stale counts, once it is safely published.
  */
 public final class LatencyHistogram {
   static final long MAX_NANOS = 1_000_000_000;

@@ -43,7 +43,7 @@ final class ConnectionInput {
   private final InputQueue.Reader reader;
   private final IntFunction<byte[]> arrays = this::acquireArray;
   private @Nullable CommandDecoder decoder; // kept while a command is partly decoded
-  private @Nullable QueryBuffer queryBuffer;
+  private volatile @Nullable QueryBuffer queryBuffer; // CLIENT LIST reads it from any loop
   private @Nullable CommandSkipper skipper; // of a command that does not fit the heap
   private InputQueue.@Nullable Ticket ticket; // of a large command
   private long received;

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.stats;
 
 import io.miniredis.server.metrics.LatencyHistogram;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ public final class CommandStats {
   private final long[] nanos;
   private final long[] rejected;
   private final long[] failed;
-  private final @Nullable LatencyHistogram[] latencies;
+  private final AtomicReferenceArray<@Nullable LatencyHistogram> latencies;
   public long keyspaceHits;
   public long keyspaceMisses;
   public long reads;
@@ -26,7 +27,7 @@ public final class CommandStats {
     nanos = new long[commands];
     rejected = new long[commands];
     failed = new long[commands];
-    latencies = new LatencyHistogram[commands];
+    latencies = new AtomicReferenceArray<>(commands);
   }
 
   /** Counts a command that ran, with or without an error. */
@@ -62,10 +63,10 @@ public final class CommandStats {
   }
 
   private LatencyHistogram histogram(int id) {
-    LatencyHistogram histogram = latencies[id];
+    LatencyHistogram histogram = latencies.get(id);
     if (histogram == null) {
       histogram = new LatencyHistogram();
-      latencies[id] = histogram;
+      latencies.set(id, histogram);
     }
     return histogram;
   }
@@ -92,7 +93,7 @@ public final class CommandStats {
 
   /** The latency histogram of a command; null if there is none. */
   public @Nullable LatencyHistogram latencies(int id) {
-    return latencies[id];
+    return latencies.get(id);
   }
 
   /** The number of runs of all commands. */
