@@ -2,8 +2,12 @@ package io.miniredis.testkit;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.opentest4j.TestAbortedException;
@@ -34,6 +38,31 @@ public final class TestRequirements {
     if ("true".equals(System.getenv("CI"))) {
       throw new AssertionError(message);
     }
+    skip(message);
+  }
+
+  /** Requires 127.0.0.2 and 127.0.0.3, which Linux has by default and macOS has not. */
+  public static void loopbackAliases() {
+    for (String host : List.of("127.0.0.2", "127.0.0.3")) {
+      try (Socket probe = new Socket()) {
+        probe.bind(new InetSocketAddress(host, 0));
+      } catch (IOException e) {
+        that(false, "cannot bind " + host + ". On macOS: sudo ifconfig lo0 alias " + host);
+      }
+    }
+  }
+
+  /**
+   * Skips a test of Netty's native transport where that is not in use. Nobody can install it, so
+   * such a test needs no tag and is skipped with {@code CI=true} too.
+   */
+  public static void epoll(boolean available) {
+    if (!available) {
+      skip("the epoll transport is not available on this system");
+    }
+  }
+
+  private static void skip(String message) {
     if (REPORTED.add(message)) {
       CONSOLE.println("Skipping tests: " + message);
     }

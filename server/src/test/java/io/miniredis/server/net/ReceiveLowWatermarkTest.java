@@ -8,6 +8,7 @@ import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import io.miniredis.testkit.TestRequirements;
 import io.netty.channel.epoll.Epoll;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +61,7 @@ class ReceiveLowWatermarkTest {
 
   @Test
   void theKernelCollectsTheMissingBytes() {
-    assumeTrue(Epoll.isAvailable());
+    TestRequirements.epoll(Epoll.isAvailable());
     try (TestServer server = new TestServer().start()) {
       beginValue(server, server.client(), 1000);
 
@@ -70,7 +71,7 @@ class ReceiveLowWatermarkTest {
 
   @Test
   void aSlowSenderIsNotIdle() {
-    assumeTrue(Epoll.isAvailable());
+    TestRequirements.epoll(Epoll.isAvailable());
     try (TestServer server = new TestServer("timeout 10").start()) {
       beginValue(server, server.client(), 1000);
 
@@ -94,7 +95,7 @@ class ReceiveLowWatermarkTest {
   @Test
   @Tag("slow")
   void tlsIsReadAsItArrives(@TempDir Path directory) {
-    assumeTrue(Epoll.isAvailable());
+    TestRequirements.epoll(Epoll.isAvailable());
     TestCertificates authority = new TestCertificates(directory);
     Issued own = authority.issue("server");
     try (TestServer server =

@@ -2,12 +2,12 @@ package io.miniredis.server.net;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import io.miniredis.testkit.TestRequirements;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -61,7 +61,7 @@ class StagingBufferTest {
   void repliesNeedNoBufferOfNettyAlsoAfterOtherClientsHaveLeft() {
     TestClient client = server.client();
     Connection connection = connectionOf(client);
-    assumeTrue(connection.channel instanceof UnixChannel, "needs epoll");
+    TestRequirements.epoll(connection.channel instanceof UnixChannel);
     List<TestClient> leaving = Stream.generate(server::client).limit(3).toList();
     List<Connection> left = leaving.stream().map(this::connectionOf).toList();
     inOneTurn(

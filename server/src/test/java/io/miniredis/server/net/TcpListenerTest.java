@@ -9,6 +9,7 @@ import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
+import io.miniredis.testkit.TestRequirements;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoopGroup;
@@ -52,8 +53,9 @@ class TcpListenerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"io-threads 1", "io-threads 2", "transport nio"})
-  @Tag("slow")
+  @Tag("external")
   void movesToAnOverlappingAddressOnAnyAcceptingThread(String setting) {
+    TestRequirements.loopbackAliases();
     try (TestServer moving = new TestServer("bind 127.0.0.1", setting).start()) {
       TestClient client = moving.client();
       for (int i = 0; i < 100; i++) { // a race with the close of the old socket
@@ -82,7 +84,9 @@ class TcpListenerTest {
   }
 
   @Test
+  @Tag("external")
   void listensOnOtherAddresses() {
+    TestRequirements.loopbackAliases();
     TestClient client = server.client();
     assertThat(client.send("CONFIG", "SET", "bind", "127.0.0.2 -::1")).isEqualTo("+OK");
     assertIsClosed(server.port());
@@ -100,7 +104,9 @@ class TcpListenerTest {
   }
 
   @Test
+  @Tag("external")
   void anOptionalAddressMayBeMissingButNotTaken() throws IOException {
+    TestRequirements.loopbackAliases();
     try (ServerSocket taken =
         new ServerSocket(FreePorts.next(), 1, InetAddress.getByName("127.0.0.2"))) {
       int port = taken.getLocalPort();
@@ -114,7 +120,9 @@ class TcpListenerTest {
   }
 
   @Test
+  @Tag("external")
   void aFreePortIsFreeOnAllAddresses() throws IOException {
+    TestRequirements.loopbackAliases();
     List<ServerSocket> others = new ArrayList<>();
     ServerBootstrap bootstrap =
         new ServerBootstrap() {
@@ -169,7 +177,9 @@ class TcpListenerTest {
   }
 
   @Test
+  @Tag("external")
   void changesBothAtOnce() throws IOException {
+    TestRequirements.loopbackAliases();
     TestClient client = server.client();
     String free = Integer.toString(FreePorts.next());
     assertThat(client.send("CONFIG", "SET", "bind", "127.0.0.2", "port", free)).isEqualTo("+OK");
@@ -184,6 +194,7 @@ class TcpListenerTest {
   @Test
   @Tag("external")
   void listensOnAllAddressesOfBothKinds() throws IOException {
+    TestRequirements.loopbackAliases();
     try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName("::1"))) {
       assumeThat(probe.isBound()).isTrue();
     } catch (SocketException e) {

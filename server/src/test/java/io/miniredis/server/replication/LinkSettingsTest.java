@@ -7,6 +7,7 @@ import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FakeMaster;
 import io.miniredis.testkit.TestClient;
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
@@ -17,8 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Settings of the whole server that concern its connections to other servers. */
 class LinkSettingsTest extends ReplicationTestBase {
   @Test
-  @Tag("external") // not every system has a second loopback address
+  @Tag("external")
   void aReplicaAndMigrateConnectFromTheSourceAddress() {
+    TestRequirements.loopbackAliases();
     MiniRedis master = server();
     replicaOf(master, "bind-source-addr 127.0.0.2");
     assertThat(run(master, "CLIENT LIST")).contains(" addr=127.0.0.2:");

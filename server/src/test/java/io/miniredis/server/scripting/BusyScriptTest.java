@@ -76,16 +76,25 @@ class BusyScriptTest {
     Await.until("the script runs", () -> server.engine().busy().isRunning());
     Await.until("the server is busy", this::isBusyInAWhile);
     client.reset();
+    // Reads are paused during the script, and NIO notices a reset only by reading or writing.
+    if (server.network().transport().equals("epoll")) {
+      awaitDisconnect();
+    }
+    assertThat(other.send("SCRIPT", "KILL")).isEqualTo("+OK");
+    Await.until("the script has ended", () -> other.send("PING").equals("+PONG"));
+    awaitDisconnect();
+    server.network().awaitQuiescence();
+    assertThat(server.engine().pubsub().subscribers()).isZero();
+    assertThat(server.engine().monitorClients().isOn()).isFalse();
+  }
+
+  private void awaitDisconnect() {
     Await.until(
         "the client has gone",
         () -> {
           other.send("PING");
           return server.engine().sessionRegistry().count() == 1;
         });
-    assertThat(other.send("SCRIPT", "KILL")).isEqualTo("+OK");
-    Await.until("the script has ended", () -> other.send("PING").equals("+PONG"));
-    assertThat(server.engine().pubsub().subscribers()).isZero();
-    assertThat(server.engine().monitorClients().isOn()).isFalse();
   }
 
   @Test
