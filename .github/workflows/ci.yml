@@ -59,6 +59,33 @@ jobs:
           cache: maven
       - run: mvn -B verify -Dspring-boot.phase=integration-test && .ci/count-tests
 
+  macos:
+    name: The README's commands, macOS, JDK ${{ matrix.java }}
+    runs-on: macos-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [21, 25]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - name: bin/mini-redis
+        run: |
+          bin/mini-redis &
+          server=$!
+          until (exec 3<>/dev/tcp/127.0.0.1/6379 && printf 'PING\r\nQUIT\r\n' >&3 && grep -q PONG <&3) 2>/dev/null; do
+            kill -0 "$server"
+            sleep 1
+          done
+          kill "$server"
+          wait "$server"
+      - run: mvn verify
+
   embedded:
     name: Embedded modules, ${{ matrix.os }}, JDK ${{ matrix.java }}
     runs-on: ${{ matrix.os }}
