@@ -28,6 +28,8 @@ public final class Main {
           "disabled", // its samples cost 2 % of the CPU time
           "io.netty.allocator.lowMemory",
           Boolean.toString(isLowOnMemory()),
+          "jraft.available_processors",
+          "2", // its pools are sized for many groups, and a node is a member of one
           "jraft.max_collector_size_per_thread",
           "0", // each thread that has sent entries would keep megabytes that nobody counts
           "sun.net.inetaddr.ttl",

@@ -7,6 +7,7 @@ import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.util.internal.PlatformDependent;
+import io.netty.util.internal.SystemPropertyUtil;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import java.io.IOException;
@@ -24,6 +25,14 @@ public final class NettyInternals {
   /** The JVM's limit of direct memory, in bytes. */
   static long maxDirectMemory() {
     return PlatformDependent.maxDirectMemory();
+  }
+
+  /**
+   * Whether each event loop has its own buffer pool. In Netty's low-memory mode, they share one.
+   */
+  static boolean hasPoolPerLoop() {
+    boolean isSmallHeap = Runtime.getRuntime().maxMemory() <= 512 << 20;
+    return !SystemPropertyUtil.getBoolean("io.netty.allocator.lowMemory", isSmallHeap);
   }
 
   /** Without a provider of SLF4J, Netty would try other libraries, and start the JDK's logging. */

@@ -104,7 +104,8 @@ public final class NetworkServer implements AutoCloseable {
       new LoopBalancer(loops, engine.sessionRegistry(), engine.clock()).start(acceptor);
     }
     tls = new TlsContextHolder(engine.config());
-    handshakes = new TlsHandshakes(engine.preAuthBudget(), rejectionLog);
+    int workers = engine.memory().ownLimits().workers(Runtime.getRuntime().availableProcessors());
+    handshakes = new TlsHandshakes(engine.preAuthBudget(), rejectionLog, Math.max(1, workers / 2));
     buffers =
         new NetworkBuffers(
             ByteBufAllocator.DEFAULT, NettyInternals.maxDirectMemory(), engine.memory()::unread);

@@ -22,6 +22,7 @@ import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.engine.clock.CorrectedClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.net.ConnectionInterceptor;
+import io.miniredis.server.net.EventLoopCount;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
@@ -134,7 +135,7 @@ public final class Server implements ServerControl, AutoCloseable {
             config,
             options.environment.withClock(
                 hasRemotePeers ? new CorrectedClock(testContext.time()) : testContext.time()),
-            loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
+            EventLoopCount.choose(loops, heap),
             config.integer(Settings.DATABASES),
             heap,
             this);

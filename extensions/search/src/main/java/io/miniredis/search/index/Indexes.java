@@ -46,7 +46,7 @@ public final class Indexes implements Extension.State {
 
   private final Engine engine;
   private final Cursors cursors;
-  private final SearchThreads threads = new SearchThreads();
+  private final SearchThreads threads;
   private final Map<String, SearchIndex> byName = new LinkedHashMap<>();
   private final Map<String, SearchIndex> aliases = new LinkedHashMap<>();
   private final Dictionaries dictionaries = new Dictionaries();
@@ -57,6 +57,7 @@ public final class Indexes implements Extension.State {
   public Indexes(Engine engine) {
     this.engine = engine;
     cursors = new Cursors(engine);
+    threads = new SearchThreads(engine.memory().ownLimits());
     engine.atEnd(this::end);
     if (LuceneSupport.isPresent(engine)) {
       engine.serverCron().alsoAtEachTick(this::dropIdle);

@@ -1,5 +1,6 @@
 package io.miniredis.search.index;
 
+import io.miniredis.server.engine.memory.HeapLimits;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -29,12 +30,12 @@ public final class SearchThreads {
           named("mini-redis-index-"),
           new ThreadPoolExecutor.DiscardPolicy()); // after the end of the server
 
-  SearchThreads() {
-    int cores = Runtime.getRuntime().availableProcessors();
+  SearchThreads(HeapLimits heap) {
+    int size = heap.workers(Runtime.getRuntime().availableProcessors());
     workers =
         new ThreadPoolExecutor(
-            cores,
-            cores,
+            size,
+            size,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
@@ -51,7 +52,7 @@ public final class SearchThreads {
     };
   }
 
-  /** Runs queries, one for each core at a time. It rejects a query if its queue is full. */
+  /** Runs queries, at most one per core. It rejects a query if its queue is full. */
   public ThreadPoolExecutor workers() {
     return workers;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.search.SearchTestBase;
 import io.miniredis.search.index.SearchThreads;
+import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class QueryRunnerTest extends SearchTestBase {
   private static final int DOCUMENTS = 3000;
-  private static final int CORES = Runtime.getRuntime().availableProcessors();
+  private static final int WORKERS =
+      HeapLimits.ofHalfTheHeap().workers(Runtime.getRuntime().availableProcessors());
 
   /** Reads 1,000 keys in the order of their numbers, so a worker looks at the clock on its way. */
   private static final String LONG =
@@ -212,17 +214,17 @@ class QueryRunnerTest extends SearchTestBase {
     List<TestClient> others = new ArrayList<>();
     time.stopQueries();
     try (TestClient impatient = connect()) {
-      while (others.size() < CORES) {
+      while (others.size() < WORKERS) {
         others.add(sending(LONG));
       }
-      time.awaitStopped(CORES);
+      time.awaitStopped(WORKERS);
       given("CONFIG SET search-on-timeout fail");
       impatient.write((LONG + " TIMEOUT 100").split(" "));
-      awaitHeld(CORES + 1);
+      awaitHeld(WORKERS + 1);
       advance(Duration.ofMillis(101));
       assertThat(impatient.read()).startsWith("-SEARCH_TIMEOUT");
 
-      while (others.size() < CORES + SearchThreads.MAX_QUEUED_QUERIES) {
+      while (others.size() < WORKERS + SearchThreads.MAX_QUEUED_QUERIES) {
         others.add(sending(LONG));
       }
       awaitHeld(others.size());

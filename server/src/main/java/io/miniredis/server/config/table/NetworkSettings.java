@@ -106,7 +106,7 @@ public interface NetworkSettings {
   Setting<Long> TRACKING_TABLE_MAX_KEYS =
       NETWORK.number("tracking-table-max-keys", 1_000_000, 0).with(EFFECTIVE);
 
-  /** Event loops; 0 is up to one per core, as heap and load allow. Embedded, the default is 1. */
+  /** Event loops; 0 is up to 8, as cores, memory and load allow. Embedded, the default is 1. */
   Setting<Integer> IO_THREADS = NETWORK.integer("io-threads", 0, 0, 128).with(IMMUTABLE, EFFECTIVE);
 
   /** Whether I/O threads also read. */

@@ -191,11 +191,10 @@ public final class ClientEviction {
     if (exceeded == Limit.HEAP) {
       session.clientConnection().lastError(memory.error("the client's buffers are too large"));
     } else if (exceeded == Limit.DIRECT_MEMORY) {
-      String heap = memory.ownLimits().heapSetting(); // a container's limit sizes both
       LOG.warn(
           "Unread replies exceed {} bytes; raise {}",
           outside,
-          heap.equals(HeapLimits.XMX) ? "-XX:MaxDirectMemorySize" : heap);
+          memory.ownLimits().directMemorySetting());
     }
     sessionRegistry.kill(session);
   }

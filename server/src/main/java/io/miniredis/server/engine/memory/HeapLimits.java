@@ -36,8 +36,8 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
   /** The share of the data that the gaps of arenas may take. */
   private static final double GAPS = 0.125;
 
-  /** A further event loop needs a stack and buffers, in the heap and beside it. */
-  private static final long BYTES_PER_LOOP = 16 << 20;
+  /** Stacks lie beside the heap, where a container has only a small share of its memory. */
+  private static final long BYTES_PER_WORKER = 64 << 20;
 
   /** The limits of a server that is alone in its JVM. */
   public static HeapLimits ofWholeHeap() {
@@ -100,9 +100,14 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
     return setting.equals(EMBEDDED) ? XMX : setting;
   }
 
-  /** The default number of event loops: one for each core, unless the heap is too small. */
-  public int eventLoops(int cores) {
-    return (int) Math.min(cores, Math.max(2, hard / BYTES_PER_LOOP));
+  /** What a user must raise for more network buffers. A container's limit sizes them too. */
+  public String directMemorySetting() {
+    return heapSetting().equals(XMX) ? "-XX:MaxDirectMemorySize" : setting;
+  }
+
+  /** The size of a thread pool for CPU-bound work: one per core, unless the heap is too small. */
+  public int workers(int cores) {
+    return (int) Math.min(cores, Math.max(2, hard / BYTES_PER_WORKER));
   }
 
   /**

@@ -50,10 +50,9 @@ public final class TlsHandshakes implements AutoCloseable {
   private final ThreadPoolExecutor workers;
 
   /** Threads start on demand. */
-  public TlsHandshakes(PreAuthBudget budget, Failures failures) {
+  public TlsHandshakes(PreAuthBudget budget, Failures failures, int threads) {
     this.budget = budget;
     this.failures = failures;
-    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     workers =
         new ThreadPoolExecutor(
             threads,

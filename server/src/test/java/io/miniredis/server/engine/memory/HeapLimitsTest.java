@@ -49,9 +49,9 @@ class HeapLimitsTest {
   }
 
   @Test
-  void aSmallHeapHasFewEventLoops() {
-    assertThat(HeapLimits.ofEmbedded(30 * MIB).eventLoops(1)).isEqualTo(1);
-    assertThat(HeapLimits.ofEmbedded(30 * MIB).eventLoops(64)).isEqualTo(2);
-    assertThat(HeapLimits.ofEmbedded(2000 * MIB).eventLoops(64)).isEqualTo(64);
+  void aSmallHeapHasFewWorkers() {
+    assertThat(HeapLimits.ofEmbedded(30 * MIB).workers(1)).isEqualTo(1);
+    assertThat(HeapLimits.ofEmbedded(30 * MIB).workers(64)).isEqualTo(2);
+    assertThat(HeapLimits.ofEmbedded(8000 * MIB).workers(64)).isEqualTo(64);
   }
 }

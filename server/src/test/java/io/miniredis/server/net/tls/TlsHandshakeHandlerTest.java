@@ -36,7 +36,7 @@ class TlsHandshakeHandlerTest {
   private final PreAuthBudget budget = PreAuthBudget.of(0, Ticker.system());
   private final List<String> refused = new ArrayList<>();
   private final TlsHandshakes handshakes =
-      new TlsHandshakes(budget, (channel, why) -> refused.add(why));
+      new TlsHandshakes(budget, (channel, why) -> refused.add(why), 1);
 
   @BeforeEach
   void prepare() throws Exception {
@@ -88,9 +88,7 @@ class TlsHandshakeHandlerTest {
   /** Keeps all workers busy until the result is completed. */
   private CompletableFuture<Void> occupyWorkers() {
     CompletableFuture<Void> end = new CompletableFuture<>();
-    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      handshakes.work(handshakes.nextTurn(), end::join);
-    }
+    handshakes.work(handshakes.nextTurn(), end::join);
     return end;
   }
 
