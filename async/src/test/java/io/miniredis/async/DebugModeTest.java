@@ -7,9 +7,11 @@ import static io.miniredis.async.Async.toThread;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.testkit.ChildProcess;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,30 +61,32 @@ class DebugModeTest {
 
   /** An await inside a lock of Java stops the loop as soon as another coroutine wants the lock. */
   @Test
+  @Tag("slow")
   void logsTheStackOfACoroutineThatWaitsForALockWhileItDoes() {
-    EventLoop loop = EventLoop.newEventLoop();
-    loop.setDebug(true);
-    loop.setSlowCallbackDuration(Duration.ofMillis(20));
-    try (LogCapture log = new LogCapture()) {
-      Thread.ofPlatform().daemon().start(() -> deadlock(loop));
-      while (!log.text().contains("lambda$deadlock")) {
-        Thread.onSpinWait();
+    try (ChildProcess program = ChildJvm.of(Deadlock.class, "-XX:ActiveProcessorCount=2").start()) {
+      program.awaitOutput("name='second'").awaitOutput("computeIfAbsent");
+    }
+  }
+
+  /** Needs a JVM of its own: before JDK 24, it pins two carrier threads forever. */
+  static final class Deadlock {
+    private Deadlock() {}
+
+    public static void main(String[] args) {
+      EventLoop loop = EventLoop.newEventLoop();
+      loop.setDebug(true);
+      loop.setSlowCallbackDuration(Duration.ofMillis(500)); // longer than any step of a cold JVM
+      Map<String, String> cache = new ConcurrentHashMap<>();
+      for (String name : new String[] {"first", "second"}) {
+        loop.createTask(() -> cache.computeIfAbsent("key", Deadlock::fetch), name, null);
       }
-      assertThat(log.text()).contains("name='second'").contains("computeIfAbsent");
+      loop.runForever();
     }
-  }
 
-  private static void deadlock(EventLoop loop) {
-    Map<String, String> cache = new ConcurrentHashMap<>();
-    for (String name : new String[] {"first", "second"}) {
-      loop.createTask(() -> cache.computeIfAbsent("key", DebugModeTest::fetch), name, null);
+    private static String fetch(String key) {
+      sleep(0);
+      return key;
     }
-    loop.runForever();
-  }
-
-  private static String fetch(String key) {
-    sleep(0);
-    return key;
   }
 
   @Test
