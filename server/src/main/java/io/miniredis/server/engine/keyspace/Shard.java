@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The keys of all databases whose hashes belong to one shard, under one lock. */
 public final class Shard {
   private static final int TRIES = 200;
-  private static final int PATIENCE_MILLIS = 2;
+  private static final int BUSY_CHECK_MILLIS = 2;
   private static final int STATISTICS_MILLIS = 100;
   private static final int MAX_TURNS = 100;
   private static final long TURN_NANOS = 20_000;
@@ -85,7 +85,7 @@ public final class Shard {
     }
     while (!tryLock()) {
       try {
-        if (lock.tryLock(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (lock.tryLock(BUSY_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
           return true;
         }
       } catch (InterruptedException e) {
@@ -150,10 +150,10 @@ public final class Shard {
   /**
    * Updates {@link #pinnedMetrics}, unless the shard stays locked.
    *
-   * @param patient whether to wait for the lock
+   * @param mayWait whether to wait for the lock
    */
-  boolean readPinnedMetrics(long now, boolean patient) {
-    if (!tryLock() && !(patient && tryLockFor(STATISTICS_MILLIS))) {
+  boolean readPinnedMetrics(long now, boolean mayWait) {
+    if (!tryLock() && !(mayWait && tryLockFor(STATISTICS_MILLIS))) {
       return false;
     }
     try {

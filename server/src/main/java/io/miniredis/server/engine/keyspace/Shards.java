@@ -203,9 +203,9 @@ public final class Shards {
    */
   public List<PinnedValue.Metrics> pinnedMetrics(long now) {
     List<PinnedValue.Metrics> all = new ArrayList<>();
-    boolean patient = true; // waits for one shard at most
+    boolean mayWait = true; // waits for one shard at most
     for (Shard shard : shards) {
-      patient &= shard.readPinnedMetrics(now, patient);
+      mayWait &= shard.readPinnedMetrics(now, mayWait);
       all.addAll(shard.pinnedMetrics());
     }
     return all;
