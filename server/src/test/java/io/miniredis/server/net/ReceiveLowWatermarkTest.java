@@ -1,7 +1,6 @@
 package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
