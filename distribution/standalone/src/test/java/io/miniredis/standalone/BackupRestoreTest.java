@@ -361,7 +361,8 @@ class BackupRestoreTest {
     member.start().awaitExit();
     assertThat(TestLogs.takeErrors()).singleElement().asString().contains("needs cluster-secret");
 
-    assertThat(member.memberOf(member.address).start().send("AUTH later any")).isEqualTo("+OK");
+    member.memberOf(member.address).start().send("DBSIZE"); // waits for the replay of its log
+    assertThat(member.send("AUTH later any")).isEqualTo("+OK");
   }
 
   private static boolean refusesBackups(Server server) {
