@@ -78,16 +78,16 @@ class ConsoleFlowsTest extends BrowserTestBase {
 
   @Test
   void aJobShowsTheStepsThatThrewAndIsRetriedFromTheLast() {
-    given("Q.PUT orders book");
-    deliver("Q.STEP orders 1 card declined # FAILED", "Q.FAIL orders 1 DEAD STEP invoice #");
-    open("queues?queue=orders&state=dead&job=1");
+    given("Q.PUT reports book");
+    deliver("Q.STEP reports 1 card declined # FAILED", "Q.FAIL reports 1 DEAD STEP invoice #");
+    open("queues?queue=reports&state=dead&job=1");
     browser.sees("Failed in step invoice", "card failed", "declined");
 
     browser.click("Retry from a step");
     browser.sees("From step");
     browser.click("Retry");
     browser.sees("State ready");
-    assertThat(server.execute("Q.STEPS", "orders", "1").list()).hasSize(1);
+    assertThat(server.execute("Q.STEPS", "reports", "1").list()).hasSize(1);
   }
 
   @Test
