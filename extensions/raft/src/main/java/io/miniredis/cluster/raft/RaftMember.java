@@ -46,6 +46,7 @@ final class RaftMember {
   private final Executor workers;
   private final NodeImpl node;
   private final Candidacy candidacy;
+  private final PauseDetector pauses;
   private final RaftStateMachine machine;
   private final FastFailover fastFailover;
   private final ReadIndexRequest readIndex;
@@ -68,9 +69,10 @@ final class RaftMember {
             node::getLastCommittedIndex,
             this::sendHeartbeats,
             this::schedule);
+    this.pauses = new PauseDetector(options.getElectionTimeoutMs());
     this.machine =
         new RaftStateMachine(
-            server, node, options, candidacy, workers, failed, announcer::committed);
+            server, node, options, candidacy, pauses, workers, failed, announcer::committed);
     this.readIndex =
         ReadIndexRequest.newBuilder()
             .setGroupId(identity.groupId())
@@ -82,6 +84,7 @@ final class RaftMember {
 
   /** Loads the files and begins to take requests; returns whether that succeeded. */
   boolean start() {
+    pauses.start();
     NodeManager.getInstance().addAddress(node.getServerId().getEndpoint());
     GroupExecutor.install(node.getGroupId(), options.bus.executor());
     if (!node.init(options)) {
@@ -321,6 +324,7 @@ final class RaftMember {
 
   /** Leaves the group, and waits for the files to be closed. */
   void stop() {
+    pauses.stop();
     machine.stop();
     GroupExecutor.remove(node.getGroupId(), options.bus.executor());
     CompletableFuture<Boolean> ended = new CompletableFuture<>();

@@ -53,6 +53,7 @@ final class RaftStateMachine extends StateMachineAdapter {
   private final NodeImpl node;
   private final MemberOptions options;
   private final Candidacy candidacy;
+  private final PauseDetector pauses;
   private final Executor workers;
   private final Consumer<IOException> failed;
   private final Runnable onApplied;
@@ -64,6 +65,7 @@ final class RaftStateMachine extends StateMachineAdapter {
       NodeImpl node,
       MemberOptions options,
       Candidacy candidacy,
+      PauseDetector pauses,
       Executor workers,
       Consumer<IOException> failed,
       Runnable onApplied) {
@@ -71,6 +73,7 @@ final class RaftStateMachine extends StateMachineAdapter {
     this.node = node;
     this.options = options;
     this.candidacy = candidacy;
+    this.pauses = pauses;
     this.workers = workers;
     this.failed = failed;
     this.onApplied = onApplied;
@@ -246,7 +249,8 @@ final class RaftStateMachine extends StateMachineAdapter {
   public void onLeaderStop(Status status) {
     if (status.getRaftError() == RaftError.ERAFTTIMEDOUT && !options.hasResigned()) {
       LOG.warn(
-          "Lost quorum: a majority of the members is unreachable, stepping down as the leader");
+          "Lost quorum: {}, stepping down as the leader",
+          pauses.check() ? "this member was paused" : "a majority of the members is unreachable");
     }
     deliver(machine::leaderLost);
   }
