@@ -103,8 +103,8 @@ final class ConsoleDiagnosis {
   /** A cache that evicts is meant to be full. */
   private void checkMemory() {
     MemoryBudget memory = engine.memory();
-    boolean byMaxmemory = memory.maxmemory() > 0 && memory.maxmemory() <= memory.heapLimit();
-    long limit = byMaxmemory ? memory.maxmemory() : memory.heapLimit();
+    boolean byMaxmemory = memory.isLimitedByMaxmemory();
+    long limit = byMaxmemory ? memory.maxmemory() : memory.currentHeapLimit();
     String advice =
         "Delete keys or jobs, raise "
             + (byMaxmemory ? "maxmemory" : memory.setting())

@@ -200,6 +200,7 @@ public final class Engine {
             databaseCount,
             keyChanges,
             limits,
+            heapLimits.hard(),
             i -> new ShardTimer(timerQueue, monotonicMillis, () -> fireShardTimer(i)));
     role = new ServerRole(conditions, shards, downtime, clock, writeRefusal);
     observedKeys = new ObservedKeys(shards, busy);
@@ -434,7 +435,7 @@ public final class Engine {
         new ClientTimeouts(
             config, sessionRegistry, outputBufferLimiter, pubsub, monitorClients, stats),
         new LoadSampler(
-            this::statsParts, stats, memory, databases, clientEviction, clientSideCaching),
+            this::statsParts, stats, memory, databases, loading, clientEviction, clientSideCaching),
         clock,
         busy,
         timerQueue,

@@ -137,7 +137,7 @@ class EvictionWhileLoadingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"replicaof 127.0.0.1 1", "maxmemory 0"})
+  @ValueSource(strings = {"replicaof 127.0.0.1 1", "maxmemory-policy noeviction"})
   void aServerThatNeverEvictsDoesNotWhileItLoads(String setting) throws IOException {
     writeCommands("APPEND k# y");
 

@@ -51,7 +51,7 @@ final class HashSource extends DocumentSource {
     all.remove(definition.scoreField());
     all.remove(definition.payloadField());
     // the order of a hash table differs from run to run
-    return hash.elementTable() == null ? all : new TreeMap<>(all);
+    return hash.isListpack() ? all : new TreeMap<>(all);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.hash.HashValue;
+import io.miniredis.server.value.table.PackedArray;
 
 /**
  * HSET and HMSET: set fields of a hash, which lose their expiries.
@@ -53,7 +54,7 @@ final class HashFieldWriter {
       throw CommandError.arity(call.spec());
     }
     HashValue hash = call.findOrCreate(1, HashValue.TYPE);
-    hash.announce(argc / 2 - 1);
+    hash.announce(argc / 2 - 1, hash.isEmpty() ? packedBytes(call) : 0);
     Subkeys subkeys = call.subkeys();
     int created = 0;
     for (int i = 2; i < argc; i += 2) {
@@ -68,5 +69,13 @@ final class HashFieldWriter {
     } else {
       call.reply().simple(SharedReplies.OK);
     }
+  }
+
+  private static long packedBytes(Call call) {
+    long bytes = 0;
+    for (int i = 2; i < call.argc(); i++) {
+      bytes += PackedArray.sizeOf(call.arg(i).length());
+    }
+    return bytes;
   }
 }

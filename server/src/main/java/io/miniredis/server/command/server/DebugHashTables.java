@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.table.RecordTable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -47,11 +48,14 @@ final class DebugHashTables {
     }
     Value value = call.peek(2);
     RecordTable table = value == null ? null : value.elementTable();
-    if (table == null) {
+    StringBuilder text = new StringBuilder();
+    if (table != null) {
+      describe(text, table.slotCount(), table.size());
+    } else if (value instanceof HashValue hash && !hash.isListpack()) {
+      describe(text, hash.size(), hash.size());
+    } else {
       throw NO_TABLE;
     }
-    StringBuilder text = new StringBuilder();
-    describe(text, table.slotCount(), table.size());
     reply(call, text);
   }
 

@@ -89,7 +89,7 @@ final class InfoMemory {
         .put("mem_aof_buffer", aofBufferBytes)
         .put("mem_allocator", "jvm")
         .put("jvm_heap_max", Runtime.getRuntime().maxMemory())
-        .put("jvm_heap_limit", memoryBudget.heapLimit())
+        .put("jvm_heap_limit", memoryBudget.currentHeapLimit())
         .put("jvm_heap_hard_limit", memoryBudget.hardLimit())
         .put("jvm_heap_room", memoryBudget.room())
         .zeros(

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.metrics.LatencyMonitor;
 import io.miniredis.server.persistence.Persistence;
@@ -28,8 +29,8 @@ public final class UnlockedInfo {
     text.section("Memory")
         .put("used_memory", engine.memory().used())
         .put("used_memory_peak", engine.stats().peakMemory())
-        .put("maxmemory", engine.memory().maxmemory())
-        .put("jvm_heap_limit", engine.memory().heapLimit())
+        .put("maxmemory", engine.config().number(Settings.MAXMEMORY))
+        .put("jvm_heap_limit", engine.memory().currentHeapLimit())
         .put("mem_clients_normal", engine.memory().clients());
     writePersistence(text, engine, server.persistence());
     writeReplication(text, server.replication());

@@ -97,7 +97,7 @@ public final class ElementPicks {
     long now = call.now();
     IntStream all =
         IntStream.iterate(elements.next(NONE, now), p -> p != NONE, p -> elements.next(p, now));
-    if ((elements instanceof HashValue && elements.elementTable() == null)
+    if ((elements instanceof HashValue hash && hash.isListpack())
         || (elements instanceof SetValue set && set.isIntset())) {
       return all.toArray();
     }

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.cron;
 
 import io.miniredis.server.engine.keyspace.Databases;
+import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.memory.ClientEviction;
 import io.miniredis.server.engine.memory.HeapSizer;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -22,6 +23,7 @@ public final class LoadSampler {
   private final ServerStats stats;
   private final MemoryBudget memory;
   private final Databases databases;
+  private final LoadingState loading;
   private final ClientEviction clientEviction;
   private final ClientSideCaching clientSideCaching;
   private final @Nullable HeapSizer heapSizer =
@@ -33,14 +35,17 @@ public final class LoadSampler {
       ServerStats stats,
       MemoryBudget memory,
       Databases databases,
+      LoadingState loading,
       ClientEviction clientEviction,
       ClientSideCaching clientSideCaching) {
     this.commandStats = commandStats;
     this.stats = stats;
     this.memory = memory;
     this.databases = databases;
+    this.loading = loading;
     this.clientEviction = clientEviction;
     this.clientSideCaching = clientSideCaching;
+    memory.paceWith(heapSizer);
   }
 
   /** Takes a sample if one is due. */
@@ -71,8 +76,9 @@ public final class LoadSampler {
     memory.recount();
     clientEviction.tick();
     stats.sample(calls, batches, worked, memory.used(), now);
-    if (heapSizer != null) {
-      heapSizer.update(memory.used(), databases.flatBytes());
+    if (heapSizer != null && !loading.isOn()) { // the account lacks a value that is being decoded
+      long working = memory.hardLimit() - memory.room() - memory.stored();
+      heapSizer.update(memory.stored() + databases.gapBytes(), memory.objects(), working);
     }
   }
 }

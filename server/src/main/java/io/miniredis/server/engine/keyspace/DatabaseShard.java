@@ -44,6 +44,7 @@ public final class DatabaseShard {
   private int linked;
   private int database;
   private long bytes;
+  private long humongousBytes;
   private @Nullable SnapshotShard snapshot; // until it has read all keys
 
   DatabaseShard(int database, Shard shard) {
@@ -168,12 +169,17 @@ public final class DatabaseShard {
 
   /** Bytes of heap of keys, values and the tables around them. */
   public long heapBytes() {
-    return bytes + table.heapBytes() + indexBytes();
+    return bytes + table.heapBytes() + indexBytes() + records.arena.overhead();
   }
 
-  /** The part of {@link #heapBytes} that is in primitive arrays. */
-  long flatBytes() {
-    return records.arena.used() + table.heapBytes() + expiries.heapBytes();
+  /** The part of {@link #entryBytes} that the garbage collector must mark and copy. */
+  long objectBytes() {
+    return bytes - records.arena.used() - humongousBytes;
+  }
+
+  /** The given bytes of an entry if it is a string with regions of its own, and otherwise 0. */
+  private static long humongous(KeyEntry entry, long bytes) {
+    return bytes > Arena.REGION_BYTES && entry.value instanceof StringValue ? bytes : 0;
   }
 
   /** Bytes of heap of the expiry indexes. */
@@ -395,6 +401,7 @@ public final class DatabaseShard {
       elementExpiries.forget(entry);
       link(entry, 0);
       labels.remove(entry);
+      humongousBytes -= humongous(entry, entry.accounted);
     }
     long freed = entry == null ? records.heapBytes(address) : entry.accounted;
     bytes -= freed;
@@ -422,6 +429,7 @@ public final class DatabaseShard {
     long now = entry.heapBytes();
     countChangeOf(entry.accounted);
     bytes += now - entry.accounted;
+    humongousBytes += humongous(entry, now) - humongous(entry, entry.accounted);
     if (pinnedKeys.size(false) > 0 && entry.value instanceof PinnedValue) {
       pinnedKeys.valueBytes += now - entry.accounted;
     }
@@ -482,6 +490,7 @@ public final class DatabaseShard {
     shard.unlink(linked);
     linked = 0;
     bytes = 0;
+    humongousBytes = 0;
   }
 
   // ---- defragmentation

@@ -189,14 +189,9 @@ public final class Databases {
     return sumOfAll(DatabaseShard::entryBytes);
   }
 
-  /** The part of {@link #heapBytes} that is in primitive arrays. Needs no lock. */
-  public long flatBytes() {
-    return sumOfAll(DatabaseShard::flatBytes);
-  }
-
-  /** Bytes of the arenas that no key uses, in all databases. */
+  /** Bytes of the arenas that no key uses, beyond {@link #heapBytes}. Needs no lock. */
   public long gapBytes() {
-    return sumOfAll(k -> k.records.arena.gaps());
+    return sumOfAll(k -> Math.max(0, k.records.arena.gaps() - k.records.arena.overhead()));
   }
 
   /** Bytes of heap of the tables of a database, without the keys and values in them. */

@@ -19,15 +19,16 @@ import java.util.function.BiFunction;
 record FlatType(ValueType<?> type, BiFunction<ValueLimits, Slice, Value> inflater) {
   private static final List<FlatType> ALL =
       List.of(
+          new FlatType(HashValue.TYPE, HashValue::inflateHashtable),
           new FlatType(HashValue.TYPE, HashValue::inflate),
           new FlatType(SetValue.TYPE, SetValue::inflate),
           new FlatType(SortedSetValue.TYPE, SortedSetValue::inflate),
           new FlatType(ListValue.TYPE, ListValue::inflate));
 
-  /** The number of a type in a record, from 1. */
-  static int numberOf(ValueType<?> type) {
-    int index = 0;
-    while (ALL.get(index).type != type) {
+  /** The number of a value's flat type in a record, from 1. */
+  static int numberOf(Value value) {
+    int index = value instanceof HashValue hash && !hash.isListpack() ? 0 : 1;
+    while (ALL.get(index).type != value.type()) {
       index++;
     }
     return index + 1;

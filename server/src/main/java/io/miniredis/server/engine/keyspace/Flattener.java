@@ -2,6 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.hash.HashValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  *
  * <p>A small hash, set, sorted set or list is five or six objects. A database keeps {@value
- * #MANY_OBJECTS} keys as objects in each shard. Further collections are <i>flattened</i>: their
- * elements are stored in their record, as the bytes of a string are. A command that needs such a
- * value <i>inflates</i> it to objects again. The {@value #RECENT} latest stay objects, so a hot key
- * is rarely converted, and the others are garbage before the collector copies them.
+ * #MANY_OBJECTS} keys as objects in each shard, and no more than a few megabytes in all. Further
+ * collections are <i>flattened</i>: their elements are stored in their record, as the bytes of a
+ * string are. A command that needs such a value <i>inflates</i> it to objects again. The {@value
+ * #RECENT} latest stay objects, so a hot key is rarely converted, and the others are garbage before
+ * the collector copies them.
  *
  * <p>Values are flattened only when their shard is unlocked, or by a load: no command holds one
  * then.
@@ -22,8 +24,10 @@ public final class Flattener {
   static final int MANY_OBJECTS = 8192;
   static final int RECENT = 64;
 
-  /** The heap size of the largest flattened value. It bounds the bytes that a command copies. */
-  private static final int MAX_BYTES = 1536;
+  /** Bounds the bytes that a command copies. A compact hash may have more. */
+  private static final int MAX_BYTES = 1280;
+
+  private static final long MAX_OBJECT_BYTES = 8 << 20;
 
   private final DatabaseShard keys;
   private final KeyRecords records;
@@ -40,9 +44,22 @@ public final class Flattener {
     this.records = keys.records;
   }
 
+  /**
+   * The bytes that a database keeps as objects. A load may choose other keys for that than the
+   * server did before, so they are a small part of the working memory.
+   */
+  static long objectBytesFor(long hardLimit) {
+    return Math.min(MAX_OBJECT_BYTES, hardLimit / 32);
+  }
+
+  private boolean isCrowded() {
+    return records.objectCount() > MANY_OBJECTS
+        || keys.entryBytes() - records.arena.used() > keys.shard.manyObjectBytes;
+  }
+
   /** Records that a key has got a value that is an object. */
   void add(int address) {
-    if (records.objectCount() <= MANY_OBJECTS) {
+    if (!isCrowded()) {
       return;
     }
     if (count < waiting.length || grow()) {
@@ -83,14 +100,14 @@ public final class Flattener {
   private void flatten(int address) {
     KeyEntry entry = records.peekEntry(address);
     if (entry != null && readElements(entry.value)) {
-      convert(address, null, elements, KeyRecords.flatFlags(entry.value.type()));
+      convert(address, null, elements, KeyRecords.flatFlags(entry.value));
     }
   }
 
   /** Stores a new key from a file. No command holds its value, so it is flattened at once. */
   void load(Slice name, long hash, Value value, long expiry, int access) {
-    if (records.objectCount() >= MANY_OBJECTS && readElements(value)) {
-      int flags = KeyRecords.flatFlags(value.type());
+    if (isCrowded() && readElements(value)) {
+      int flags = KeyRecords.flatFlags(value);
       keys.store(KeyTable.ABSENT, name, hash, null, elements, expiry, flags, access);
     } else {
       keys.putValue(KeyTable.ABSENT, name, hash, value, expiry, access);
@@ -105,7 +122,11 @@ public final class Flattener {
 
   /** Points a slice at the flat form of a value; false if it has none. */
   public static boolean flatten(Value value, Slice into) {
-    return value.bytes() <= MAX_BYTES && value.flatten(into);
+    // The length decides, not the heap size: that has spare capacity, which differs after a load.
+    boolean isCompact = value instanceof HashValue hash && hash.isCompact();
+    return (isCompact || value.bytes() <= 4 * MAX_BYTES)
+        && value.flatten(into)
+        && (isCompact || into.length() <= MAX_BYTES);
   }
 
   /** Converts a flattened value to objects, and returns the new address of its key. */

@@ -7,7 +7,6 @@ import static io.miniredis.server.value.table.PackedRecord.NO_EXPIRY;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
-import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
@@ -63,9 +62,13 @@ public final class KeyRecords {
   /** Bytes of key and value that Redis stores in one object. */
   private static final int MAX_EMBEDDED_LENGTH = 41;
 
+  /** Fewer bytes of {@linkplain Arena#isLong long} records are not worth their large chunks. */
+  private static final int MANY_LONG_BYTES = 512 << 10;
+
   private final ValueLimits limits;
   Arena arena = new Arena();
   private HandleTable objects = new HandleTable();
+  private long longBytes; // in the arena or not
   private int marked; // the value of MARK that counts as set
 
   KeyRecords(ValueLimits limits) {
@@ -149,9 +152,9 @@ public final class KeyRecords {
     return FlatType.of(flags(address) >>> FLAT_SHIFT);
   }
 
-  /** The flags of a record with a flattened value of this type. */
-  static int flatFlags(ValueType<?> type) {
-    return FlatType.numberOf(type) << FLAT_SHIFT;
+  /** The flags of a record with this value in its flattened form. */
+  static int flatFlags(Value value) {
+    return FlatType.numberOf(value) << FLAT_SHIFT;
   }
 
   /** The type's name as in TYPE. */
@@ -261,15 +264,21 @@ public final class KeyRecords {
   int addString(Slice key, byte[] text, int offset, int length, long expiry, int flags) {
     int head = headLength(key, expiry);
     int total = Math.addExact(head, length);
-    int address = arena.allocate(total);
+    int address =
+        Arena.isLong(total) && longBytes < MANY_LONG_BYTES ? Arena.NONE : arena.allocate(total);
     if (address == Arena.NONE) {
       address = OBJECTS + objects.add(new byte[total]);
     }
+    longBytes += longSize(total);
     byte[] r = array(address);
     int at = offset(address);
     writeHead(r, at, key, expiry, flags);
     System.arraycopy(text, offset, r, at + head, length);
     return address;
+  }
+
+  private static int longSize(int length) {
+    return Arena.isLong(length) ? Arena.sizeOf(length) : 0;
   }
 
   /** Allocates the record of a key with a value; returns its address. */
@@ -312,6 +321,9 @@ public final class KeyRecords {
   }
 
   void free(int address) {
+    if (longBytes > 0 && entry(address) == null) {
+      longBytes -= longSize(end(address, array(address)) - offset(address));
+    }
     if (address < OBJECTS) {
       arena.free(address);
     } else {
@@ -320,6 +332,7 @@ public final class KeyRecords {
   }
 
   void clear() {
+    longBytes = 0;
     arena = new Arena();
     objects = new HandleTable();
   }

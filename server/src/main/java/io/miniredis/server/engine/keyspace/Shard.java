@@ -30,10 +30,12 @@ public final class Shard {
   private volatile List<PinnedValue.Metrics> pinnedMetrics = List.of();
   private int used; // databases from this number on were never used
   private long counted;
+  private long countedObjects;
   long largeValueChanges;
   long lastMillis; // the time of the last command
   final KeyspaceListener listener;
   final ValueLimits limits;
+  final long manyObjectBytes; // of a database, beyond which it flattens values
   @Nullable SnapshotMemory snapshot; // while one is taken
   private long written; // bytes of arguments since the last check of the snapshot's room
   boolean mustFlatten; // a Flattener has work for the next unlock
@@ -52,8 +54,10 @@ public final class Shard {
       int shards,
       KeyspaceListener listener,
       ValueLimits limits,
+      long manyObjectBytes,
       ShardTimer shardTimer) {
     this.limits = limits;
+    this.manyObjectBytes = manyObjectBytes;
     this.alarm = shardTimer;
     this.databases = new DatabaseShard[databases];
     this.shards = shards;
@@ -136,6 +140,7 @@ public final class Shard {
       }
     }
     counted += heapBytes() - before;
+    countedObjects = objectBytes();
   }
 
   /** Whether the current thread has locked the shard. */
@@ -249,7 +254,22 @@ public final class Shard {
   public long recount() {
     long before = counted;
     counted = heapBytes();
+    countedObjects = objectBytes();
     return counted - before;
+  }
+
+  private long objectBytes() {
+    long bytes = 0;
+    for (int i = 0; i < used; i++) {
+      DatabaseShard k = databases[i];
+      bytes += k == null ? 0 : k.objectBytes();
+    }
+    return bytes;
+  }
+
+  /** The part of {@link #counted} that the garbage collector must mark and copy. */
+  public long countedObjects() {
+    return countedObjects;
   }
 
   /** An estimate of the bytes that eviction can free; may be asked without the lock. */

@@ -20,20 +20,22 @@ public final class Shards {
   private final int mask;
   private final long all;
 
-  /** Creates enough shards for the given number of event loops. */
+  /** Creates enough shards for the given number of event loops, and that many bytes of heap. */
   public Shards(
       int eventLoops,
       int databases,
       KeyspaceListener listener,
       ValueLimits limits,
+      long hardLimit,
       IntFunction<ShardTimer> timers) {
     int n = MIN_SHARDS;
     while (n < 4 * eventLoops && n < MAX_SHARDS) {
       n *= 2;
     }
     shards = new Shard[n];
+    long objectBytes = Flattener.objectBytesFor(hardLimit) / n;
     for (int i = 0; i < n; i++) {
-      shards[i] = new Shard(databases, n, listener, limits, timers.apply(i));
+      shards[i] = new Shard(databases, n, listener, limits, objectBytes, timers.apply(i));
     }
     mask = n - 1;
     all = n == Long.SIZE ? -1L : (1L << n) - 1;

@@ -53,6 +53,7 @@ public final class ClientEviction {
   public void follow() {
     config.follow(Settings.MAXMEMORY_CLIENTS, share -> configure());
     config.follow(Settings.MAXMEMORY, bytes -> configure());
+    config.follow(Settings.MAXMEMORY_POLICY, policy -> configure());
   }
 
   /**
@@ -66,8 +67,7 @@ public final class ClientEviction {
 
   private void configure() {
     long share = config.number(Settings.MAXMEMORY_CLIENTS);
-    long bytes =
-        share >= 0 ? share : (long) (config.number(Settings.MAXMEMORY) * (-share / PERCENT));
+    long bytes = share >= 0 ? share : (long) (memory.maxmemory() * (-share / PERCENT));
     limit = bytes > 0 ? bytes : Long.MAX_VALUE;
     enforceLimit();
   }

@@ -199,7 +199,7 @@ public final class CommandAdmission {
    */
   public void admitSubscriptions(Arguments args) {
     if (isLarge(args)
-        && budget.maxmemory > 0
+        && budget.maxmemory() > 0
         && !budget.isCache()
         && args.bytes() > -budget.excess()) {
       throw CommandError.of(budget.excessError());

@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a JVM's heap that a server can fill with long-lived objects of any size, in any
@@ -31,6 +32,19 @@ final class HeapCapacity {
   private HeapCapacity() {}
 
   static long ofThisJvm() {
+    return of(Runtime.getRuntime().maxMemory(), pools());
+  }
+
+  /** Whether this JVM collects old objects while the server runs, for which it needs free room. */
+  static boolean collectsConcurrently() {
+    return oldGeneration(pools()) == null;
+  }
+
+  private static @Nullable Long oldGeneration(Map<String, Long> pools) {
+    return pools.getOrDefault("Tenured Gen", pools.get("PS Old Gen"));
+  }
+
+  private static Map<String, Long> pools() {
     Map<String, Long> pools = new HashMap<>();
     try {
       for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
@@ -39,7 +53,7 @@ final class HeapCapacity {
     } catch (LinkageError e) {
       // a runtime without java.management
     }
-    return of(Runtime.getRuntime().maxMemory(), pools);
+    return pools;
   }
 
   /**
@@ -52,12 +66,12 @@ final class HeapCapacity {
   }
 
   private static long longLived(long heap, Map<String, Long> pools) {
-    Long old = pools.getOrDefault("Tenured Gen", pools.get("PS Old Gen"));
+    Long old = oldGeneration(pools);
     if (old != null) {
       return old;
     }
     if (pools.containsKey("G1 Old Gen")) {
-      return heap - Math.max(G1_BYTES, heap / 16);
+      return heap - Math.max(G1_BYTES, heap / 50);
     }
     if (has(pools, "ZGC") || has(pools, "ZHeap") || has(pools, "Shenandoah")) {
       return heap - Math.max(12 * MIB, heap / 8);

@@ -14,13 +14,18 @@ package io.miniredis.server.engine.memory;
  * @param hard the limit of data and working memory together
  * @param setting what a user must raise to raise all three, as errors name it
  * @param process the memory of the container or machine; {@link Long#MAX_VALUE} if it is unknown
+ * @param weighsObjects whether objects lower the {@linkplain #dataWith data limit}
  */
-public record HeapLimits(long data, long growth, long hard, String setting, long process) {
+public record HeapLimits(
+    long data, long growth, long hard, String setting, long process, boolean weighsObjects) {
   /** The smallest hard limit that an embedded server accepts. */
   public static final long MIN_BYTES = 4 << 20;
 
   /** The setting of the JVM's heap. */
   public static final String XMX = "-Xmx";
+
+  /** The heap that a byte of objects needs, with its garbage until a concurrent cycle frees it. */
+  static final double OBJECT_WEIGHT = 1.5;
 
   private static final String EMBEDDED = "MiniRedis.Builder.heapLimit";
 
@@ -41,7 +46,12 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
 
   /** The limits of a server that is alone in its JVM. */
   public static HeapLimits ofWholeHeap() {
-    return ofCapacity(HeapCapacity.ofThisJvm());
+    HeapLimits limits = ofCapacity(HeapCapacity.ofThisJvm());
+    return HeapCapacity.collectsConcurrently() ? limits.weighingObjects() : limits;
+  }
+
+  HeapLimits weighingObjects() {
+    return of(data, hard, setting, process, true);
   }
 
   static HeapLimits ofCapacity(long capacity) {
@@ -51,7 +61,7 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
     double whileRunning = (room - working - GAPS * GROWTH * working) / (1 + GAPS);
     double whileLoading = room - (GROWTH + COPY) * working;
     long data = (long) Math.min(whileRunning, whileLoading);
-    return of(data, data + (long) working, XMX, Long.MAX_VALUE);
+    return of(data, data + (long) working, XMX, Long.MAX_VALUE, false);
   }
 
   /** The default limits of an embedded server: half of the heap stays with the host program. */
@@ -61,7 +71,7 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
 
   /** The limits of an embedded server with this hard limit. */
   public static HeapLimits ofEmbedded(long hard) {
-    return of((long) (hard * DATA / (DATA + 1)), hard, EMBEDDED, Long.MAX_VALUE);
+    return of((long) (hard * DATA / (DATA + 1)), hard, EMBEDDED, Long.MAX_VALUE, false);
   }
 
   /** The largest hard limit of an embedded server that this JVM can honor. */
@@ -70,13 +80,15 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
     return Math.max(MIN_BYTES, (long) (capacity * (DATA + 1) / (DATA + GROWTH + COPY)));
   }
 
-  private static HeapLimits of(long data, long hard, String setting, long process) {
-    return new HeapLimits(data, data + (long) ((hard - data) * GROWTH), hard, setting, process);
+  private static HeapLimits of(
+      long data, long hard, String setting, long process, boolean weighsObjects) {
+    return new HeapLimits(
+        data, data + (long) ((hard - data) * GROWTH), hard, setting, process, weighsObjects);
   }
 
   /** The same limits in a container or machine of the given size, which that setting raises. */
   public HeapLimits within(long process, String setting) {
-    return of(data, hard, setting, process);
+    return of(data, hard, setting, process, weighsObjects);
   }
 
   /** These limits, or those of another member of the group if it has less. */
@@ -87,12 +99,36 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
             otherData,
             Math.min(hard, otherHard),
             "the heap of the smallest member, " + member,
-            process);
+            process,
+            weighsObjects);
   }
 
   /** The limits of each server, if several share these. */
   public HeapLimits dividedBy(int servers) {
-    return of(data / servers, hard / servers, setting, process);
+    return of(data / servers, hard / servers, setting, process, weighsObjects);
+  }
+
+  /**
+   * The bytes that can be added to the data, be they all objects; negative beyond the data limit.
+   * The working memory has room for the garbage of an eighth of that limit, and further objects
+   * count by their weight. The other limits ignore the weight, and so does a load.
+   *
+   * @param objects the part of {@code stored} that the collector must mark and copy
+   */
+  long roomForData(long stored, long objects) {
+    long room = data - stored;
+    return weighsObjects
+        ? Math.min(room, (long) ((room - garbageOf(objects)) / OBJECT_WEIGHT))
+        : room;
+  }
+
+  /** The data limit while the given bytes of the data are objects, by the same rule. */
+  long dataWith(long objects) {
+    return weighsObjects ? data - (long) Math.max(0, garbageOf(objects)) : data;
+  }
+
+  private double garbageOf(long objects) {
+    return (objects - data / 8.0) * (OBJECT_WEIGHT - 1);
   }
 
   /** What a user must raise for a larger heap of the JVM. */

@@ -2,164 +2,249 @@ package io.miniredis.server.engine.memory;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.miniredis.backport.MoreMath;
+import io.miniredis.backport.Threads;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes G1's heap follow the data, in a JVM that runs nothing but the server.
  *
- * <p>G1 keeps 40 % of the heap free, and commits that memory during a pause. Arenas make no garbage
- * and need no such room, so the share is lowered as they grow. And G1 shrinks the heap only in a
- * marking cycle, which a server that allocates nothing never begins, so large deletions start one.
+ * <p><b>The rule.</b> The heap has a target size that follows from the server's account alone: the
+ * data, with objects counted by their {@linkplain HeapLimits#OBJECT_WEIGHT weight}, and a fixed
+ * amount for the JVM. Garbage is not in the account, so it never raises the heap: when it passes
+ * the target, it is collected.
  *
- * <p>A small heap of objects needs a greater share. The young generation, and what it promotes
- * during one marking cycle, would take all the free room, and G1 would never stop marking.
+ * <p>G1 has no option for a target size. At the end of each marking cycle it resizes the heap to
+ * keep a share of it free, and counts garbage as occupied. So that share is set to what the target
+ * leaves beside the occupied bytes. G1 also grows the heap between cycles, for large arrays and
+ * when it collects often, and would fill that room with garbage. So the server starts a cycle at
+ * the target, if G1 has not done so. The same returns the memory of deleted data on an idle server.
  *
- * <p>G1 applies the share to all that occupies the heap at the end of marking, including promoted
- * garbage such as closed connections, so each cycle would grow the heap further. Garbage therefore
- * counts as free room. Frequent marking is the lesser evil, as long as there are few objects to
- * mark.
- *
- * <p>While objects are only added, marking finds nothing, yet G1 would mark them all again whenever
- * they have grown by a third. Such a heap gets much more room, which costs no memory until it is
- * used. That ends with a collection before garbage can fill it.
+ * <p><b>Pacing.</b> A heap at its maximum cannot grow, and writers can make garbage faster than a
+ * concurrent cycle frees it. G1 would then stop everything for a full collection. So writers slow
+ * down once garbage has taken half of the free heap, as they do with Shenandoah.
  */
 public final class HeapSizer {
   /** The system property that turns it on; {@code bin/mini-redis} sets it. */
   public static final String PROPERTY = "mini-redis.size-heap";
 
-  private static final long SMALL_BYTES = 64 << 20;
-  // With less free room than for these, G1 would begin a marking cycle at each young collection.
-  private static final long MIN_OBJECT_BYTES = 128 << 20;
-  private static final long COSTLY_OBJECT_BYTES = 32 << 20; // fewer are marked quickly
-  private static final int USUAL_FREE_PERCENT = 40;
-  private static final int MAX_FREE_PERCENT = 60;
-  private static final int ROOMY_UPDATES = 100; // a queue that was drained may soon fill again
-  private static final long OWN_BYTES = 32 << 20; // the server's objects and the young generation
-  private static final long DECAY_BYTES = 1 << 20; // per update
-  private static final int MIN_FREE_PERCENT = 10; // however much garbage there is
-  private static final int SLACK_PERCENT = 15;
-  private static final int GROWING_FREE_PERCENT = 80;
-  private static final int GROWING_UPDATES = 3; // in a row
-  private static final long GROWTH_BYTES = 256 << 10; // per update
+  private static final long YOUNG_BYTES = 16 << 20;
+  private static final long JVM_BYTES = 3 * YOUNG_BYTES; // also its own objects, and their garbage
+  private static final long OWN_BYTES = 12 << 20;
+  private static final long MAX_DELAY_NANOS = 40_000_000;
+  private static final long MAX_DELAY_NANOS_PER_BYTE = 160;
+  private static final int ALL = 100; // percent
 
-  /** The controls of the garbage collector. They return at once. */
+  /** The state and the controls of the garbage collector. They return at once. */
   interface Collector {
     /** The bytes of all objects in the heap, live or not. */
     long occupied();
 
+    /** The size of the heap. */
+    long committed();
+
     /** The heap grows if less than the first share is free, and shrinks if more than the second. */
     void keepFree(int minPercent, int maxPercent);
 
-    void collect();
+    /**
+     * Starts to collect all garbage and to resize the heap, unless that is under way. Returns false
+     * if it cannot.
+     */
+    boolean collect();
+
+    boolean isCollecting();
   }
 
   private final Collector collector;
-  private int freePercent = USUAL_FREE_PERCENT;
-  private int minFreePercent = USUAL_FREE_PERCENT;
-  private int roomyUpdates; // the updates for which the share may still exceed the usual one
-  private long occupied; // its recent maximum, since it changes faster than updates come
-  private long lastObjects;
-  private int growingUpdates;
-  private boolean isGrowing;
-  private long peak; // since the last collection
+  private final long maxHeap;
+  private volatile long pacedAbove = Long.MAX_VALUE;
+  private volatile boolean isPurgeRequested;
+  private boolean isPurging;
+  private int minPercent;
+  private int maxPercent;
+  private long recentlyOccupied; // a maximum, since it changes faster than updates come
+  private long survived; // the last collection beyond the account, such as an agent's objects
 
   public HeapSizer() {
-    this(new G1());
+    this(new G1(), Runtime.getRuntime().maxMemory());
   }
 
-  HeapSizer(Collector collector) {
+  HeapSizer(Collector collector, long maxHeap) {
     this.collector = collector;
+    this.maxHeap = maxHeap;
   }
 
   /**
    * Adapts the heap. To be called ten times a second, by one thread at a time.
    *
-   * @param used bytes of all data
-   * @param flat bytes of it in arrays without references
+   * @param data bytes of all data, with the gaps of arenas
+   * @param objects the part of it that the collector must mark and copy
+   * @param working bytes of buffers and copies, which count as objects too
    */
-  public void update(long used, long flat) {
-    boolean wasRoomy = roomyUpdates > 0;
-    roomyUpdates =
-        used - flat >= COSTLY_OBJECT_BYTES ? ROOMY_UPDATES : Math.max(0, roomyUpdates - 1);
-    int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : USUAL_FREE_PERCENT;
-    long objects = Math.max(used - flat, MIN_OBJECT_BYTES);
-    int percent = MoreMath.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, most);
-    boolean wasGrowing = isGrowing;
-    isGrowing = growsWithoutGarbage(used, used - flat);
-    percent =
-        isGrowing
-            ? Math.max(percent, (int) (GROWING_FREE_PERCENT * (used - flat) / used))
-            : percent;
-    occupied = Math.max(collector.occupied(), occupied - DECAY_BYTES);
-    int min = roomyUpdates > 0 ? percent : shareBesideGarbage(used, percent);
-    if (percent != freePercent || min != minFreePercent) {
-      freePercent = percent;
-      minFreePercent = min;
-      collector.keepFree(min, min + SLACK_PERCENT * min / percent);
+  public void update(long data, long objects, long working) {
+    long arrays = data - objects;
+    long weighed = (long) ((objects + working) * HeapLimits.OBJECT_WEIGHT);
+    long target = JVM_BYTES + arrays + arrays / 10 + weighed;
+    long live = data + working;
+    long occupied = collector.occupied();
+    pacedAbove = (OWN_BYTES + live + maxHeap) / 2;
+    survived = Math.max(0, Math.min(survived, occupied - live));
+    if (!collector.isCollecting()) {
+      isPurging = isPurgeRequested;
+      if (isPurging || occupied - live > Math.max(target - live, survived + YOUNG_BYTES * 3 / 2)) {
+        isPurgeRequested = false;
+        survived = occupied - live;
+        collector.collect();
+      }
     }
-    peak = Math.max(peak, used);
-    boolean losesRoom = (wasGrowing && !isGrowing) || (wasRoomy && roomyUpdates == 0);
-    if (peak - used >= Math.max(SMALL_BYTES, peak / 5) || losesRoom) {
-      peak = used;
-      collector.collect();
+    aimAt(isPurging ? 0 : target, occupied);
+  }
+
+  /**
+   * Starts a collection if the heap is about to run out. By any thread.
+   *
+   * @return the nanoseconds for which the writer of so many bytes must wait for it
+   */
+  long delayAfter(long bytes) {
+    long start = pacedAbove;
+    long excess = collector.occupied() - start;
+    if (excess <= 0 || !collector.collect()) {
+      return 0;
+    }
+    double urgency = (double) excess / (maxHeap - start);
+    return (long) Math.min(MAX_DELAY_NANOS, urgency * bytes * MAX_DELAY_NANOS_PER_BYTE);
+  }
+
+  private void aimAt(long target, long occupied) {
+    recentlyOccupied = Math.max(occupied, recentlyOccupied - recentlyOccupied / 32);
+    if (minPercent == 0 && occupied < JVM_BYTES - YOUNG_BYTES) {
+      return; // an idle server need not load the JVM's management classes
+    }
+    int min = freePercent(recentlyOccupied, target);
+    int max = collector.committed() > target + target / 16 ? min : ALL;
+    if (min != minPercent || max != maxPercent) {
+      minPercent = min;
+      maxPercent = max;
+      collector.keepFree(min, max);
     }
   }
 
-  private boolean growsWithoutGarbage(long used, long objects) {
-    growingUpdates = objects - lastObjects >= GROWTH_BYTES ? growingUpdates + 1 : 0;
-    lastObjects = objects;
-    long garbage = collector.occupied() - used - OWN_BYTES;
-    return objects >= MIN_OBJECT_BYTES
-        && (isGrowing
-            ? garbage < objects / 2
-            : growingUpdates >= GROWING_UPDATES && garbage < objects / 8);
+  /** The free share of a heap of that size. However much is occupied, young objects need room. */
+  private static int freePercent(long occupied, long size) {
+    long free = Math.max(size - occupied, YOUNG_BYTES / 2);
+    return MoreMath.clamp(ALL * free / (occupied + free), 1, ALL * 2 / 3);
   }
 
-  /** The share that gives the heap the size that it would have without garbage. */
-  private int shareBesideGarbage(long used, int percent) {
-    long live = used + OWN_BYTES;
-    long garbagePercent = (100 - percent) * (occupied - live) / live;
-    return MoreMath.clamp(percent - garbagePercent, Math.min(percent, MIN_FREE_PERCENT), percent);
-  }
-
-  /** Returns unused heap now, however little was deleted. */
+  /** Returns all unused heap, starting with the next update. By any thread. */
   public void purge() {
-    collector.collect();
+    isPurgeRequested = true;
   }
 
   /** Acts in the background, and only if G1 collects concurrently on request. */
   private static final class G1 implements Collector {
-    private CompletableFuture<?> last = CompletableFuture.allOf();
+    private static final int FRUITLESS_COLLECTIONS = 2;
+    private static final int REST_PER_PAUSE = 4;
+    private static final int FILLER_BYTES = 64 << 10;
+
+    private volatile int minPercent;
+    private volatile int maxPercent = ALL;
+    private final AtomicBoolean isCollecting = new AtomicBoolean();
+    private volatile boolean isUnsupported;
+    private volatile byte[] filler = {}; // a field, so that the compiler keeps the allocation
 
     @Override
     public long occupied() {
-      return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+      return committed() - Runtime.getRuntime().freeMemory();
     }
 
     @Override
-    public void keepFree(int minPercent, int maxPercent) {
-      submit(
-          () -> {
-            jvm().setVMOption("MaxHeapFreeRatio", "100"); // it must never be below the minimum
-            jvm().setVMOption("MinHeapFreeRatio", Integer.toString(minPercent));
-            jvm().setVMOption("MaxHeapFreeRatio", Integer.toString(maxPercent));
-          });
+    public long committed() {
+      return Runtime.getRuntime().totalMemory();
     }
 
     @Override
-    public void collect() {
-      submit(System::gc);
+    public void keepFree(int min, int max) {
+      minPercent = min;
+      maxPercent = max;
+      var unused = CompletableFuture.runAsync(this::setOptions);
     }
 
-    private synchronized void submit(Runnable action) {
-      last =
-          last.thenRunAsync(
-              () -> {
-                if (isOn("UseG1GC") && isOn("ExplicitGCInvokesConcurrent")) {
-                  action.run();
-                }
-              });
+    private synchronized void setOptions() {
+      if (isConcurrentG1()) {
+        int min = minPercent;
+        int max = Math.max(min, maxPercent);
+        jvm().setVMOption("MaxHeapFreeRatio", "100"); // it must never be below the minimum
+        jvm().setVMOption("MinHeapFreeRatio", Integer.toString(min));
+        jvm().setVMOption("MaxHeapFreeRatio", Integer.toString(max));
+      }
+    }
+
+    @Override
+    public boolean collect() {
+      if (!isUnsupported && !isCollecting.getAndSet(true)) {
+        try {
+          Threads.startDaemon("mini-redis-collector", this::runCycle);
+        } catch (OutOfMemoryError e) {
+          isCollecting.set(false); // the next call tries again
+        }
+      }
+      return !isUnsupported;
+    }
+
+    @Override
+    public boolean isCollecting() {
+      return isCollecting.get();
+    }
+
+    private void runCycle() {
+      try {
+        isUnsupported = !isConcurrentG1();
+        if (!isUnsupported) {
+          System.gc();
+          compact();
+          if (maxPercent < ALL) {
+            System.gc(); // only marking shrinks the heap
+          }
+        }
+      } catch (OutOfMemoryError e) {
+        // a full heap has nothing to return
+      } finally {
+        isCollecting.set(false);
+      }
+    }
+
+    /**
+     * Marking frees only empty regions. The others are evacuated by the following young
+     * collections, which nothing but allocation can start.
+     */
+    private void compact() {
+      byte[] none = filler;
+      long least = Long.MAX_VALUE;
+      for (int fruitless = 0; fruitless < FRUITLESS_COLLECTIONS; ) {
+        long begin = System.nanoTime();
+        for (long before = collections(); collections() == before; ) {
+          filler = new byte[FILLER_BYTES];
+        }
+        long now = occupied();
+        fruitless = now < least - FILLER_BYTES ? 0 : fruitless + 1;
+        least = Math.min(least, now);
+        // for the clients, and for the refinement without which the next pause would be longer
+        LockSupport.parkNanos(REST_PER_PAUSE * (System.nanoTime() - begin));
+      }
+      filler = none;
+    }
+
+    private static long collections() {
+      return ManagementFactory.getGarbageCollectorMXBeans().stream()
+          .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+          .sum();
+    }
+
+    private static boolean isConcurrentG1() {
+      return isOn("UseG1GC") && isOn("ExplicitGCInvokesConcurrent") && !isOn("DisableExplicitGC");
     }
 
     private static boolean isOn(String flag) {

@@ -58,10 +58,7 @@ public final class KeyEviction {
     return isAllowed.getAsBoolean();
   }
 
-  /**
-   * Evicts as long as more than the limit is used, and time is left. Without {@code maxmemory}
-   * nothing is evicted.
-   */
+  /** Evicts as long as more than the limit is used, and time is left. */
   Result run() {
     Result result = Result.DONE;
     if (budget.excess() > 0 && isAllowed()) {
@@ -98,7 +95,7 @@ public final class KeyEviction {
 
   /** The bytes that may be evicted for buffers and copies: the last quarter of a full cache. */
   long spare() {
-    long limit = Math.min(budget.maxmemory(), budget.heapLimit());
+    long limit = Math.min(budget.maxmemory(), budget.currentHeapLimit());
     return isOn() ? Math.max(0, budget.stored() - (limit - limit / 4)) : 0;
   }
 

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +77,7 @@ public final class MemoryBudget {
   private final DiskQuota disk;
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
-  volatile long maxmemory;
+  private volatile long configuredMaxmemory;
   private volatile boolean limitsClients;
   private volatile MaxmemoryPolicy policy = MaxmemoryPolicy.NOEVICTION;
   private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
@@ -91,6 +92,7 @@ public final class MemoryBudget {
 
   private @Nullable PubSub pubsub; // set before any command runs
 
+  private @Nullable HeapSizer heapSizer; // set before any command runs
   private final AtomicBoolean evictionDue = new AtomicBoolean();
 
   public MemoryBudget(
@@ -123,7 +125,7 @@ public final class MemoryBudget {
   /** Takes the limit from the configuration, now and whenever it changes. */
   public void follow(Config config) {
     config.follow(Settings.MAXMEMORY, this::setMaxmemory);
-    config.follow(Settings.MAXMEMORY_POLICY, next -> policy = next);
+    config.follow(Settings.MAXMEMORY_POLICY, this::setPolicy);
     config.follow(Settings.MAXMEMORY_CLIENTS, limit -> limitsClients = limit != 0);
   }
 
@@ -133,7 +135,22 @@ public final class MemoryBudget {
       MemoryWarnings.of(bytes, used(), limits).forEach(LOG::warn);
       scheduleEviction();
     }
-    maxmemory = bytes;
+    configuredMaxmemory = bytes;
+    useDataLimitIfCache();
+  }
+
+  private void setPolicy(MaxmemoryPolicy next) {
+    policy = next;
+    useDataLimitIfCache();
+  }
+
+  private void useDataLimitIfCache() {
+    if (isCache() && configuredMaxmemory == 0) {
+      LOG.info(
+          "maxmemory is not set, so maxmemory-policy evicts keys at the data limit of {} MiB",
+          limits.data() >> 20);
+      scheduleEviction();
+    }
   }
 
   /** Schedules an eviction that does not wait for the next command; by any thread. */
@@ -168,6 +185,18 @@ public final class MemoryBudget {
   public void include(SnapshotLimiter limiter) {
     snapshots = limiter;
     includeWorking(limiter::workingBytes);
+  }
+
+  /** Lets writers keep pace with the garbage collector; null if the server does not own the JVM. */
+  public void paceWith(@Nullable HeapSizer sizer) {
+    heapSizer = sizer;
+  }
+
+  /** Waits for some milliseconds if the collector lags behind. No shard may be locked. */
+  void pace(long writtenBytes) {
+    if (heapSizer != null) {
+      LockSupport.parkNanos(heapSizer.delayAfter(writtenBytes));
+    }
   }
 
   /** The bytes that the owner of a share may hold however full the heap is. */
@@ -243,12 +272,19 @@ public final class MemoryBudget {
 
   /** Whether the settings let keys be evicted. */
   public boolean isCache() {
-    return maxmemory > 0 && policy != MaxmemoryPolicy.NOEVICTION;
+    return policy != MaxmemoryPolicy.NOEVICTION;
   }
 
-  /** The setting {@code maxmemory}; 0 if it is not set. */
+  /** The setting {@code maxmemory}. Without it, the data limit in a cache, and otherwise 0. */
   public long maxmemory() {
-    return maxmemory;
+    long max = configuredMaxmemory;
+    return max == 0 && isCache() ? limits.data() : max;
+  }
+
+  /** Whether the setting {@code maxmemory} is reached before the {@link #currentHeapLimit}. */
+  public boolean isLimitedByMaxmemory() {
+    long max = configuredMaxmemory;
+    return max > 0 && max <= currentHeapLimit();
   }
 
   /** The limits in effect. On the leader of a group, they are those of the smallest member. */
@@ -276,6 +312,11 @@ public final class MemoryBudget {
     return limits.data();
   }
 
+  /** The {@link #heapLimit}, less the room for the garbage of the {@link #objects} so far. */
+  public long currentHeapLimit() {
+    return limits.dataWith(objects());
+  }
+
   /** The bytes of the heap that data and working memory may take together. */
   public long hardLimit() {
     return limits.hard();
@@ -292,13 +333,13 @@ public final class MemoryBudget {
    * neither empties a cache nor fills an empty server. Subscriptions count in full.
    */
   public long excess() {
-    return excess(maxmemory / 4);
+    return excess(maxmemory() / 4);
   }
 
   private long excess(long maxBuffers) {
     long stored = stored();
-    long beyondHeap = stored - limits.data();
-    long max = maxmemory;
+    long beyondHeap = -limits.roomForData(stored, objects());
+    long max = maxmemory();
     if (max == 0) {
       return beyondHeap;
     }
@@ -346,10 +387,11 @@ public final class MemoryBudget {
     return bytes;
   }
 
-  /** The lower one of {@code maxmemory} and {@link #heapLimit}. */
+  /** The lower one of {@code maxmemory} and the heap's limit for data of any type. */
   public long limit() {
-    long max = maxmemory;
-    return max == 0 ? limits.data() : Math.min(max, limits.data());
+    long max = maxmemory();
+    long heap = limits.roomForData(0, 0);
+    return max == 0 ? heap : Math.min(max, heap);
   }
 
   /**
@@ -360,12 +402,12 @@ public final class MemoryBudget {
     if (disk.isFull()) {
       return DiskQuota.FULL;
     }
-    return maxmemory > 0 && maxmemory <= limits.data()
+    return isLimitedByMaxmemory()
         ? "OOM command not allowed when used memory > 'maxmemory'."
         : String.format(
             Locale.ROOT,
             "OOM command not allowed when used memory > 'jvm_heap_limit' of %d bytes; raise %s",
-            limits.data(),
+            currentHeapLimit(),
             limits.setting());
   }
 
@@ -400,9 +442,9 @@ public final class MemoryBudget {
     if (!warned.getAndSet(true)) {
       LOG.warn(
           "Commands that need memory are refused: the server uses {} bytes, its share of the JVM's"
-              + " heap. Delete keys, set maxmemory with a maxmemory-policy that evicts them, or"
+              + " heap. Delete keys, set a maxmemory-policy that evicts them, or"
               + " raise {}.",
-          limits.data(),
+          currentHeapLimit(),
           limits.setting());
     }
   }
@@ -414,12 +456,26 @@ public final class MemoryBudget {
 
   /** The bytes that are used, without the buffers of clients. */
   public long stored() {
+    long bytes = besideKeys();
+    for (Shard shard : shards) {
+      bytes += shard.counted();
+    }
+    return bytes;
+  }
+
+  /** The part of {@link #stored} that the garbage collector must mark and copy. */
+  public long objects() {
+    long bytes = besideKeys();
+    for (Shard shard : shards) {
+      bytes += shard.countedObjects();
+    }
+    return bytes;
+  }
+
+  private long besideKeys() {
     long bytes = startup() + sessionRegistry.sessionsWithSlot() * Session.IDLE_BYTES;
     for (int i = 0; i < parts.size(); i++) { // no iterator: this runs for commands
       bytes += parts.get(i).getAsLong();
-    }
-    for (Shard shard : shards) {
-      bytes += shard.counted();
     }
     return bytes;
   }

@@ -10,6 +10,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
  */
 public final class MemoryCredit {
   private static final long MAX_CREDIT = 64 * 1024;
+  private static final long PACED_BYTES = 128 * 1024;
   private static final int UNCOUNTED = 16; // commands in a row
   static final long LARGE = 1024; // arguments of a command that is counted
 
@@ -20,6 +21,7 @@ public final class MemoryCredit {
   private long creditOf; // the maxmemory for which the credit was given
   private int uncounted; // commands that may still run without a count
   private boolean wroteSeveralKeys; // a command of the running script, which may copy much data
+  private long unpaced; // bytes written or freed
   private long buffered;
   private long unread;
 
@@ -59,8 +61,15 @@ public final class MemoryCredit {
     return budget.excess() > -budget.limit() / 8;
   }
 
-  /** Evicts keys if more than the limit is used. No shard may be locked. */
+  /**
+   * Keeps pace with the collector, and evicts keys if more than the limit is used. No shard may be
+   * locked.
+   */
   public KeyEviction.Result evictIfOverLimit() {
+    if (unpaced >= PACED_BYTES) {
+      budget.pace(unpaced);
+      unpaced = 0;
+    }
     if (isAvailable()) {
       return KeyEviction.Result.DONE;
     }
@@ -80,9 +89,9 @@ public final class MemoryCredit {
         && eviction.run() == KeyEviction.Result.UNFINISHED;
   }
 
-  /** Whether a command may run without adding up the budget. */
+  /** Whether a command may run without {@link #evictIfOverLimit}. */
   public boolean isAvailable() {
-    return credit >= 0 && creditOf == budget.maxmemory;
+    return credit >= 0 && creditOf == budget.maxmemory() && unpaced < PACED_BYTES;
   }
 
   /** Whether the credit is used up. Unlike {@link #isAvailable} it ignores a new limit. */
@@ -92,7 +101,7 @@ public final class MemoryCredit {
 
   /** Adds up the budget, and takes this loop's share of the remaining memory. */
   void renew() {
-    creditOf = budget.maxmemory;
+    creditOf = budget.maxmemory();
     budget.disk().store(budget.stored());
     long left = Math.min(-budget.excess(), budget.roomAbove(Watermark.MIN));
     credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
@@ -102,7 +111,7 @@ public final class MemoryCredit {
 
   /** Whether the changes of a command must be counted before its shards are unlocked. */
   public boolean needsRecount() {
-    return --uncounted < 0 || budget.maxmemory > 0;
+    return --uncounted < 0 || budget.maxmemory() > 0;
   }
 
   /** Requests a count at the end of the running command. */
@@ -112,6 +121,7 @@ public final class MemoryCredit {
 
   /** Requests a count after a command that may have changed much. */
   public void ran(CommandSpec spec, int bytes) {
+    unpaced += spec.writes || spec.runsScripts ? bytes : 0;
     if (bytes > LARGE || (spec.runsScripts ? wroteSeveralKeys : spec.singleKey == 0)) {
       uncounted = 0;
     }
@@ -145,6 +155,7 @@ public final class MemoryCredit {
     for (long rest = locked; rest != 0; rest &= rest - 1) {
       bytes += shards.at(Long.numberOfTrailingZeros(rest)).recount();
     }
+    unpaced += Math.max(0, -bytes);
     use(bytes);
   }
 

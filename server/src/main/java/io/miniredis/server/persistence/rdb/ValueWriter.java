@@ -83,7 +83,7 @@ public final class ValueWriter {
   }
 
   private static int type(HashValue hash) {
-    boolean small = hash.elementTable() == null;
+    boolean small = hash.isListpack();
     if (hash.nextExpiry() == HashValue.NEVER) {
       return small ? RdbType.HASH_LISTPACK : RdbType.HASH;
     }
@@ -262,7 +262,7 @@ public final class ValueWriter {
   private void writeHash(HashValue hash, RdbOutput out) {
     long earliest = hash.nextExpiry();
     boolean timed = earliest != HashValue.NEVER;
-    if (hash.elementTable() == null) {
+    if (hash.isListpack()) {
       if (timed) {
         out.writeLongLe(earliest);
       }

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Small hashes are {@linkplain PackedHash one array} (encoding {@code listpack}, or {@code
  * listpackex} once a field has had an expiry). Beyond the {@linkplain ValueLimits limits} they
- * become {@linkplain TableHash hash tables} permanently.
+ * become {@linkplain TableHash hash tables} permanently. A {@linkplain #isCompact compact} hash
+ * with long values, such as a session, has that encoding only by name: it stays one array, so that
+ * it can be flattened.
  *
  * <pre>{@code
  * for (int p = hash.next(HashValue.NONE, now); p != HashValue.NONE; p = hash.next(p, now)) {
@@ -28,6 +30,8 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
       new ValueType<>("hash", HashValue.class, HashValue::new);
 
   private static final int HEAP_BYTES = 24;
+  private static final int COMPACT_FIELDS = 32;
+  private static final int COMPACT_BYTES = 8192;
 
   /**
    * Receives a field and its value. The slices are reused; their bytes stay valid until the hash
@@ -60,6 +64,24 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
   /** Makes a hash from the bytes of {@link #flatten}. */
   public static HashValue inflate(ValueLimits limits, Slice flat) {
     return new HashValue(limits, new PackedHash(new PackedArray(flat)));
+  }
+
+  /** The same for a hash whose encoding was {@code hashtable}. */
+  public static HashValue inflateHashtable(ValueLimits limits, Slice flat) {
+    return new HashValue(limits, new PackedHashtable(new PackedArray(flat)));
+  }
+
+  /** Whether Redis would keep this hash in a listpack. */
+  public boolean isListpack() {
+    return form instanceof PackedHash && !(form instanceof PackedHashtable);
+  }
+
+  /** Whether it is one array of a few fields and kilobytes, without expiries. */
+  public boolean isCompact() {
+    return form instanceof PackedHash hash
+        && hash.expiries() == null
+        && hash.size() <= COMPACT_FIELDS
+        && hash.array().used() <= COMPACT_BYTES;
   }
 
   @Override
@@ -121,6 +143,18 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
   public void announce(int fields) {
     if (fields > limits.hashMaxListpackEntries) {
       enlarge(form.size() + fields);
+    }
+  }
+
+  /**
+   * As {@link #announce(int)}. A new compact hash also gets its array in one step.
+   *
+   * @param bytes of the fields and values, as {@link PackedArray#sizeOf} counts them
+   */
+  public void announce(int fields, long bytes) {
+    announce(fields);
+    if (fields <= COMPACT_FIELDS && bytes <= COMPACT_BYTES && form instanceof PackedHash hash) {
+      hash.array().ensureCapacity((int) bytes);
     }
   }
 
@@ -187,22 +221,30 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
 
   @Override
   protected ElementExpiries addExpiries() {
+    if (form instanceof PackedHashtable) {
+      enlarge(form.size());
+    }
     return form.addExpiries();
   }
 
   private void makeFit(Slice field, Slice value) {
-    int max = limits.hashMaxListpackValue;
-    if (field.length() > max
-        || value.length() > max
-        || (form instanceof PackedHash small && small.array().isFull())) {
+    if (!(form instanceof PackedHash packed)) {
+      return;
+    }
+    int longest = Math.max(field.length(), value.length());
+    boolean isLong = longest > limits.hashMaxListpackValue;
+    if (packed.array().isFull() || (isLong && (longest > COMPACT_BYTES || !isCompact()))) {
       enlarge(form.size() + 1);
+    } else if (isLong && isListpack()) {
+      form = new PackedHashtable(packed.array());
     }
   }
 
-  /** Returns whether the hash has grown from a size, and then enlarges it if it must. */
+  /** Enlarges the hash if it must, and returns whether it has grown from a size. */
   private boolean fitIfGrown(int before) {
     int size = form.size();
-    if (size > before && size > limits.hashMaxListpackEntries) {
+    if ((size > before && size > limits.hashMaxListpackEntries)
+        || (form instanceof PackedHashtable && !isCompact())) {
       enlarge(size);
     }
     return size > before;

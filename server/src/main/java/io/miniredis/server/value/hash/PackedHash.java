@@ -7,7 +7,7 @@ import io.miniredis.server.value.table.PackedArray;
 import io.miniredis.server.value.table.PackedElements;
 
 /** Fields and values in one packed array. */
-final class PackedHash extends PackedElements implements HashEncoding {
+sealed class PackedHash extends PackedElements implements HashEncoding permits PackedHashtable {
 
   PackedHash() {
     this(new PackedArray());

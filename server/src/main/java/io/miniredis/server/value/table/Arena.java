@@ -3,6 +3,7 @@ package io.miniredis.server.value.table;
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 
+import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * chunk away and drops it. The old bytes of a moved block stay as they are, so a view of them stays
  * valid. A view of a freed block does not.
  *
+ * <p>A <i>long</i> block is rounded up to a size class, or a freed one would rarely fit again.
+ *
  * <p>Chunks grow with the data, so a small arena is small. The largest fill one G1 region of 1 MiB,
  * and are never copied.
  */
@@ -25,7 +28,7 @@ public final class Arena {
   public static final int NONE = -1;
 
   /** The length of the longest block. */
-  public static final int MAX_LENGTH = 2048;
+  public static final int MAX_LENGTH = 20 * 1024 + Arena.KEY_BYTES;
 
   /** The length of a byte array that fills a G1 region of 1 MiB. */
   public static final int REGION_BYTES = (1 << 20) - Arena.ARRAY_HEADER;
@@ -40,6 +43,11 @@ public final class Arena {
   private static final int LARGE_BYTES = 32 << 20;
   private static final int MIN_BLOCK = 16;
   private static final int BLOCKS_PER_CHUNK = 32; // bounds the unused end of a chunk
+  private static final int MAX_SHORT_LENGTH = 2048;
+  private static final int LONG_BLOCKS_PER_CHUNK = 24;
+  private static final int CLASSES_PER_DOUBLING = 8;
+  private static final int KEY_BYTES = 128; // so that a value of 4 KiB just fits a size class
+  private static final int MAX_SHARED_CHUNK = 256 << 10; // larger ones would pack badly in regions
   private static final int NEXT = 4; // the links of a free block
   private static final int PREVIOUS = 8; // not maintained for the first of a list
   private static final byte[] DROPPED = {};
@@ -65,11 +73,27 @@ public final class Arena {
   private @Nullable CompletableFuture<byte[]> spare;
   private long used;
   private long capacity;
-  private int toleratedGaps; // one chunk for the largest block so far
+  private int toleratedGaps; // one chunk for the largest short block so far
+  private int longBlocks;
+  private int longChunkBytes; // one chunk for the largest long block, as long as there is any
 
   /** The bytes that a block of this length takes. */
   public static int sizeOf(int length) {
-    return Math.max(MIN_BLOCK, (length + ALIGNMENT - 1) & -ALIGNMENT);
+    if (length <= MAX_SHORT_LENGTH) {
+      return Math.max(MIN_BLOCK, (length + ALIGNMENT - 1) & -ALIGNMENT);
+    }
+    int step = Integer.highestOneBit(length - KEY_BYTES) / CLASSES_PER_DOUBLING;
+    return ((length - KEY_BYTES + step - 1) & -step) + KEY_BYTES;
+  }
+
+  /** Whether a block of this length is a long one, which needs chunks of up to 256 KiB. */
+  public static boolean isLong(int length) {
+    return length > MAX_SHORT_LENGTH && length <= MAX_LENGTH;
+  }
+
+  /** The gaps that are tolerated for the sake of long blocks. The owner must count them as used. */
+  public int overhead() {
+    return longChunkBytes;
   }
 
   /** The bytes of the blocks in use. */
@@ -98,7 +122,7 @@ public final class Arena {
       int lists = freeLists.length;
       freeLists = Arrays.copyOf(freeLists, list + 1);
       Arrays.fill(freeLists, lists, list + 1, NONE);
-      toleratedGaps = BLOCKS_PER_CHUNK * size;
+      toleratedGaps = BLOCKS_PER_CHUNK * Math.min(size, MAX_SHORT_LENGTH);
     }
     int address = freeLists[list];
     if (address != NONE) {
@@ -147,12 +171,20 @@ public final class Arena {
       Arrays.fill(more, index, more.length, DROPPED);
       chunks = more;
     }
-    long wanted = Long.highestOneBit(Math.max(used / 16, (long) BLOCKS_PER_CHUNK * blockSize));
-    chunks[index] = wanted > REGION_BYTES ? newRegion() : new byte[(int) wanted - ARRAY_HEADER];
+    long wanted = Math.max(Long.highestOneBit(used / 16), smallestChunk(blockSize));
+    chunks[index] =
+        wanted > REGION_BYTES
+            ? newRegion()
+            : new byte[MoreMath.clamp(wanted, longChunkBytes, MAX_SHARED_CHUNK) - ARRAY_HEADER];
     capacity += chunks[index].length;
     open = index;
     top = 0;
     return true;
+  }
+
+  private static int smallestChunk(int blockSize) {
+    int blocks = isLong(blockSize) ? LONG_BLOCKS_PER_CHUNK : BLOCKS_PER_CHUNK;
+    return Integer.highestOneBit(blocks * blockSize);
   }
 
   /** A large arena has its next chunk made by another thread, as page faults take milliseconds. */
@@ -172,7 +204,7 @@ public final class Arena {
 
   /** Whether {@link #defragment} has work to do. */
   public boolean isFragmented() {
-    return evacuated != NONE || gaps() > used / 8 + toleratedGaps;
+    return evacuated != NONE || gaps() > used / 8 + toleratedGaps + longChunkBytes;
   }
 
   /**
@@ -210,7 +242,7 @@ public final class Arena {
     double least = 1;
     for (int i = 0; i < chunks.length; i++) {
       int size = chunks[i].length;
-      boolean eligible = size > (i == open ? used / 12 + toleratedGaps : 0);
+      boolean eligible = size > (i == open ? used / 12 + toleratedGaps + longChunkBytes : 0);
       if (eligible && usedOfChunk[i] <= least * size) {
         least = (double) usedOfChunk[i] / size;
         emptiest = i;
@@ -314,5 +346,10 @@ public final class Arena {
   private void count(int address, int bytes) {
     usedOfChunk[address >>> OFFSET_BITS] += bytes;
     used += bytes;
+    int size = Math.abs(bytes);
+    if (size > MAX_SHORT_LENGTH) {
+      longBlocks += Integer.signum(bytes);
+      longChunkBytes = longBlocks == 0 ? 0 : Math.max(longChunkBytes, smallestChunk(size));
+    }
   }
 }

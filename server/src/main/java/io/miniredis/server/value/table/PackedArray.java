@@ -192,7 +192,15 @@ public sealed class PackedArray permits ExpiringPackedArray {
     size = 0;
   }
 
-  private static int sizeOf(int length) {
+  /** Makes room for this many bytes in all. */
+  public void ensureCapacity(int capacity) {
+    if (capacity > bytes.length) {
+      bytes = Arrays.copyOf(bytes, capacity);
+    }
+  }
+
+  /** The bytes that an element of this length takes. */
+  public static int sizeOf(int length) {
     return length <= 127 ? 1 + length : 5 + length;
   }
 

@@ -22,7 +22,7 @@ public abstract class PackedElements implements ElementEncoding {
   }
 
   @Override
-  public final String encoding() {
+  public String encoding() {
     return expiries() == null ? "listpack" : "listpackex";
   }
 

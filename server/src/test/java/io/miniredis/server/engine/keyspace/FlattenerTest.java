@@ -101,6 +101,20 @@ class FlattenerTest {
   }
 
   @Test
+  void aSessionIsFlattenedAndKeepsTheEncodingThatRedisGivesIt() {
+    client.send("HSET session user anna cart " + "x".repeat(3000));
+    pushOutRecentValues();
+    assertThat(isFlat("session")).isTrue();
+
+    client.send("HDEL session cart");
+    pushOutRecentValues();
+
+    assertThat(isFlat("session")).isTrue();
+    assertThat(client.send("OBJECT ENCODING session")).isEqualTo("hashtable");
+    assertThat(client.send("HGET session user")).isEqualTo("anna");
+  }
+
+  @Test
   void aStringOfTheSameLengthReplacesAFlattenedValue() {
     client.send("HSET key f v");
     pushOutRecentValues();

@@ -84,6 +84,29 @@ class KeyspaceModelTest {
   }
 
   @Test
+  void aFewLongStringsTakeNoChunks() {
+    for (int i = 0; i < 100; i++) {
+      put("k" + i % 10, "v".repeat(16_384 + i), NO_EXPIRY);
+    }
+    assertThat(keys.heapBytes() + keys.records.arena.gaps()).isLessThan(170_000);
+  }
+
+  @Test
+  void longStringsOfShiftingSizesLiveInTheArenaAndStrandNoMemory() {
+    for (int length : new int[] {2500, 16_384, 5000, 9000, 100}) {
+      for (int i = 0; i < 1200; i++) {
+        put("k" + i * 7 % 600, "v".repeat(length + random.nextInt(length / 5)), NO_EXPIRY);
+      }
+      compact();
+      assertThat(keys.objectBytes()).isLessThan(keys.entryBytes() / 50);
+      assertThat(keys.records.arena.gaps() - keys.records.arena.overhead())
+          .isLessThan(keys.entryBytes() / 8 + 70_000);
+      assertEqualsModel();
+    }
+    assertThat(keys.records.arena.overhead()).isZero();
+  }
+
+  @Test
   void aViewOfAValueSurvivesTheMoveOfItsRecord() {
     for (int i = 0; i < 5000; i++) {
       put("k" + i, "value " + i, NO_EXPIRY);

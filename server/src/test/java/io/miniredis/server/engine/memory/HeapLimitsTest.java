@@ -48,6 +48,14 @@ class HeapLimitsTest {
     assertThat(limits(16_000, "G1 Old Gen", 16_000).data()).isBetween(12_000 * MIB, 13_000 * MIB);
   }
 
+  @ParameterizedTest
+  @CsvSource({"120, 70, 23", "344, 241, 54", "800, 609, 86"})
+  void theHeapsOfContainersHoldWhatTheGuideSays(long heapMib, long dataMib, long workingMib) {
+    HeapLimits limits = limits(heapMib, "G1 Old Gen", heapMib);
+    assertThat(limits.data() / MIB).isEqualTo(dataMib);
+    assertThat((limits.hard() - limits.data()) / MIB).isEqualTo(workingMib);
+  }
+
   @Test
   void aSmallHeapHasFewWorkers() {
     assertThat(HeapLimits.ofEmbedded(30 * MIB).workers(1)).isEqualTo(1);

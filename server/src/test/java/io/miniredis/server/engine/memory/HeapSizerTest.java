@@ -2,109 +2,146 @@ package io.miniredis.server.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class HeapSizerTest implements HeapSizer.Collector {
-  private static final long MB = 1 << 20;
+/** The rule against a model of G1. {@code SteadyStateTest} runs the real collector. */
+class HeapSizerTest {
+  private static final long MIB = 1 << 20;
+  private static final long MAX_HEAP = 4000 * MIB;
 
-  private final List<String> actions = new ArrayList<>();
-  private final HeapSizer sizer = new HeapSizer(this);
-  private long occupied;
+  private final Heap heap = new Heap();
+  private final HeapSizer sizer = new HeapSizer(heap, MAX_HEAP);
+  private long objects;
 
-  @Test
-  void aSmallServerLeavesTheCollectorAlone() {
-    sizer.update(60 * MB, 59 * MB);
-    sizer.update(MB, 0);
-    assertThat(actions).isEmpty();
-  }
-
-  @Test
-  void onlyObjectsGetFreeRoom() {
-    sizer.update(4000 * MB, 4000 * MB);
-    sizer.update(4000 * MB, 2000 * MB);
-    sizer.update(4000 * MB, 0);
-    assertThat(actions).containsExactly("1 to 16 % free", "20 to 35 % free", "40 to 55 % free");
-  }
-
-  @Test
-  void aSmallHeapOfObjectsGetsMoreRoomUntilTheyHaveBeenGoneForTenSeconds() {
-    sizer.update(60 * MB, 0);
-    for (int i = 0; i < 99; i++) {
-      sizer.update(MB, 0);
+  @ParameterizedTest
+  @CsvSource({"200, 0, 310", "200, 200, 390", "2000, 2000, 3300"})
+  void garbageNeverRaisesTheHeap(long dataMib, long objectsMib, long mostMib) {
+    store(dataMib, objectsMib);
+    for (int i = 0; i < 5000; i++) {
+      heap.garbage += 4 * MIB;
+      update(1);
+      assertThat(heap.committed()).isLessThan(mostMib * MIB);
     }
-    assertThat(actions).containsExactly("60 to 75 % free");
-    sizer.update(MB, 0);
-    assertThat(actions).containsExactly("60 to 75 % free", "40 to 55 % free", "collect");
   }
 
   @Test
-  void garbageCountsAsFreeRoom() {
-    for (long megabytes : new long[] {60, 80, 100, 60}) {
-      occupied = megabytes * MB;
-      sizer.update(32 * MB, 31 * MB);
+  void dataWithoutGarbageIsNotCollected() {
+    for (int mib = 0; mib < 2000; mib += 10) {
+      store(mib, mib / 2);
     }
-    assertThat(actions).containsExactly("25 to 34 % free", "10 to 13 % free");
-    for (int i = 0; i < 40; i++) {
-      sizer.update(32 * MB, 31 * MB);
-    }
-    assertThat(actions).endsWith("40 to 55 % free");
+    assertThat(heap.collections).isZero();
   }
 
   @Test
-  void garbageCannotMakeTheCollectorMarkManyObjectsAllTheTime() {
-    occupied = 8000 * MB;
-    sizer.update(4000 * MB, 0);
-    assertThat(actions).isEmpty();
+  void theHeapOfAnIdleServerShrinksAfterDeletions() {
+    store(1000, 500);
+    store(100, 50);
+    assertThat(heap.committed()).isLessThan(200 * MIB);
   }
 
   @Test
-  void growingObjectsGetMuchRoomUntilGarbageWouldFillIt() {
-    for (long megabytes = 1000; megabytes <= 1030; megabytes += 10) {
-      occupied = megabytes * MB;
-      sizer.update(occupied, 0);
-    }
-    occupied = 1400 * MB;
-    sizer.update(1030 * MB, 0);
-    assertThat(actions).containsExactly("80 to 95 % free");
+  void aPurgeReturnsTheFreeHeapOnce() {
+    store(1000, 1000);
+    heap.mark();
+    assertThat(heap.committed()).isGreaterThan(1500 * MIB);
 
-    occupied = 1600 * MB;
-    for (long megabytes = 1030; megabytes <= 1080; megabytes += 10) {
-      sizer.update(megabytes * MB, 0);
-    }
-    assertThat(actions).containsExactly("80 to 95 % free", "40 to 55 % free", "collect");
-  }
-
-  @Test
-  void deletingAFifthStartsOneCollection() {
-    sizer.update(1000 * MB, 0);
-    sizer.update(801 * MB, 0);
-    assertThat(actions).isEmpty();
-    sizer.update(800 * MB, 0);
-    sizer.update(790 * MB, 0);
-    assertThat(actions).containsExactly("collect");
-  }
-
-  @Test
-  void aPurgeCollectsWithoutDeletions() {
     sizer.purge();
+    update(100);
 
-    assertThat(actions).containsExactly("collect");
+    assertThat(heap.committed()).isLessThan(1050 * MIB);
+    assertThat(heap.collections).isOne();
   }
 
-  @Override
-  public long occupied() {
-    return occupied;
+  @Test
+  void objectsThatTheAccountLacksAreCollectedOnlyOnce() {
+    heap.unaccounted = 500 * MIB;
+    update(100);
+    assertThat(heap.collections).isOne();
   }
 
-  @Override
-  public void keepFree(int minPercent, int maxPercent) {
-    actions.add(minPercent + " to " + maxPercent + " % free");
+  @Test
+  void writersWaitOnlyWhileGarbageThreatensToFillTheHeap() {
+    store(3000, 3000);
+    heap.garbage = 400 * MIB;
+    assertThat(sizer.delayAfter(MIB)).isZero();
+
+    heap.garbage = 990 * MIB;
+    assertThat(sizer.delayAfter(100 * MIB)).isBetween(1_000_000L, 40_000_000L);
+
+    update(1);
+    assertThat(sizer.delayAfter(MIB)).isZero();
   }
 
-  @Override
-  public void collect() {
-    actions.add("collect");
+  private void store(long dataMib, long objectsMib) {
+    heap.garbage += Math.max(0, heap.data - dataMib * MIB);
+    heap.data = dataMib * MIB;
+    objects = objectsMib * MIB;
+    update(1);
+  }
+
+  private void update(int times) {
+    for (int i = 0; i < times; i++) {
+      sizer.update(heap.data, objects, 0);
+      heap.finishCollection();
+    }
+  }
+
+  private static final class Heap implements HeapSizer.Collector {
+    long data;
+    long garbage;
+    long unaccounted = 10 * MIB;
+    int collections;
+    private long committed;
+    private int minPercent = 40;
+    private int maxPercent = 70;
+    private boolean isCollecting;
+
+    /** Resizes the heap, with the garbage still in it. */
+    void mark() {
+      committed = Math.max(committed(), occupied() * 100 / (100 - minPercent));
+      if (maxPercent < 100) {
+        committed = Math.min(committed, occupied() * 100 / (100 - maxPercent));
+      }
+    }
+
+    void finishCollection() {
+      if (isCollecting) {
+        mark();
+        garbage = 0;
+        mark();
+        collections++;
+        isCollecting = false;
+      }
+    }
+
+    @Override
+    public long occupied() {
+      return data + garbage + unaccounted;
+    }
+
+    @Override
+    public long committed() {
+      committed = Math.max(committed, occupied());
+      return committed;
+    }
+
+    @Override
+    public void keepFree(int min, int max) {
+      minPercent = min;
+      maxPercent = max;
+    }
+
+    @Override
+    public boolean collect() {
+      isCollecting = true;
+      return true;
+    }
+
+    @Override
+    public boolean isCollecting() {
+      return isCollecting;
+    }
   }
 }

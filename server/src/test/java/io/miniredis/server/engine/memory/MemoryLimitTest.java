@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.LocalEngine;
@@ -17,6 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** maxmemory without eviction: permitted commands, and the counted memory. */
 class MemoryLimitTest {
@@ -24,6 +27,8 @@ class MemoryLimitTest {
 
   private static final int LARGE =
       16 << 20; // more than the system buffers for a peer that does not read
+
+  private static final HeapLimits SMALL_HEAP = HeapLimits.ofEmbedded(16 << 20);
 
   private static final String LARGE_SET = "SET k " + "x".repeat(8 << 20);
 
@@ -177,7 +182,6 @@ class MemoryLimitTest {
   void withoutMaxmemoryCommandsAreRefusedAtAShareOfTheHeap() {
     TestClient client = server.client();
     MemoryBudget memory = server.engine().memory();
-    client.send("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
     client.send("SET", "k", "v");
     AtomicLong others = new AtomicLong(memory.heapLimit());
     memory.include(others::get);
@@ -194,6 +198,56 @@ class MemoryLimitTest {
         .contains("maxmemory", "heapLimit");
     others.set(0);
     assertThat(client.send("SET", "k", "v")).isEqualTo("+OK");
+  }
+
+  @Test
+  void withoutMaxmemoryACacheEvictsAtTheDataLimit() {
+    LocalEngine local = new LocalEngine(SMALL_HEAP, "maxmemory-policy allkeys-lru");
+    LocalEngine.Client client = local.client();
+    for (int i = 0; i < 5000; i++) {
+      assertThat(client.send("SET k" + i + " " + "x".repeat(5000))).isEqualTo("+OK");
+    }
+    assertThat(local.engine.memory().stored()).isCloseTo(SMALL_HEAP.data(), withinPercentage(5));
+    assertThat(client.send("CONFIG GET maxmemory")).containsPattern("\\b0\\b");
+    assertThat(client.send("INFO memory")).contains("maxmemory:0\r\n");
+    local.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET k%d, 5000, 98",
+    "HSET k%d field, 600, 100",
+    "SET k%d, 30000, 71",
+    "RPUSH list %d, 600, 71",
+    "Q.PUT queue%.1s, 600, 71"
+  })
+  void dataOutsideTheArenasLeavesRoomForItsGarbage(String write, int length, int percent) {
+    LocalEngine local = new LocalEngine(SMALL_HEAP.weighingObjects());
+    LocalEngine.Client client = local.client();
+    String reply = "";
+    for (int i = 0; !reply.startsWith("-"); i++) {
+      reply = client.send(write.formatted(i) + " " + "x".repeat(length));
+    }
+    MemoryBudget memory = local.engine.memory();
+    assertThat(reply).contains("-OOM", "'jvm_heap_limit' of " + memory.currentHeapLimit());
+    assertThat(memory.stored())
+        .isCloseTo(SMALL_HEAP.data() * percent / 100, withinPercentage(3))
+        .isCloseTo(memory.currentHeapLimit(), withinPercentage(3));
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("are refused"));
+
+    client.send("FLUSHALL");
+    assertThat(memory.currentHeapLimit()).isEqualTo(SMALL_HEAP.data());
+    local.close();
+  }
+
+  @Test
+  void theLargestStringCountsOnlyItsBytes() {
+    LocalEngine local =
+        new LocalEngine(SMALL_HEAP.weighingObjects(), "maxmemory-policy allkeys-lru");
+    LocalEngine.Client client = local.client();
+    client.send("SETRANGE large 10000000 x");
+    assertThat(client.send("STRLEN large")).isEqualTo(":10000001");
+    local.close();
   }
 
   /** A postponed command reserves its memory again with each attempt. */

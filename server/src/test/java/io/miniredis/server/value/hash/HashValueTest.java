@@ -92,6 +92,25 @@ class HashValueTest {
   }
 
   @Test
+  void aFewLongValuesStayOneArrayUntilTheHashGrowsOrAFieldExpires() {
+    set("token", "v".repeat(500));
+    fill(31);
+    assertThat(hash.encoding()).isEqualTo("hashtable");
+    assertThat(hash.isCompact()).isTrue();
+
+    List<HashValue> changed = List.of(hash.copy(), hash.copy(), hash.copy());
+    changed.get(0).set(Slice.of("one more"), Slice.of("v"), NOW);
+    changed.get(1).update(Slice.of("f0"), Slice.of("v".repeat(8000)), NOW);
+    changed.get(2).expire(Slice.of("f0"), NOW + 1);
+
+    for (HashValue each : changed) {
+      assertThat(each.elementTable()).isNotNull();
+      assertThat(each.contains(Slice.of("token"), NOW)).isTrue();
+    }
+    assertThat(changed.get(2).expiry(Slice.of("f0"), NOW)).isEqualTo(NOW + 1);
+  }
+
+  @Test
   void manyAnnouncedFieldsMakeATableAtOnce() {
     hash.announce(128);
     assertThat(hash.encoding()).isEqualTo("listpack");
