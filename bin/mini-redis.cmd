@@ -17,14 +17,17 @@ if not exist "%MR_JAVA%" set "MR_JAVA=%JAVA_HOME%\bin\java.exe"
 if not exist "%MR_JAVA%" for %%j in (java.exe) do set "MR_JAVA=%%~$PATH:j"
 if not exist "%MR_JAVA%" goto no_java
 
-set "MR_FLAGS="
+set "MR_FLAGS=-XX:+UseG1GC"
+if "%~1"=="test-server" set "MR_FLAGS=-XX:+UseSerialGC"
+rem The JVM refuses two garbage collectors.
+set | findstr /r /i "^MINI_REDIS_JAVA_OPTS= ^JDK_JAVA_OPTIONS= ^JAVA_TOOL_OPTIONS= ^_JAVA_OPTIONS=" | findstr "+UseSerialGC +UseParallelGC +UseG1GC +UseZGC +UseShenandoahGC" >nul && set "MR_FLAGS="
 for %%j in ("%MR_JAVA%") do set "MR_RELEASE=%%~dpj..\release"
 set "MR_VERSION=0"
 if not exist "%MR_RELEASE%" goto start
 for /f "usebackq tokens=1,2 delims==.-" %%a in ("%MR_RELEASE%") do if "%%a"=="JAVA_VERSION" set "MR_VERSION=%%b"
 set "MR_VERSION=%MR_VERSION:"=%"
-if %MR_VERSION% GEQ 25 set "MR_FLAGS=-XX:+UseCompactObjectHeaders"
-if %MR_VERSION% EQU 25 set "MR_FLAGS=%MR_FLAGS% -XX:G1ConcRefinementThreads=0"
+if %MR_VERSION% GEQ 25 set "MR_FLAGS=%MR_FLAGS% -XX:+UseCompactObjectHeaders"
+if %MR_VERSION% GEQ 21 set "MR_FLAGS=%MR_FLAGS% -XX:GCCardSizeInBytes=128"
 
 :start
 "%MR_JAVA%" "-XX:VMOptionsFile=%MR_BIN%windows.options" %MR_FLAGS% %MINI_REDIS_JAVA_OPTS% -jar "%MR_JAR%" %*

@@ -47,9 +47,13 @@ function run(args, stdio) {
   // Through mini-redis.cmd, the server would outlive the termination of its process.
   const root = named ? path.join(named, '../..') : home();
   const runtime = path.join(root, 'runtime/bin/java.exe');
+  const hasCollector = /-XX:\+Use\w+GC\b/.test(
+    [env.MINI_REDIS_JAVA_OPTS, env.JDK_JAVA_OPTIONS, env.JAVA_TOOL_OPTIONS].join(' '),
+  );
   const flags = [
     `-XX:VMOptionsFile=${path.join(root, 'bin/windows.options')}`,
     ...(args[0] === 'test-server' ? ['-XX:TieredStopAtLevel=1'] : []),
+    ...(hasCollector ? [] : [args[0] === 'test-server' ? '-XX:+UseSerialGC' : '-XX:+UseG1GC']),
     ...(env.MINI_REDIS_JAVA_OPTS?.match(/\S+/g) ?? []),
   ];
   const jar = path.join(root, 'mini-redis.jar');

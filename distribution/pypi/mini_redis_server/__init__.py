@@ -2,6 +2,7 @@
 
 import os
 import platform
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -29,6 +30,9 @@ def command(*arguments: str) -> list[str]:
     flags = [f"-XX:VMOptionsFile={_HOME / 'bin/windows.options'}"]
     if arguments[:1] == ("test-server",):
         flags.append("-XX:TieredStopAtLevel=1")
+    variables = "MINI_REDIS_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS"
+    if not any(re.search(r"-XX:\+Use\w+GC\b", os.environ.get(name, "")) for name in variables):
+        flags.append("-XX:+UseSerialGC" if arguments[:1] == ("test-server",) else "-XX:+UseG1GC")
     flags += os.environ.get("MINI_REDIS_JAVA_OPTS", "").split()
     java, jar = _HOME / "runtime/bin/java.exe", _HOME / "mini-redis.jar"
     return [str(java), *flags, "-jar", str(jar), *arguments]

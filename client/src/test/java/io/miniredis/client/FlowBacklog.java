@@ -27,9 +27,9 @@ import java.util.stream.Stream;
  * integration-tests/scripts/flow-backlog} runs it on server processes.
  */
 final class FlowBacklog {
-  /** What {@code bin/mini-redis} and the JVM choose in a container with 256 MiB. */
+  /** What {@code bin/mini-redis} chooses in a container with 256 MiB. */
   private static final String CONTAINER_FLAGS =
-      "-Xmx120m -Dmini-redis.fitting-heap-mib=120 -XX:MaxDirectMemorySize=16m -XX:+UseSerialGC"
+      "-Xmx120m -Dmini-redis.fitting-heap-mib=120 -XX:MaxDirectMemorySize=16m"
           + " -XX:CICompilerCount=2 -XX:ReservedCodeCacheSize=32m -XX:-UseTransparentHugePages";
 
   private static final Duration MAX_STALL = Duration.ofMinutes(2);

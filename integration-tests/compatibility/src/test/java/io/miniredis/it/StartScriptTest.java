@@ -10,9 +10,13 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bin/mini-redis} of an installed server, with a JDK that prints how it is called. */
 @Tag("external")
@@ -47,6 +51,26 @@ class StartScriptTest {
     assertThat(start(Map.of(), "--dir", "data"))
         .startsWith("LC_ALL=C.UTF-8 ")
         .endsWith("--dir data\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "redis.conf, MINI_REDIS_JAVA_OPTS, '', G1",
+    "redis.conf, MINI_REDIS_JAVA_OPTS, -XX:+UseNUMA -XX:ConcGCThreads=1, G1",
+    "redis.conf, MINI_REDIS_JAVA_OPTS, -XX:+UseZGC, Z",
+    "redis.conf, JAVA_TOOL_OPTIONS, -XX:+UseParallelGC, ''",
+    "test-server, MINI_REDIS_JAVA_OPTS, '', Serial",
+    "test-server, JDK_JAVA_OPTIONS, -XX:+UseG1GC, ''"
+  })
+  void itChoosesACollectorUnlessTheUserHas(
+      String argument, String variable, String options, String passed) throws IOException {
+    assertThat(
+            Pattern.compile("-XX:\\+Use(\\w+)GC ")
+                .matcher(start(Map.of(variable, options), argument))
+                .results()
+                .map(flag -> flag.group(1))
+                .collect(Collectors.joining()))
+        .isEqualTo(passed);
   }
 
   private String startWithCacheOf(String checksumOfCache, String checksumOfJar) throws IOException {

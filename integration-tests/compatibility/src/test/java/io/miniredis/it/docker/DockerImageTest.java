@@ -117,7 +117,7 @@ class DockerImageTest {
   @Test
   void theHeapStaysBelowTheContainersMemory() throws Exception {
     String arguments = inContainer("tr '\\0' ' ' </proc/1/cmdline");
-    assertThat(arguments).contains("-Xmx120m", "-XX:MaxDirectMemorySize=16m");
+    assertThat(arguments).contains("-XX:+UseG1GC", "-Xmx120m", "-XX:MaxDirectMemorySize=16m");
 
     try (Jedis jedis = connect(server)) {
       String value = "x".repeat(1 << 20);
