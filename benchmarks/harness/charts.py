@@ -47,6 +47,28 @@ class RatioChart(typing.NamedTuple):
         axes.legend(loc="lower right", bbox_to_anchor=(1, 1), ncol=3, frameon=False)
 
 
+class LineChart(typing.NamedTuple):
+    """Small plots on one scale: `groups` maps a heading to a row whose samples were taken at even steps."""
+    title: str
+    label: str
+    groups: dict
+
+    def plot(self, figure, figures):
+        figure.set_size_inches(8.8, 4.6)
+        figure.subplots_adjust(left=0.06, right=0.98, top=0.85, bottom=0.08, hspace=0.3)
+        figure.supxlabel(self.label, fontsize=10)
+        grid = figure.subplots(2, math.ceil(len(self.groups) / 2), sharey=True).flatten()
+        for axes, (heading, row) in zip(grid, self.groups.items()):
+            for server in figures.servers(row):
+                axes.plot(figures.samples[row][server], label=server, color=OUR_BAR if server == OURS else OTHER_BAR)
+            axes.set_title(heading, loc="left", fontsize=10)
+            axes.set(xticks=[], frame_on=False)
+            axes.grid(axis="y", color=OTHER_BAR, alpha=0.3)
+            axes.tick_params(length=0, labelcolor=TEXT)
+        grid[0].set_ylim(bottom=0)
+        figure.legend(*grid[0].get_legend_handles_labels(), loc="upper right", ncol=2, frameon=False)
+
+
 def draw(chart, figures, path):
     import matplotlib
     from matplotlib.figure import Figure

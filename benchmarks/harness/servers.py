@@ -83,10 +83,10 @@ class Server:
                     nanoseconds += int((thread / "schedstat").read_text().split()[0])
         return nanoseconds / 1e9
 
-    def resident(self):
-        """The resident memory in bytes."""
+    def resident(self, field="VmRSS"):
+        """The resident memory in bytes; its peak for "VmHWM"."""
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(re.search(r"VmRSS:\s+(\d+)", status)[1]) * 1024
+        return int(re.search(field + r":\s+(\d+)", status)[1]) * 1024
 
     def live_heap(self):
         """The bytes of a JVM's heap after a full collection."""
@@ -100,6 +100,30 @@ def running(options, *settings, without=()):
     with contextlib.ExitStack() as stack:
         yield [stack.enter_context(Server(name, program, *settings))
                for name, program in programs(options, without).items()]
+
+
+@contextlib.contextmanager
+def limited(mib, cpus):
+    """Yields the words that run a program in a new control group, with these limits unless they are 0. Needs root."""
+    own = {name: path for _, names, path in (line.split(":") for line in pathlib.Path("/proc/self/cgroup").read_text().split())
+           for name in names.split(",")}
+    memory, quota = mib << 20, int(cpus * 100_000)
+    if "memory" in own:  # version 1
+        limits = [(f"memory{own['memory']}", "memory.limit_in_bytes", memory), (f"cpu{own['cpu']}", "cpu.cfs_quota_us", quota)]
+    else:
+        limits = [("", "memory.max", memory), ("", "cpu.max", quota)]
+    with contextlib.ExitStack() as stack:
+        groups = {}
+        try:
+            for parent, file, value in limits:
+                if value and parent not in groups:
+                    groups[parent] = tempfile.mkdtemp(dir=f"/sys/fs/cgroup/{parent}", prefix="mini-redis-")
+                    stack.callback(os.rmdir, groups[parent])
+                if value:
+                    pathlib.Path(groups[parent], file).write_text(str(value))
+        except OSError as error:
+            raise Failure(f"cannot limit a server, which needs root: {error}") from error
+        yield ["sh", "-ec", "".join(f"echo $$ >{group}/cgroup.procs; " for group in groups.values()) + 'exec "$@"', "sh"]
 
 
 def free_port():
