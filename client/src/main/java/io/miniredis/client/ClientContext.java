@@ -1,5 +1,0 @@
-package io.miniredis.client;
-
-/** The shared parts of a client that a {@link BlockingCommand} needs. */
-record ClientContext(
-    SharedConnection link, BlockingConnectionPool pool, DelayedExecutor timer, Topology topology) {}

@@ -1,0 +1,105 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Creates the commands that end or extend a delivery. Each contains the delivery number, so that a
+ * late one cannot affect a later delivery of the same job. Those that end one are repeated until
+ * they are answered.
+ */
+final class Acknowledgements {
+  private Acknowledgements() {}
+
+  static Request<Long> done(byte[] key, List<? extends Job<?>> jobs) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    for (Job<?> job : jobs) {
+      arguments.add(PendingCalls.key(job.id()));
+    }
+    arguments.add("DELIVERY");
+    for (Job<?> job : jobs) {
+      arguments.add(job.delivery());
+    }
+    return done(arguments);
+  }
+
+  static Request<Long> done(byte[] key, String id, long delivery, byte[] result) {
+    CommandArgs<byte[], byte[]> arguments =
+        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery)
+            .add("RESULT")
+            .add(result);
+    return done(arguments);
+  }
+
+  static Request<Long> done(CommandArgs<byte[], byte[]> arguments) {
+    return untilAnswered(QueueCommands.number(Keyword.DONE, arguments));
+  }
+
+  static <R> Request<R> untilAnswered(Request<R> request) {
+    return request.persistent().within(Request.FOREVER);
+  }
+
+  static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {
+    CommandArgs<byte[], byte[]> arguments =
+        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery);
+    Duration delay = options.delay();
+    if (delay != null) {
+      arguments.add("DELAY").add(delay.toMillis());
+    }
+    String error = options.error();
+    if (error != null) {
+      arguments.add("ERROR").add(PendingCalls.key(error));
+    }
+    if (options.dead()) {
+      arguments.add("DEAD");
+    }
+    return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
+  }
+
+  static Request<String> release(byte[] key, String id, long delivery) {
+    CommandArgs<byte[], byte[]> arguments =
+        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery)
+            .add("RELEASE");
+    return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
+  }
+
+  /** Returns a job to its queue after a delay; the delivery does not count. */
+  static Request<String> postpone(RawJob job, Duration delay) {
+    Request<String> request = release(job.key(), job.id(), job.delivery());
+    request.arguments.add("DELAY").add(delay.toMillis());
+    return request;
+  }
+
+  /** The reply is the new lease, which is shorter than requested if the time limit ends it. */
+  static Request<Long> extend(byte[] key, String id, long delivery, long millis) {
+    CommandArgs<byte[], byte[]> arguments =
+        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)).add(millis), delivery);
+    return new Request<>(Keyword.EXTEND, arguments, true, Replies::number);
+  }
+
+  static Request<String> progress(
+      byte[] key, String id, long delivery, int percent, String message) {
+    CommandArgs<byte[], byte[]> arguments =
+        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)).add(percent), delivery);
+    return new Request<>(
+        Keyword.PROGRESS,
+        arguments.add("MESSAGE").add(PendingCalls.key(message)),
+        true,
+        Replies::text);
+  }
+
+  /** Asks for the states of deliveries from one queue. */
+  static Request<List<String>> check(List<LeasedJob> jobs) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(jobs.get(0).raw.key());
+    for (LeasedJob job : jobs) {
+      arguments.add(PendingCalls.key(job.raw.id())).add(job.raw.delivery());
+    }
+    return new Request<>(Keyword.CHECK, arguments, true, Replies::texts);
+  }
+
+  private static CommandArgs<byte[], byte[]> delivery(
+      CommandArgs<byte[], byte[]> arguments, long delivery) {
+    return arguments.add("DELIVERY").add(delivery);
+  }
+}

@@ -1,0 +1,94 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.resource.SocketAddressResolver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Finds all IP addresses of a node, and makes Lettuce connect to a chosen one. The URI keeps its
+ * host name, which TLS verifies.
+ */
+final class Addresses extends SocketAddressResolver {
+  private final ExecutorService lookups =
+      Executors.newCachedThreadPool(Threads.platform("mini-redis-dns-"));
+  private final Map<Node, InetAddress> lastReached = new ConcurrentHashMap<>();
+  private final Map<Node, InetAddress> avoided = new ConcurrentHashMap<>();
+
+  /** Returns one URI for each address, in the order in which to try them. */
+  CompletableFuture<List<RedisURI>> of(RedisURI uri) {
+    return uri.getSocket() != null
+        ? CompletableFuture.completedFuture(List.of(uri))
+        : CompletableFuture.supplyAsync(() -> lookUp(uri), lookups);
+  }
+
+  private List<RedisURI> lookUp(RedisURI uri) {
+    List<InetAddress> all;
+    try {
+      all = new ArrayList<>(List.of(InetAddress.getAllByName(uri.getHost())));
+    } catch (UnknownHostException e) {
+      throw new CompletionException(e);
+    }
+    Node node = Node.of(uri);
+    InetAddress last = lastReached.get(node);
+    if (last != null && all.contains(last)) {
+      Collections.rotate(all, -all.indexOf(last) - (last.equals(avoided.get(node)) ? 1 : 0));
+    }
+    return all.stream().<RedisURI>map(address -> new PinnedUri(uri, address)).toList();
+  }
+
+  /** Makes the address of a URI from {@link #of} the first one to try. */
+  void reached(RedisURI uri) {
+    if (uri instanceof PinnedUri pinned) {
+      lastReached.put(Node.of(uri), pinned.address);
+      avoided.remove(Node.of(uri));
+    }
+  }
+
+  /** Makes the address that was reached last the last one to try. */
+  void avoid(Node node) {
+    InetAddress last = lastReached.get(node);
+    if (last != null) {
+      avoided.put(node, last);
+    }
+  }
+
+  @Override
+  public SocketAddress resolve(RedisURI uri) {
+    return uri instanceof PinnedUri pinned
+        ? new InetSocketAddress(pinned.address, uri.getPort())
+        : super.resolve(uri);
+  }
+
+  void close() {
+    lookups.shutdown();
+  }
+
+  private static final class PinnedUri extends RedisURI {
+    private static final long serialVersionUID = 1;
+
+    private final InetAddress address;
+
+    PinnedUri(RedisURI uri, InetAddress address) {
+      super(uri.getHost(), uri.getPort(), uri.getTimeout());
+      this.address = address;
+      applySsl(uri);
+      applyAuthentication(uri);
+      setDatabase(uri.getDatabase());
+      setClientName(uri.getClientName());
+      setLibraryName(uri.getLibraryName());
+      setLibraryVersion(uri.getLibraryVersion());
+    }
+  }
+}

@@ -1,0 +1,487 @@
+package io.miniredis.client.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A command that blocks at the server, on a connection of its own. If the connection is lost, it is
+ * sent again on a new one, so it must be safe to repeat.
+ *
+ * <p>Each attempt has a TIMEOUT, and is renewed when that ends: the reply shows that the server is
+ * alive. The more commands a client has, the longer they wait, at random, so that their total cost
+ * is bounded and one of them is always due soon. A reply that is overdue is asked for with CLIENT
+ * UNBLOCK. That is enough for a server whose test clock stands still. If the server is frozen, the
+ * {@link NodeConnection} of CLIENT UNBLOCK finds that out for all commands. Otherwise this
+ * connection alone is broken, and is closed.
+ *
+ * <p>{@link #cancel} ends it with CLIENT UNBLOCK. This class handles the three races of that.
+ * First, the server may have replied already: the reply then counts, and the caller returns its
+ * jobs. Second, CLIENT UNBLOCK travels on another connection and may overtake the command: it is
+ * repeated until there is a reply. Third, it may arrive late: the connection is not reused before
+ * CLIENT UNBLOCK was answered, too.
+ */
+final class BlockingCommand<R> implements Request.Sender {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockingCommand.class);
+
+  private static final long MIN_TIMEOUT_MILLIS = 2000;
+  private static final long MAX_TIMEOUT_MILLIS = 30_000;
+  private static final long TIMEOUT_GRID_MILLIS = 1000;
+  private static final long TIMEOUT_MILLIS_PER_COMMAND = 30;
+
+  /** An attempt that has waited this long without an error counts as accepted. */
+  private static final int TICKS_UNTIL_ACCEPTED = Ticks.of(500);
+
+  private static final int TICKS_UNTIL_OVERDUE = Ticks.of(500);
+  private static final int TICKS_UNTIL_SILENT = Ticks.of(2000);
+  private static final int MAX_TICKS_OVERDUE = Ticks.of(10_000);
+
+  private final ClientContext context;
+  private final Request<R> request;
+  private final WaitArguments arguments;
+  private final Runnable reconnected;
+  private final ReentrantLock lock = new ReentrantLock();
+  private @Nullable BlockingConnection connection;
+  private boolean sent;
+  private boolean replied;
+  private boolean cancelled;
+  private boolean unblocking;
+  private int failures;
+  private boolean accepted;
+
+  /** What has gone wrong since the last attempt that was accepted. */
+  private @Nullable String trouble;
+
+  private int troubleTicks;
+  private int ticks; // since the attempt was sent or has failed, or a part of its reply arrived
+  private int dueTicks;
+  private int lastTicks; // the connection is closed then
+
+  private BlockingCommand(ClientContext clientContext, Request<R> request, Runnable reconnected) {
+    this.context = clientContext;
+    this.request = request;
+    this.arguments = (WaitArguments) request.arguments;
+    this.reconnected = reconnected;
+  }
+
+  /**
+   * Sends a request with {@link WaitArguments}. If it has a time limit, that is for the time in
+   * which no server accepts it.
+   */
+  static <R> BlockingCommand<R> start(ClientContext clientContext, Request<R> request) {
+    return start(clientContext, request, () -> {});
+  }
+
+  /**
+   * @param reconnected called before an attempt that follows a failure
+   */
+  static <R> BlockingCommand<R> start(
+      ClientContext clientContext, Request<R> request, Runnable reconnected) {
+    BlockingCommand<R> wait = new BlockingCommand<>(clientContext, request, reconnected);
+    clientContext.pool().register(wait);
+    wait.connect();
+    return wait;
+  }
+
+  /** The reply. After {@link #cancel} it is that of nil, unless the server replied before. */
+  CompletableFuture<R> result() {
+    return request.result;
+  }
+
+  private void connect() {
+    if (!request.result.isDone()) {
+      Node node = context.topology().nodeOf(request);
+      context
+          .pool()
+          .acquire(node)
+          .whenComplete((established, problem) -> connected(node, established, problem));
+    }
+  }
+
+  private void connected(
+      Node node, @Nullable BlockingConnection established, @Nullable Throwable problem) {
+    if (established == null) {
+      request.forgetAsk();
+      context.topology().unreachable(node);
+      notConnected(node, Connector.cause(problem == null ? new NullPointerException() : problem));
+      return;
+    }
+    boolean send;
+    boolean again;
+    lock.lock();
+    try {
+      send = !cancelled;
+      again = trouble != null;
+      if (send) {
+        connection = established;
+        sent = true;
+        failures = 0;
+        beginAttempt();
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (!send) {
+      context.pool().release(established);
+      return;
+    }
+    if (again) {
+      reconnected.run();
+    }
+    established.send(request, this);
+  }
+
+  private void beginAttempt() {
+    long timeout = nextTimeoutMillis();
+    arguments.timeoutMillis = timeout;
+    ticks = 0;
+    dueTicks = Ticks.of(timeout) + TICKS_UNTIL_OVERDUE;
+    lastTicks = dueTicks + MAX_TICKS_OVERDUE;
+  }
+
+  private long nextTimeoutMillis() {
+    long longest =
+        Math.min(context.pool().commands() * TIMEOUT_MILLIS_PER_COMMAND, MAX_TIMEOUT_MILLIS);
+    if (longest <= MIN_TIMEOUT_MILLIS) {
+      return MIN_TIMEOUT_MILLIS;
+    }
+    long timeout = ThreadLocalRandom.current().nextLong(MIN_TIMEOUT_MILLIS, longest);
+    // Timeouts that end together wake the threads of the client and the server only once.
+    long end = TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + timeout;
+    return timeout - Math.floorMod(end, TIMEOUT_GRID_MILLIS);
+  }
+
+  private void notConnected(Node node, Throwable problem) {
+    if (context.pool().isClosed() || Connector.isRejection(problem)) {
+      request.result.completeExceptionally(
+          new QueueConnectionException("cannot connect: " + Connector.describe(problem), problem));
+    } else {
+      retry("cannot connect to " + node + ": " + Connector.describe(problem));
+    }
+  }
+
+  private void retry(String reason) {
+    lock.lock();
+    try {
+      if (!cancelled) {
+        if (trouble == null) {
+          LOG.debug("{} is repeated: {}", request.keyword, reason);
+        }
+        trouble = reason;
+        accepted = false;
+        context
+            .timer()
+            .after(DelayedExecutor.backoff(request.refusals + failures++), this::connect);
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    request.answerNil();
+  }
+
+  @Override
+  public boolean renew() {
+    BlockingConnection used;
+    boolean moved;
+    lock.lock();
+    try {
+      request.uncertain = false;
+      used = connection;
+      if (cancelled || used == null) {
+        return false;
+      }
+      request.refusals = 0;
+      accept();
+      beginAttempt();
+      moved = !used.node().equals(context.topology().nodeOf(request));
+      if (moved) {
+        connection = null;
+        sent = false;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (moved) {
+      context.pool().release(used);
+      connect();
+    } else {
+      used.send(request, this);
+    }
+    return true;
+  }
+
+  private void accept() {
+    accepted = true;
+    trouble = null;
+    troubleTicks = 0;
+  }
+
+  @Override
+  public void receiving() {
+    lock.lock();
+    try {
+      ticks = Math.min(ticks, dueTicks - TICKS_UNTIL_OVERDUE);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void uploading(int bytes) {
+    lock.lock();
+    try {
+      dueTicks += Ticks.forUpload(bytes);
+      lastTicks += Ticks.forUpload(bytes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Watches the deadlines. */
+  void tick() {
+    BlockingConnection used;
+    boolean overdue;
+    boolean broken;
+    String hopeless = null;
+    lock.lock();
+    try {
+      ticks++;
+      if (sent && !accepted && ticks >= TICKS_UNTIL_ACCEPTED) {
+        accept();
+      }
+      used = sent ? connection : null;
+      overdue = ticks == dueTicks;
+      broken = ticks >= lastTicks;
+      String reason = request.timeoutNanos == 0 ? null : currentProblem();
+      if (reason != null && ++troubleTicks * Ticks.NANOS >= request.timeoutNanos) {
+        hopeless = reason;
+        cancelled = true;
+        request.uncertain |= sent;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (hopeless != null) {
+      request.expire(hopeless);
+    }
+    if (used != null && (broken || hopeless != null)) {
+      closeSilent(used);
+    } else if (used != null && overdue) {
+      askForReply(used);
+    }
+  }
+
+  private void askForReply(BlockingConnection used) {
+    if (context.link().to(used.node()).session() != used.session()) {
+      closeSilent(used); // another server may have given the ID to another client
+      return;
+    }
+    context.link().send(unblockRequest(used)).whenComplete((count, problem) -> awaitReplyBriefly());
+  }
+
+  private void awaitReplyBriefly() {
+    lock.lock();
+    try {
+      if (ticks >= dueTicks) {
+        lastTicks = Math.min(lastTicks, ticks + TICKS_UNTIL_SILENT);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Closes the connection if it leads to this node, and has not shown lately that it works. */
+  void closeIfSilent(Node node) {
+    BlockingConnection used;
+    lock.lock();
+    try {
+      used = sent && ticks >= TICKS_UNTIL_ACCEPTED ? connection : null;
+    } finally {
+      lock.unlock();
+    }
+    if (used != null && used.node().equals(node)) {
+      context.pool().close(used);
+    }
+  }
+
+  private void closeSilent(BlockingConnection used) {
+    LOG.info(
+        "{} has not answered {} in time, closing the connection", used.node(), request.keyword);
+    context.pool().close(used);
+  }
+
+  /** Whether the command waits at a server, as far as is known. */
+  boolean isAccepted() {
+    lock.lock();
+    try {
+      return accepted;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns why the command does not wait at a server; null if it does, or has just started. */
+  @Nullable QueueException failure() {
+    lock.lock();
+    try {
+      String reason = currentProblem();
+      return reason == null ? null : new QueueConnectionException(reason, null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private @Nullable String currentProblem() {
+    boolean silent = !replied && ticks >= (sent ? dueTicks : 0) + TICKS_UNTIL_SILENT;
+    return trouble == null && silent
+        ? context.topology().nodeOf(request) + " does not answer"
+        : trouble;
+  }
+
+  @Override
+  public void answered(Request<?> done) {
+    BlockingConnection free = null;
+    lock.lock();
+    try {
+      sent = false;
+      replied = true;
+      accept();
+      if (!unblocking) {
+        free = connection;
+        connection = null;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (free != null) {
+      context.pool().release(free);
+    }
+  }
+
+  @Override
+  public void refused(Request<?> returned, Refusal refusal) {
+    BlockingConnection used = connection();
+    if (used != null) {
+      context.topology().refused(used.node(), request, refusal);
+    }
+    failed(refusal.mayHaveRun(), refusal.message());
+  }
+
+  @Override
+  public void lost(Request<?> returned, boolean mayHaveRun) {
+    failed(mayHaveRun, "the connection was lost");
+  }
+
+  private void failed(boolean mayHaveRun, String reason) {
+    BlockingConnection old;
+    lock.lock();
+    try {
+      request.uncertain |= mayHaveRun;
+      old = connection;
+      connection = null;
+      sent = false;
+      ticks = 0;
+    } finally {
+      lock.unlock();
+    }
+    if (old != null) {
+      context.pool().close(old);
+    }
+    if (context.pool().isClosed()) {
+      request.result.completeExceptionally(
+          new QueueConnectionException("the client was closed", null));
+    } else {
+      retry(reason);
+    }
+  }
+
+  /**
+   * Unblocks the command at the server if it is still waiting. {@link #result} completes in any
+   * case.
+   */
+  void cancel() {
+    boolean atServer;
+    lock.lock();
+    try {
+      if (cancelled || replied) {
+        return;
+      }
+      cancelled = true;
+      atServer = sent;
+      unblocking = sent;
+    } finally {
+      lock.unlock();
+    }
+    if (atServer) {
+      unblock(0);
+    } else {
+      request.answerNil();
+    }
+  }
+
+  /** It is not repeated, since the next connection may lead to another server. */
+  private static Request<Long> unblockRequest(BlockingConnection target) {
+    return new Request<>(
+            Keyword.CLIENT,
+            Request.arguments().add("UNBLOCK").add(target.id()),
+            false,
+            Replies::number)
+        .at(target.node());
+  }
+
+  private void unblock(int tries) {
+    BlockingConnection target = connection();
+    if (target == null) {
+      return;
+    }
+    context
+        .link()
+        .send(unblockRequest(target))
+        .whenComplete((count, problem) -> unblocked(tries, count, problem));
+  }
+
+  private void unblocked(int tries, @Nullable Long count, @Nullable Throwable problem) {
+    BlockingConnection free = null;
+    boolean waiting;
+    lock.lock();
+    try {
+      waiting = sent;
+      if (waiting && count != null && count > 0) {
+        unblocking = false; // the reply is on its way and releases the connection
+        return;
+      }
+      if (!waiting) {
+        unblocking = false;
+        free = connection;
+        connection = null;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (free != null) {
+      context.pool().release(free);
+    } else if (waiting && problem != null) {
+      BlockingConnection stuck = connection();
+      if (stuck != null) {
+        LOG.warn("CLIENT UNBLOCK failed, closing the connection: {}", problem.toString());
+        context.pool().close(stuck);
+      }
+    } else if (waiting) {
+      context.timer().after(DelayedExecutor.backoff(tries), () -> unblock(tries + 1));
+    }
+  }
+
+  private @Nullable BlockingConnection connection() {
+    lock.lock();
+    try {
+      return connection;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.miniredis.client.internal;
+
+import java.util.Arrays;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The components of a public value class, for its {@code equals}, {@code hashCode} and {@code
+ * toString}. Those classes are not records, since a record cannot gain a component without breaking
+ * its callers. Arrays are compared by their content, and a byte array is shown by its length.
+ */
+final class Components {
+  private final String type;
+  private final @Nullable Object[] namesAndValues;
+
+  Components(String type, @Nullable Object... namesAndValues) {
+    this.type = type;
+    this.namesAndValues = namesAndValues;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Components that
+        && Arrays.deepEquals(namesAndValues, that.namesAndValues);
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.deepHashCode(namesAndValues);
+  }
+
+  @Override
+  public String toString() {
+    StringJoiner text = new StringJoiner(", ", type + "[", "]");
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      Object value = namesAndValues[i + 1];
+      text.add(namesAndValues[i] + "=" + (value instanceof byte[] bytes ? bytes.length : value));
+    }
+    return text.toString();
+  }
+}

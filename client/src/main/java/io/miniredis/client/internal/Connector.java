@@ -1,0 +1,324 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.MaintNotificationsConfig;
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisConnectionException;
+import io.lettuce.core.RedisConnectionStateListener;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.SocketOptions;
+import io.lettuce.core.SslOptions;
+import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.api.StatefulConnection;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Opens connections. Lettuce's reconnect and command timeout are off: the first would repeat
+ * commands that must not run twice, the second would cut blocking commands. {@link NodeConnection}
+ * and {@link BlockingCommand} implement both.
+ */
+final class Connector implements AutoCloseable {
+  private static final int FLUSHES_TOGETHER = 256;
+
+  /** Attempts of a lookup beyond one for each address. Lookups are repeated anyway. */
+  private static final int SPARE_ATTEMPTS = 2;
+
+  private final Seeds seeds;
+  private final Addresses addresses = new Addresses();
+  private final ClientResources resources;
+  private final RedisClient client;
+  private final DelayedExecutor delayedExecutor;
+  private volatile boolean closing;
+  private volatile boolean reached;
+  private final Set<Handshake> opening = ConcurrentHashMap.newKeySet();
+
+  private record Handshake(Node node, Consumer<Throwable> fail) {}
+
+  private final Map<StatefulConnection<?, ?>, Node> open = new ConcurrentHashMap<>();
+
+  Connector(Seeds seeds, SslOptions tls) {
+    this.seeds = seeds;
+    resources =
+        ClientResources.builder()
+            .nettyCustomizer(new ChannelTuning())
+            .socketAddressResolver(addresses)
+            .build();
+    client = RedisClient.create(resources);
+    client.setOptions(
+        options()
+            .sslOptions(tls)
+            .autoReconnect(false)
+            .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
+            .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
+            .socketOptions(socketOptions(seeds))
+            .build());
+    client.addListener(new CloseWhenLost());
+    delayedExecutor = new DelayedExecutor(resources.eventExecutorGroup());
+  }
+
+  /** A Unix socket has no keep-alive: Netty would warn of its options at each connection. */
+  static SocketOptions socketOptions(Seeds seeds) {
+    SocketOptions.Builder options = SocketOptions.builder().connectTimeout(Duration.ofSeconds(10));
+    if (seeds.nodes().stream().allMatch(node -> node.port() == 0)) {
+      return options.keepAlive(false).build();
+    }
+    return options
+        .keepAlive(
+            SocketOptions.KeepAliveOptions.builder()
+                .enable()
+                .idle(Duration.ofSeconds(10))
+                .interval(Duration.ofSeconds(5))
+                .count(3)
+                .build())
+        .build();
+  }
+
+  /** Lettuce 7 asks each server for maintenance notifications. Lettuce 6 lacks the option. */
+  private static ClientOptions.Builder options() {
+    ClientOptions.Builder options = ClientOptions.builder();
+    if (ClientOptions.class.getResource("MaintNotificationsConfig.class") != null) {
+      options.maintNotificationsConfig(MaintNotificationsConfig.disabled());
+    }
+    return options;
+  }
+
+  DelayedExecutor delayedExecutor() {
+    return delayedExecutor;
+  }
+
+  /** The time limit for a reply, in nanoseconds. */
+  long replyTimeoutNanos() {
+    return seeds.timeout().isZero() ? Request.FOREVER : seeds.timeout().toNanos();
+  }
+
+  /** Whether a node that has data has ever accepted a connection. */
+  boolean hasConnected() {
+    return reached;
+  }
+
+  /** Opens a connection for commands. Cancelling the future ends the attempts. */
+  CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(Node node) {
+    return node.equals(Node.UNKNOWN)
+        ? CompletableFuture.failedFuture(
+            new RedisConnectionException(
+                "none of the Sentinels " + seeds.nodes() + " has named it"))
+        : connect(seeds.dataUri(node), false);
+  }
+
+  /** Opens a connection for one of several lookups that run at the same time. */
+  CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connectForLookup(RedisURI uri) {
+    return connect(uri, true);
+  }
+
+  private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(
+      RedisURI uri, boolean forLookup) {
+    Node node = Node.of(uri);
+    CompletableFuture<StatefulRedisConnection<byte[], byte[]>> result = new CompletableFuture<>();
+    Handshake handshake = new Handshake(node, result::completeExceptionally);
+    opening.add(handshake);
+    Runnable stopTimer =
+        delayedExecutor.after(
+            replyTimeoutNanos(),
+            () -> handshake.fail.accept(new RedisConnectionException(node + " does not answer")));
+    result.whenComplete(
+        (connection, problem) -> {
+          opening.remove(handshake);
+          stopTimer.run();
+        });
+    try {
+      addresses
+          .of(uri)
+          .thenAccept(
+              all ->
+                  new ConnectionRace<>(
+                          result,
+                          delayedExecutor,
+                          all.size(),
+                          forLookup ? all.size() + SPARE_ATTEMPTS : Integer.MAX_VALUE,
+                          number -> attempt(all.get(number % all.size()), forLookup),
+                          this::close)
+                      .next())
+          .exceptionally(
+              problem -> {
+                result.completeExceptionally(
+                    new RedisConnectionException("cannot resolve " + node, cause(problem)));
+                return null;
+              });
+    } catch (RuntimeException closed) {
+      result.completeExceptionally(closed);
+    }
+    return result;
+  }
+
+  private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> attempt(
+      RedisURI address, boolean forLookup) {
+    try {
+      return client
+          .connectAsync(ByteArrayCodec.INSTANCE, address)
+          .toCompletableFuture()
+          .exceptionallyCompose(problem -> CompletableFuture.failedFuture(withoutPassword(problem)))
+          .thenApply(
+              connection -> {
+                open.put(connection, Node.of(address));
+                addresses.reached(address);
+                if (!forLookup) {
+                  reached = true;
+                }
+                return connection;
+              });
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** A server on which AUTH is renamed quotes the password in its error. */
+  private static Throwable withoutPassword(Throwable problem) {
+    String error = String.valueOf(rootOf(problem).getMessage());
+    int arguments = error.indexOf(", with args beginning with");
+    return arguments < 0
+        ? problem
+        : new RedisConnectionException(
+            "the handshake failed",
+            new RedisCommandExecutionException(error.substring(0, arguments)));
+  }
+
+  /** Makes the next connection to a node prefer another of its addresses. */
+  void avoidAddress(Node node) {
+    addresses.avoid(node);
+  }
+
+  /** Whether a server has rejected a connection for a lasting reason, such as a wrong password. */
+  static boolean isRejection(Throwable problem) {
+    Throwable reply = rootOf(problem);
+    if (!(reply instanceof QueueCommandException
+        || reply instanceof RedisCommandExecutionException)) {
+      return false;
+    }
+    String error = String.valueOf(reply.getMessage());
+    return Refusal.of(error, true) == null && !error.contains("max number of clients");
+  }
+
+  /** Closes a connection; its running commands fail as lost. A second call does nothing. */
+  void close(StatefulConnection<?, ?> connection) {
+    if (open.remove(connection) != null && !closing) {
+      connection.closeAsync();
+    }
+  }
+
+  /** Closes all connections to a node, also those whose handshake it has not answered. */
+  void closeAll(Node node) {
+    for (Handshake handshake : opening) {
+      if (handshake.node.equals(node)) {
+        handshake.fail.accept(new RedisConnectionException(node + " is not a master"));
+      }
+    }
+    open.forEach(
+        (connection, to) -> {
+          if (to.equals(node)) {
+            close(connection);
+          }
+        });
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+
+  /** Returns the cause of a failed future, without the wrappers that futures add. */
+  static Throwable cause(Throwable problem) {
+    Throwable cause = problem;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  /** Describes a failure to connect, whose reason Lettuce leaves to the cause. */
+  static String describe(Throwable problem) {
+    Throwable root = rootOf(problem);
+    return problem.getMessage() + (root == problem ? "" : ": " + root.getMessage());
+  }
+
+  private static Throwable rootOf(Throwable problem) {
+    List<Throwable> chain = ErrorText.chain(problem);
+    return chain.get(chain.size() - 1);
+  }
+
+  /** Marks the client as closing: {@link #close} will close all connections together. */
+  void closing() {
+    closing = true;
+  }
+
+  @Override
+  public void close() {
+    opening.forEach(each -> each.fail.accept(new RedisConnectionException("the client is closed")));
+    addresses.close();
+    client.shutdown(0, 2, TimeUnit.SECONDS);
+    resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+  }
+
+  /** Closes lost connections, because Lettuce returns their pending commands only then. */
+  private final class CloseWhenLost implements RedisConnectionStateListener {
+    @Override
+    public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
+      if (connection instanceof StatefulConnection<?, ?> lost) {
+        close(lost);
+      }
+    }
+  }
+
+  /**
+   * Prefers the heap, except for the socket. Lettuce parses replies byte by byte, which is slow in
+   * direct memory where Netty does not use {@code Unsafe}, as on Java 25.
+   */
+  private static final class HeapAllocator extends AbstractByteBufAllocator {
+    @Override
+    protected ByteBuf newHeapBuffer(int capacity, int max) {
+      return Unpooled.buffer(capacity, max);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int capacity, int max) {
+      return DEFAULT.directBuffer(capacity, max);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+      return DEFAULT.isDirectBufferPooled();
+    }
+  }
+
+  private static final class ChannelTuning implements NettyCustomizer {
+    @Override
+    public void afterBootstrapInitialized(Bootstrap bootstrap) {
+      bootstrap.option(ChannelOption.ALLOCATOR, new HeapAllocator());
+    }
+
+    /** Combines the writes of concurrent threads to one socket write. */
+    @Override
+    public void afterChannelInitialized(Channel channel) {
+      channel.pipeline().addFirst(new FlushConsolidationHandler(FLUSHES_TOGETHER, true));
+    }
+  }
+}

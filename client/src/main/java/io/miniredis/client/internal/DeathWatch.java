@@ -1,0 +1,94 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Logs the jobs of a queue that die of a lost lease. No worker sees those deaths, as the one that
+ * had the job is gone. They show in the totals of Q.INFO; the newest dead jobs then tell the rest.
+ */
+final class DeathWatch implements Runnable {
+  private static final int MAX_JOBS = 20;
+  private static final Set<String> ERRORS = Set.of("lease expired", "time limit exceeded");
+
+  private final SharedConnection link;
+  private final String queue;
+  private final RateLimitedLog log;
+  private final AtomicBoolean asking = new AtomicBoolean();
+  private volatile long died; // both start at 0: the deaths may have killed this program before
+  private volatile long expired;
+
+  DeathWatch(SharedConnection link, String queue, RateLimitedLog log) {
+    this.link = link;
+    this.queue = queue;
+    this.log = log;
+  }
+
+  @Override
+  public void run() {
+    if (asking.compareAndSet(false, true)) {
+      info(queue).thenCompose(this::compare).whenComplete((nothing, problem) -> asking.set(false));
+    }
+  }
+
+  private CompletableFuture<QueueInfo> info(String name) {
+    return link.send(QueueCommands.info(PendingCalls.key(name)));
+  }
+
+  private CompletableFuture<Void> compare(QueueInfo info) {
+    // Totals that have shrunk are those of a new queue.
+    long deaths = info.died() < died ? info.died() : info.died() - died;
+    boolean leasesEnded = info.expired() != expired;
+    died = info.died();
+    expired = info.expired();
+    if (deaths == 0 || !leasesEnded) {
+      return CompletableFuture.completedFuture(null);
+    }
+    String letters = info.options().deadLetter();
+    return letters == null
+        ? logNewest(queue, JobState.DEAD, info.dead(), deaths)
+        : info(letters)
+            .thenCompose(other -> logNewest(letters, JobState.READY, other.ready(), deaths));
+  }
+
+  private CompletableFuture<Void> logNewest(String name, JobState state, long all, long deaths) {
+    long count = Math.min(deaths, MAX_JOBS);
+    CommandArgs<byte[], byte[]> arguments =
+        Request.arguments()
+            .addKey(PendingCalls.key(name))
+            .add("STATE")
+            .add(state.name())
+            .add(Math.max(0, all - count))
+            .add(count);
+    return link.send(new Request<>(Keyword.PEEK, arguments, true, Replies::list))
+        .thenAccept(jobs -> jobs.forEach(job -> log(new QueueInfo.Facts(job), state)));
+  }
+
+  private void log(QueueInfo.Facts job, JobState state) {
+    boolean isLetter = state == JobState.READY;
+    String error = job.optional("error").orElse("");
+    if (!ERRORS.contains(error)
+        || (isLetter && !job.optional("origin").equals(Optional.of(queue)))) {
+      return;
+    }
+    Map<String, String> headers = new HashMap<>();
+    List<String> texts = job.get("headers") == null ? List.of() : Replies.texts(job.get("headers"));
+    for (int i = 0; i + 1 < texts.size(); i += 2) {
+      headers.put(texts.get(i), texts.get(i + 1));
+    }
+    log.alwaysWarn(
+        JobName.of(job.text(isLetter ? "origin-id" : "id"), queue, headers)
+            + " is dead after delivery "
+            + job.number(isLetter ? "origin-deliveries" : "deliveries")
+            + ": "
+            + error
+            + ". Its worker may have crashed or hung",
+        null);
+  }
+}

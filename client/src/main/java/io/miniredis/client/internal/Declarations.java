@@ -1,0 +1,65 @@
+package io.miniredis.client.internal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The open {@link Declaration}s of a client, which it checks periodically. */
+final class Declarations {
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final RoundRobin checks;
+  private final Map<String, List<Declaration>> byQueue = new ConcurrentHashMap<>();
+
+  Declarations(DelayedExecutor timer) {
+    checks = new RoundRobin(timer, PERIOD_NANOS);
+  }
+
+  <T> Declaration add(AsyncQueue<T> queue, QueueDefinition<T> definition) {
+    Declaration added = new Declaration(queue, definition);
+    byQueue.merge(
+        queue.name(),
+        List.of(added),
+        (older, newest) -> Stream.concat(newest.stream(), older.stream()).toList());
+    Runnable stopChecks = checks.add(added::pass);
+    added.onClose(
+        () -> {
+          stopChecks.run();
+          byQueue.computeIfPresent(queue.name(), (name, all) -> without(all, added));
+        });
+    added.pass();
+    return added;
+  }
+
+  private static @Nullable List<Declaration> without(List<Declaration> all, Declaration closed) {
+    List<Declaration> others = all.stream().filter(each -> each != closed).toList();
+    return others.isEmpty() ? null : others;
+  }
+
+  boolean has(String queue) {
+    return byQueue.containsKey(queue);
+  }
+
+  /** Checks the declarations of a queue now. The future does not fail. */
+  CompletableFuture<Void> restore(String queue) {
+    return all(of(queue).map(Declaration::pass));
+  }
+
+  /** Completes when a server has answered the declarations of these queues, also by a refusal. */
+  CompletableFuture<Void> whenAnswered(List<String> queues) {
+    return all(queues.stream().flatMap(this::of).map(Declaration::applied));
+  }
+
+  private Stream<Declaration> of(String queue) {
+    return byQueue.getOrDefault(queue, List.of()).stream();
+  }
+
+  private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+        .exceptionally(refused -> null);
+  }
+}

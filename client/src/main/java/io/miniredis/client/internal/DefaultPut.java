@@ -1,0 +1,315 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put of one or more encoded jobs, as a {@link PutInterceptor} sees it. It is immutable.
+ *
+ * <p>It carries a token, by which the server recognizes it for two minutes. So it can be sent again
+ * after a lost reply, even if its job has finished meanwhile.
+ */
+public final class Put {
+  /** The wait for room of a put that fails if the queue is full. */
+  static final Duration NOWAIT = Duration.ZERO;
+
+  /** The time for a reply that a put has even if its timeout is shorter. */
+  private static final Duration MIN_REPLY_WAIT = Duration.ofSeconds(2);
+
+  private final Call call;
+  private final PutOptions options;
+  private final @Nullable String generatedId;
+  private final int position; // of the next interceptor
+
+  /**
+   * What the caller has asked for; the copies of a put share it.
+   *
+   * @param batch whether it is a putAll, also of one payload
+   * @param maxWait the limit of the wait for room; null for none
+   * @param followUp whether a handler puts, so that a full server may use its reserve
+   * @param caller the thread that has called put
+   * @param outcome for the caller, who may abort the wait while the queue is full
+   * @param gather for children, gets their options in place of the server; else null
+   */
+  private record Call(
+      AsyncQueue<?> queue,
+      List<byte[]> payloads,
+      boolean batch,
+      @Nullable Duration maxWait,
+      boolean followUp,
+      String token,
+      List<PutInterceptor> chain,
+      Thread caller,
+      PutFuture<?> outcome,
+      @Nullable CompletableFuture<PutOptions> gather) {}
+
+  Put(
+      AsyncQueue<?> queue,
+      List<byte[]> payloads,
+      PutOptions options,
+      boolean batch,
+      @Nullable Duration maxWait,
+      PutFuture<?> outcome) {
+    this(
+        new Call(
+            queue,
+            payloads,
+            batch,
+            maxWait,
+            Worker.isHandlerThread(),
+            queue.pendingCalls().nextToken(),
+            queue.pendingCalls().interceptors().ofPuts(),
+            Thread.currentThread(),
+            outcome,
+            null),
+        options,
+        null,
+        0);
+  }
+
+  private Put(Call call, PutOptions options, @Nullable String generatedId, int position) {
+    if (call.batch && call.gather == null && options.id() != null) {
+      throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
+    }
+    if (!options.replace() && (options.isReset() || options.maxDelay() != null)) {
+      throw new IllegalArgumentException(
+          "reset and debounce need a put that replaces, was " + options);
+    }
+    this.call = call;
+    this.options = options;
+    this.generatedId = generatedId;
+    this.position = position;
+  }
+
+  /**
+   * Passes children through the interceptors. Returns their options; null if they were not sent.
+   */
+  static @Nullable PutOptions interceptChildren(
+      PendingCalls client, String queue, List<byte[]> payloads, PutOptions options) {
+    CompletableFuture<PutOptions> sent = new CompletableFuture<>();
+    Call call =
+        new Call(
+            new AsyncQueue<>(client, queue, Codec.bytes(), AsyncQueue.LEASE_OF_QUEUE),
+            payloads,
+            true,
+            null,
+            true,
+            "",
+            client.interceptors().ofPuts(),
+            Thread.currentThread(),
+            new PutFuture<>(),
+            sent);
+    Queue.await(new Put(call, options.immediate(), null, 0).send());
+    return sent.isDone() ? sent.join() : null;
+  }
+
+  /**
+   * Whether the jobs are children of a {@linkplain Steps#gather gather}. They can have a group, a
+   * priority and headers, and are {@linkplain PutOptions#immediate immediate}. The server puts and
+   * numbers them when it suspends their parent, so {@link #withIds} and {@link #send} give no IDs.
+   * If the gather has to wait for room, interceptors see them again.
+   */
+  public boolean isGather() {
+    return call.gather != null;
+  }
+
+  /** The name of the queue. */
+  public String queue() {
+    return call.queue.name();
+  }
+
+  /** The encoded payloads, which must not be changed. */
+  public List<byte[]> payloads() {
+    return Collections.unmodifiableList(call.payloads);
+  }
+
+  /** The options of all its jobs. */
+  public PutOptions options() {
+    return options;
+  }
+
+  /** Returns the same put with other options. */
+  public Put withOptions(PutOptions options) {
+    return new Put(call, options, generatedId, position);
+  }
+
+  /** Returns the same put with {@link #ids}: that of its options, or else generated ones. */
+  public Put withIds() {
+    return ids().isEmpty() && !isGather()
+        ? new Put(call, options, UUID.randomUUID().toString(), position)
+        : this;
+  }
+
+  /**
+   * Returns the same put, which fails with {@link QueueFullException} if the queue stays full for
+   * {@code maxWait}. A limit that its caller has given stays.
+   */
+  public Put withDefaultWait(Duration maxWait) {
+    if (call.maxWait != null) {
+      return this;
+    }
+    Call limited =
+        new Call(
+            call.queue,
+            call.payloads,
+            call.batch,
+            maxWait,
+            call.followUp,
+            call.token,
+            call.chain,
+            call.caller,
+            call.outcome,
+            call.gather);
+    return new Put(limited, options, generatedId, position);
+  }
+
+  /** The IDs that the jobs will have; empty if the server is to number them. */
+  public List<String> ids() {
+    String id = id();
+    if (id == null) {
+      return List.of();
+    }
+    return call.batch
+        ? IntStream.range(0, call.payloads.size()).mapToObj(i -> id + "-" + i).toList()
+        : List.of(id);
+  }
+
+  private @Nullable String id() {
+    return options.id() == null ? generatedId : options.id();
+  }
+
+  /**
+   * Passes the put to the next interceptor. After the last one it is sent, and repeated {@linkplain
+   * PutOptions#retryFor for a while} if no server accepts it. The future completes on a network
+   * thread.
+   *
+   * @return the IDs of the jobs; empty if the ID of the options is taken
+   * @throws IllegalStateException in another thread than the caller's, if further interceptors
+   *     follow one that does not declare {@link PutInterceptor#defersPuts}
+   */
+  public CompletableFuture<List<String>> send() {
+    if (position == call.chain.size()) {
+      return sendToServer();
+    }
+    if (!call.caller.equals(Thread.currentThread()) && !call.chain.get(position - 1).defersPuts()) {
+      throw new IllegalStateException(
+          call.chain.get(position - 1)
+              + " sent the "
+              + this
+              + " from another thread, where the next interceptors cannot see the caller's context or transaction. Call send() within intercept()");
+    }
+    return call.chain.get(position).intercept(new Put(call, options, generatedId, position + 1));
+  }
+
+  private CompletableFuture<List<String>> sendToServer() {
+    if (call.gather != null) {
+      call.gather.complete(options);
+      return CompletableFuture.completedFuture(List.of());
+    }
+    CompletableFuture<List<String>> sent = sendOnce();
+    PendingCalls client = call.queue.pendingCalls();
+    client.durabilityWarning().afterPut(client.context().link(), call.queue.key());
+    if (options.priority() == null) {
+      return sent;
+    }
+    // A queue that the server has lost takes no priority until it is declared again.
+    return sent.exceptionallyCompose(
+        problem ->
+            Replies.hasCode(problem, "ERR") && client.declarations().has(queue())
+                ? client
+                    .declarations()
+                    .restore(queue())
+                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                    .thenCompose(restored -> sendOnce())
+                : CompletableFuture.failedFuture(problem));
+  }
+
+  private CompletableFuture<List<String>> sendOnce() {
+    PendingCalls client = call.queue.pendingCalls();
+    Duration maxWait = call.maxWait;
+    if (NOWAIT.equals(maxWait)) {
+      return client.context().link().send(request(true));
+    }
+    PendingPuts.Putter putter = client.put(this);
+    call.outcome.onAbort(putter::abortWait);
+    if (maxWait != null) {
+      Runnable stop = client.context().timer().after(maxWait.toNanos(), putter::abortWait);
+      putter.whenComplete((ids, problem) -> stop.run());
+    }
+    return putter;
+  }
+
+  /** Returns the command in one of its forms: it fails if the queue is full, or it waits. */
+  Request<List<String>> request(boolean nowait) {
+    CommandArgs<byte[], byte[]> first = Request.arguments().addKey(call.queue.key());
+    if (!call.batch) {
+      first.add(call.payloads.get(0));
+    }
+    addOptions(first);
+    CommandArgs<byte[], byte[]> last = nowait ? first.add("NOWAIT") : Request.arguments();
+    if (call.batch) {
+      last.add("VALUES").add(call.payloads.size());
+      call.payloads.forEach(last::add);
+    }
+    Request<List<String>> request =
+        new Request<>(
+            call.batch ? Keyword.MPUT : Keyword.PUT,
+            nowait ? first : new WaitArguments(first, last),
+            true,
+            this::read);
+    Duration maxWait = call.maxWait;
+    long timeout =
+        nowait && maxWait != null && !NOWAIT.equals(maxWait)
+            ? Math.max(maxWait.toNanos(), MIN_REPLY_WAIT.toNanos())
+            : Request.FOREVER;
+    return request.within(Math.min(retryNanos(), timeout));
+  }
+
+  private long retryNanos() {
+    Duration time = options.retryFor();
+    return time == null
+        ? Math.min(
+            call.queue.pendingCalls().context().link().replyTimeoutNanos(),
+            PutOptions.MAX_RETRY_TIME.toNanos())
+        : time.toNanos();
+  }
+
+  private void addOptions(CommandArgs<byte[], byte[]> arguments) {
+    options.addTo(arguments);
+    String id = id();
+    if (id != null) {
+      arguments
+          .add(call.batch ? "IDPREFIX" : "ID")
+          .add(PendingCalls.key(call.batch ? id + "-" : id));
+    }
+
+    if (call.followUp) {
+      arguments.add("FOLLOWUP");
+    }
+    arguments.add("TOKEN").add(call.token);
+  }
+
+  private List<String> read(@Nullable Object reply, boolean mayHaveRun) {
+    if (reply == null) {
+      throw mayHaveRun
+          ? new QueueConnectionException("connection lost; the put may or may not have run", null)
+          : PendingPuts.noRoom();
+    }
+    if (reply instanceof Long) {
+      return List.of();
+    }
+    return call.batch ? Replies.texts(reply) : List.of(Replies.text(reply));
+  }
+
+  @Override
+  public String toString() {
+    return "put into " + call.queue + (id() == null ? "" : " with the id " + id());
+  }
+}

@@ -1,0 +1,54 @@
+package io.miniredis.client.internal;
+
+import io.netty.util.concurrent.EventExecutorGroup;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Runs actions after a delay, on the client's own threads. The actions must not block. */
+final class DelayedExecutor {
+  private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final EventExecutorGroup executors;
+
+  DelayedExecutor(EventExecutorGroup executors) {
+    this.executors = executors;
+  }
+
+  /**
+   * Runs {@code action} after {@code nanos} nanoseconds, unless the client is closed by then.
+   *
+   * @return cancels the action
+   */
+  Runnable after(long nanos, Runnable action) {
+    Future<?> scheduled;
+    try {
+      scheduled = executors.schedule(action, nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException closed) {
+      return () -> {};
+    }
+    return () -> scheduled.cancel(false);
+  }
+
+  /** Runs {@code action} after {@code nanos} nanoseconds, or {@code ifClosed} instead. */
+  void after(long nanos, Runnable action, Runnable ifClosed) {
+    try {
+      executors
+          .schedule(action, nanos, TimeUnit.NANOSECONDS)
+          .addListener(
+              scheduled -> {
+                if (scheduled.isCancelled()) {
+                  ifClosed.run();
+                }
+              });
+    } catch (RejectedExecutionException closed) {
+      ifClosed.run();
+    }
+  }
+
+  /** The delay before a retry, in nanoseconds: 1 ms, doubled with each failure, at most 500 ms. */
+  static long backoff(int failures) {
+    return Math.min(MIN_NANOS << Math.min(failures, 20), MAX_NANOS);
+  }
+}

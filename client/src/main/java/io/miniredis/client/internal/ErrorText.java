@@ -1,0 +1,66 @@
+package io.miniredis.client.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Describes a failure as the error of a job: one line with its causes, then a bounded stack trace.
+ */
+final class ErrorText {
+  private static final int MAX_SUMMARY_LENGTH = 1000;
+  private static final int MAX_TRACE_LENGTH = 3000;
+  private static final int MAX_PARTS = 5;
+
+  private ErrorText() {}
+
+  /** Each cause has its share of the length. A long chain keeps its beginning and its root. */
+  static String of(Throwable failure) {
+    List<Throwable> parts = parts(failure);
+    StringBuilder text = new StringBuilder(summary(failure));
+    for (Throwable each : parts) {
+      int end = text.length() + MAX_TRACE_LENGTH / parts.size();
+      if (each != failure) {
+        text.append("\nCaused by: ").append(each.getClass().getName());
+      }
+      StackTraceElement[] frames = each.getStackTrace();
+      for (int i = 0; i < frames.length; i++) {
+        String line = "\n\tat " + frames[i];
+        if (text.length() + line.length() > end) {
+          text.append("\n\t... ").append(frames.length - i).append(" more");
+          break;
+        }
+        text.append(line);
+      }
+    }
+    return text.toString();
+  }
+
+  /** The first line. */
+  static String summary(Throwable failure) {
+    List<Throwable> parts = parts(failure);
+    StringBuilder text = new StringBuilder();
+    for (Throwable each : parts) {
+      String part = each.toString();
+      text.append(text.isEmpty() ? "" : "; caused by ")
+          .append(part, 0, Math.min(part.length(), MAX_SUMMARY_LENGTH / parts.size()));
+    }
+    return text.toString().replace('\n', ' ').replace('\r', ' ');
+  }
+
+  private static List<Throwable> parts(Throwable failure) {
+    List<Throwable> chain = chain(failure);
+    if (chain.size() > MAX_PARTS) {
+      chain.subList(MAX_PARTS - 1, chain.size() - 1).clear();
+    }
+    return chain;
+  }
+
+  /** Returns a failure and its causes. */
+  static List<Throwable> chain(Throwable failure) {
+    List<Throwable> chain = new ArrayList<>();
+    for (Throwable each = failure; each != null && !chain.contains(each); each = each.getCause()) {
+      chain.add(each);
+    }
+    return chain;
+  }
+}

@@ -1,0 +1,174 @@
+package io.miniredis.client.internal;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the jobs of a {@link Worker} with one Q.GET at a time. Retries it indefinitely when it
+ * fails.
+ */
+final class Fetcher {
+  private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
+
+  private final DelayedExecutor delayedExecutor;
+  private final BlockingConnectionPool pool;
+  private final SharedConnection link;
+  private final List<String> names;
+  private final Consumer<List<RawJob>> arrived;
+  private final BooleanSupplier idle;
+  private final Runnable drained;
+  private final PendingGets pendingGets;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile boolean asked;
+  private boolean stopped;
+  private int failures;
+  private volatile @Nullable QueueException refusal; // of the last Q.GET
+  private @Nullable CompletableFuture<List<RawJob>> underWay;
+
+  /**
+   * @param arrived called with the jobs
+   * @param idle whether the worker holds no job that could return to the queue
+   * @param drained called when the queue is shut down and will have no more jobs, or the client is
+   *     closed
+   */
+  Fetcher(
+      PendingCalls pendingCalls,
+      List<String> names,
+      WorkerOptions options,
+      Consumer<List<RawJob>> arrived,
+      BooleanSupplier idle,
+      Runnable drained) {
+    this.delayedExecutor = pendingCalls.context().timer();
+    this.pool = pendingCalls.context().pool();
+    this.link = pendingCalls.context().link();
+    this.names = names;
+    this.arrived = arrived;
+    this.idle = idle;
+    this.drained = drained;
+    this.pendingGets = pendingCalls.newGet(names, options.leaseMillis(), options.name());
+  }
+
+  /**
+   * Reserves the next fetch, unless one is running. The worker calls this and {@link #free} under
+   * the lock with which it counts its room, so that no room is used twice.
+   */
+  boolean reserve() {
+    if (asked) {
+      return false;
+    }
+    lock.lock();
+    try {
+      asked = !stopped;
+      return asked;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Fetches one to {@code maxJobs} jobs after {@link #reserve}; does nothing for 0. */
+  void fetch(int maxJobs) {
+    if (maxJobs == 0) {
+      return;
+    }
+    boolean wasIdle = idle.getAsBoolean(); // before the Q.GET: a later release is fetched
+    CompletableFuture<List<RawJob>> jobs = pendingGets.take(maxJobs);
+    boolean useless;
+    lock.lock();
+    try {
+      underWay = jobs;
+      useless = stopped;
+    } finally {
+      lock.unlock();
+    }
+    if (useless) {
+      jobs.cancel(false);
+    }
+    jobs.whenComplete(
+        (fetched, problem) -> {
+          if (problem == null) {
+            arrived.accept(fetched);
+          } else {
+            failed(maxJobs, wasIdle, Connector.cause(problem));
+          }
+        });
+  }
+
+  /** Ends a fetch, once the worker has counted its jobs. */
+  void free() {
+    lock.lock();
+    try {
+      asked = false;
+      underWay = null;
+      failures = 0;
+      refusal = null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void failed(int maxJobs, boolean wasIdle, Throwable problem) {
+    long pause;
+    lock.lock();
+    try {
+      if (stopped) {
+        return;
+      }
+      pause = DelayedExecutor.backoff(failures + 4);
+      failures++;
+      if (problem instanceof NoSuchQueueException) {
+        LOG.warn("a queue of {} was deleted or replaced; the worker goes on", names);
+        failures = 0;
+      } else if (!(problem instanceof QueueShutDownException)) {
+        if (refusal == null) {
+          LOG.warn("cannot fetch jobs from {}, retrying: {}", names, problem.toString());
+        }
+        refusal = Replies.asQueueException(problem);
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (problem instanceof QueueShutDownException && wasIdle || pool.isClosed()) {
+      free();
+      drained.run();
+      return;
+    }
+    delayedExecutor.after(pause, () -> fetch(maxJobs));
+  }
+
+  /** Returns why no job can be fetched at present; null if nothing is known. */
+  @Nullable QueueException failure() {
+    BlockingCommand<?> get = pendingGets.command();
+    if (get != null && get.isAccepted()) {
+      refusal = null;
+    }
+    QueueException failure = get == null ? null : get.failure();
+    failure = failure == null ? refusal : failure;
+    return failure == null ? link.failure(PendingCalls.key(names.get(0))) : failure;
+  }
+
+  /** Stops fetching. */
+  void stop() {
+    CompletableFuture<List<RawJob>> useless;
+    lock.lock();
+    try {
+      stopped = true;
+      useless = underWay;
+    } finally {
+      lock.unlock();
+    }
+    if (useless != null) {
+      useless.cancel(false);
+    }
+  }
+
+  /** Completes when no Q.GET waits at the server any more. */
+  CompletableFuture<Void> whenIdle() {
+    return pendingGets.whenIdle();
+  }
+}

@@ -1,0 +1,54 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.protocol.CommandArgs;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * The arguments of Q.GET: those that all requests of a consumer share, and COUNT. A request fills
+ * no list, since the JIT compiler's escape analysis of such lists took a core for 20 seconds.
+ */
+final class GetArguments extends CommandArgs<byte[], byte[]> {
+  private final CommandArgs<byte[], byte[]> shared;
+  private final int maxJobs;
+
+  /**
+   * @param shared from {@link #shared}, with any further options; it must not change any more
+   */
+  GetArguments(CommandArgs<byte[], byte[]> shared, int maxJobs) {
+    super(ByteArrayCodec.INSTANCE);
+    this.shared = shared;
+    this.maxJobs = maxJobs;
+  }
+
+  /**
+   * Returns the keys, and the options that every Q.GET has.
+   *
+   * @param leaseMillis negative for the queue's own lease
+   */
+  static CommandArgs<byte[], byte[]> shared(List<byte[]> keys, long leaseMillis) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKeys(keys).add("FULL");
+    return leaseMillis < 0 ? arguments : arguments.add("LEASE").add(leaseMillis);
+  }
+
+  @Override
+  public int count() {
+    return shared.count() + 2;
+  }
+
+  @Override
+  public ByteBuffer getFirstEncodedKey() {
+    return shared.getFirstEncodedKey();
+  }
+
+  @Override
+  public void encode(ByteBuf out) {
+    shared.encode(out);
+    String digits = Integer.toString(maxJobs);
+    out.writeCharSequence(
+        "$5\r\nCOUNT\r\n$" + digits.length() + "\r\n" + digits + "\r\n", StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,47 @@
+package io.miniredis.client.internal;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running call of a handler. Its thread is interrupted once all of its jobs are {@linkplain
+ * LeasedJob#abort aborted}, so that one cancelled job does not disturb the rest of a batch.
+ */
+final class HandlerCall {
+  private final List<LeasedJob> jobs;
+  private @Nullable Thread thread = Thread.currentThread();
+  private int aborted; // at least the jobs before this index
+
+  private HandlerCall(List<LeasedJob> jobs) {
+    this.jobs = jobs;
+  }
+
+  /** Begins a call in this thread. An earlier abort reaches it now. */
+  static HandlerCall enter(List<LeasedJob> jobs) {
+    HandlerCall call = new HandlerCall(jobs);
+    for (LeasedJob job : jobs) {
+      job.call = call;
+    }
+    if (jobs.get(0).isAborted()) {
+      call.interruptIfAborted();
+    }
+    return call;
+  }
+
+  synchronized void interruptIfAborted() {
+    while (aborted < jobs.size() && jobs.get(aborted).isAborted()) {
+      aborted++;
+    }
+    if (aborted == jobs.size() && thread != null) {
+      thread.interrupt();
+    }
+  }
+
+  /** Protects the thread's next call from a late interrupt. */
+  synchronized void leave() {
+    thread = null;
+    if (Thread.currentThread().isInterrupted()) { // clearing is slow in a virtual thread
+      Thread.interrupted();
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.miniredis.client.internal;
+
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Names a job in the log, with the ID of its trace if its headers have one. */
+final class JobName {
+  private JobName() {}
+
+  static String of(String id, String queue, Map<String, String> headers) {
+    String trace = traceId(headers);
+    return "job " + id + " of queue " + queue + (trace == null ? "" : " (trace " + trace + ")");
+  }
+
+  /** Reads the formats of W3C Trace Context and of B3. */
+  private static @Nullable String traceId(Map<String, String> headers) {
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      String[] parts = header.getValue().split("-", 3);
+      String name = header.getKey().toLowerCase(Locale.ROOT);
+      if (name.equals("traceparent") && parts.length > 1) {
+        return parts[1];
+      } else if ((name.equals("b3") && parts.length > 1) || name.equals("x-b3-traceid")) {
+        return parts[0];
+      }
+    }
+    return null;
+  }
+}

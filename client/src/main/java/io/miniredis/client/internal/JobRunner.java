@@ -1,0 +1,581 @@
+package io.miniredis.client.internal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the handler of a {@link Worker}, and acknowledges or fails the jobs after it. A handler of
+ * single jobs gets batches of one.
+ */
+final class JobRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+
+  /** The delay of a job that cannot run for a reason that is not its own. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final SharedConnection link;
+  private final BlockingConnectionPool pool;
+  private final DelayedExecutor timer;
+  private final LeasedJobs held;
+  private final RetryingSender stores;
+  private final Runnable suspended;
+  private final WorkerOptions options;
+  private final Interceptors interceptors;
+  private final Body body;
+  private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
+  private final Function<String, AckBatcher> newBatcher;
+
+  /** Outcomes on their way to the server. One that causes another ends after that has begun. */
+  private int pending;
+
+  private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
+
+  /** The handler, including decoding and encoding. */
+  interface Body {
+    /** Leaves results, and the failures of single jobs of a batch, in the jobs. */
+    void run(List<LeasedJob> jobs) throws Exception;
+  }
+
+  /**
+   * @param suspended called before a job is suspended
+   */
+  JobRunner(
+      ClientContext context,
+      LeasedJobs held,
+      RetryingSender stores,
+      Runnable suspended,
+      WorkerOptions options,
+      Interceptors interceptors,
+      Body body) {
+    this.link = context.link();
+    this.pool = context.pool();
+    this.timer = context.timer();
+    this.held = held;
+    this.stores = stores;
+    this.suspended = suspended;
+    this.options = options;
+    this.interceptors = interceptors;
+    this.body = body;
+    this.newBatcher = queue -> new AckBatcher(this::acknowledge);
+  }
+
+  /** Returns whether a job that has lost a lease may run now; otherwise it returns to its queue. */
+  boolean admitSuspect(LeasedJob job) {
+    if (Quarantine.admit(job, pool::isClosed)) {
+      options
+          .warnings()
+          .alwaysWarn(
+              job + " runs again after a lost lease, in delivery " + job.raw.deliveries(), null);
+      return true;
+    }
+    if (job.end()) {
+      send(job, Acknowledgements.postpone(job.raw, PAUSE));
+    }
+    held.remove(job);
+    return false;
+  }
+
+  /**
+   * Runs the handler in the calling thread and reports the outcomes. Does not throw the handler's
+   * exceptions.
+   */
+  void run(List<LeasedJob> batch) {
+    for (List<LeasedJob> part : interceptors.partition(batch)) {
+      long start = System.nanoTime();
+      List<LeasedJob> jobs = stillLeased(part, start, job -> {});
+      for (LeasedJob job : jobs) {
+        options.listener().started(job.queue, job.raw.id());
+      }
+      call(jobs, start);
+    }
+    Function<Throwable, Body> onDead = options.onDead();
+    for (LeasedJob job : batch) {
+      if (onDead != null) {
+        job.awaitDeath().map(onDead).ifPresent(hook -> runHook(job, hook));
+      }
+      held.remove(job); // after sending the outcome: until then the job is unfinished
+    }
+  }
+
+  /**
+   * Returns the jobs that may run, and releases the others: they were cancelled or timed out while
+   * they waited, or this program was frozen, so that they may run elsewhere.
+   */
+  private List<LeasedJob> stillLeased(List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
+    List<LeasedJob> leased = new ArrayList<>(jobs.size());
+    List<LeasedJob> others = new ArrayList<>();
+    for (LeasedJob job : jobs) {
+      (job.hasEnded() || held.mayHaveExpired(job, now) ? others : leased).add(job);
+    }
+    if (!others.isEmpty()) {
+      others.forEach(dropped);
+      release(others);
+    }
+    return leased;
+  }
+
+  private void call(List<LeasedJob> jobs, long start) {
+    if (jobs.isEmpty()) {
+      return;
+    }
+    Throwable thrown = invoke(jobs);
+    if (thrown == null || !needsBisection(jobs, thrown)) {
+      for (LeasedJob job : jobs) {
+        report(job, job.failure == null ? thrown : job.failure, start);
+      }
+      return;
+    }
+    List<LeasedJob> undecided = new ArrayList<>();
+    for (LeasedJob job : jobs) {
+      if (job.failure == null) {
+        undecided.add(job);
+      } else {
+        report(job, job.failure, start);
+      }
+    }
+    if (!undecided.isEmpty()) {
+      bisect(undecided, thrown, start);
+    }
+  }
+
+  /** Calls the handler once. Returns its exception, if any. */
+  private @Nullable Throwable invoke(List<LeasedJob> jobs) {
+    if (options.batchSize() > 1) {
+      options.listener().batchStarted(jobs.get(0).queue, jobs.size());
+    }
+    HandlerCall call = HandlerCall.enter(jobs);
+    Runnable stopTimer = startTimeLimit(jobs);
+    Throwable failure = null;
+    try {
+      interceptors.run(jobs, body);
+    } catch (Throwable thrown) {
+      failure = thrown;
+    }
+    StepRunner steps = jobs.get(0).stepRunner;
+    if (steps != null) {
+      failure = steps.finish(failure);
+    }
+    stopTimer.run();
+    call.leave();
+    return failure;
+  }
+
+  /** Whether an exception would cost several jobs an attempt, which may be the fault of one. */
+  private static boolean needsBisection(List<LeasedJob> jobs, Throwable thrown) {
+    return jobs.size() > 1
+        && postponement(thrown) == null
+        && jobs.stream().noneMatch(job -> job.raw.isAtMostOnce())
+        && !jobs.stream().allMatch(LeasedJob::isAborted);
+  }
+
+  /** Runs each half of a failed batch again, until the jobs that fail are alone. */
+  private void bisect(List<LeasedJob> jobs, Throwable thrown, long start) {
+    options
+        .warnings()
+        .warn(
+            "a batch of queue "
+                + jobs.get(0).queue
+                + " failed, and its "
+                + jobs.size()
+                + " jobs run again in halves: "
+                + ErrorText.summary(thrown),
+            thrown);
+    int middle = (jobs.size() + 1) / 2;
+    for (List<LeasedJob> half :
+        List.of(jobs.subList(0, middle), jobs.subList(middle, jobs.size()))) {
+      call(stillLeased(half, System.nanoTime(), job -> notifyListener(job, thrown, start)), start);
+    }
+  }
+
+  private void report(LeasedJob job, @Nullable Throwable failure, long start) {
+    notifyListener(job, failure, start);
+    if (failure == null ? !succeed(job, job.result) : !fail(job, failure)) {
+      LOG.debug("{} had ended before its handler", job);
+    }
+  }
+
+  private void runHook(LeasedJob job, Body hook) {
+    try {
+      interceptors.run(List.of(job), hook);
+    } catch (Throwable thrown) {
+      warn("the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
+    }
+    Thread.interrupted(); // for the thread's next job
+  }
+
+  /** Acknowledges a job. Returns false if it has ended already. */
+  private boolean succeed(LeasedJob job, byte @Nullable [] result) {
+    boolean isFirst = job.end();
+    if (isFirst) {
+      succeeded(job, result);
+    }
+    return isFirst;
+  }
+
+  /** Fails a job. Returns false if it has ended already. */
+  private boolean fail(LeasedJob job, Throwable failure) {
+    CompletableFuture<Optional<Throwable>> death = job.endWithFailure();
+    if (death != null && failure instanceof JobSuspension suspension) {
+      death.complete(Optional.empty());
+      suspend(job, suspension);
+    } else if (death != null) {
+      fail(job, failure, death);
+    }
+    return death != null;
+  }
+
+  private void fail(
+      LeasedJob job, Throwable failure, CompletableFuture<Optional<Throwable>> death) {
+    failed(job, failure)
+        .whenComplete(
+            (died, problem) ->
+                death.complete(problem == null && died ? Optional.of(failure) : Optional.empty()));
+  }
+
+  /**
+   * Suspends a job only now that its handler has ended, so that the next delivery cannot overlap
+   * with it. Fails the job if the server refuses.
+   */
+  private void suspend(LeasedJob job, JobSuspension suspension) {
+    Request<String> request = suspension.request;
+    if (request == null || job.lost) {
+      return;
+    }
+    suspended.run();
+    track(
+        stores
+            .send(job, request)
+            .whenComplete(
+                (state, problem) -> {
+                  if (problem == null
+                      && state.equals("leased")) { // its children have ended meanwhile
+                    send(
+                        job,
+                        Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery()));
+                  } else if (problem != null && !wasRepeated(problem)) {
+                    notStored(job, "step " + suspension.step, problem);
+                  }
+                }));
+  }
+
+  /** Makes a job dead whose outcome can never be stored, so that its work is not done again. */
+  private void notStored(LeasedJob job, String what, Throwable problem) {
+    Throwable failure =
+        RetryingSender.isPermanentError(problem) ? RetryingSender.refused(what, problem) : problem;
+    if (job.lost || !(failure instanceof DoNotRetryException)) {
+      lost(job, problem);
+      return;
+    }
+    Function<Throwable, Body> onDead = options.onDead();
+    // The handler's thread has gone on to other jobs.
+    track(
+        failed(job, failure)
+            .thenCompose(
+                died ->
+                    died && onDead != null
+                        ? CompletableFuture.runAsync(
+                            () -> runHook(job, onDead.apply(failure)), options.threads())
+                        : CompletableFuture.completedFuture(null)));
+  }
+
+  private Runnable startTimeLimit(List<LeasedJob> jobs) {
+    Duration limit = options.timeLimit();
+    return limit == null
+        ? () -> {}
+        : timer.after(
+            limit.toNanos(), () -> jobs.forEach(job -> timeOut(job, "its time limit of " + limit)));
+  }
+
+  /** Fails the job before its handler ends, since that may ignore the interrupt. */
+  void timeOut(LeasedJob job, String limit) {
+    stores.giveUp(job, limit, request -> request.keyword != Keyword.FAIL, why -> abort(job, why));
+    abort(job, new TimeoutException("the handler exceeded " + limit));
+  }
+
+  /**
+   * For a worker that stops: makes the jobs dead whose finished work a full server still refuses.
+   */
+  void giveUpStores() {
+    for (LeasedJob job : stores.waitingJobs()) {
+      stores.giveUp(
+          job,
+          "the grace period of its worker",
+          request ->
+              request.waitsForMemory()
+                  && (request.keyword == Keyword.STEP || request.keyword == Keyword.DONE),
+          why -> abort(job, why));
+    }
+  }
+
+  private void abort(LeasedJob job, Throwable failure) {
+    if (fail(job, failure)) {
+      job.abort();
+    }
+  }
+
+  private void notifyListener(LeasedJob job, @Nullable Throwable failure, long start) {
+    if (!options.hasListener()) {
+      return;
+    }
+    long nanos = System.nanoTime() - start;
+    if (failure == null) {
+      options.listener().succeeded(job.queue, job.raw.id(), nanos);
+    } else if (failure instanceof JobSuspension
+        || (postponement(failure) != null && !job.raw.isAtMostOnce())) {
+      options.listener().postponed(job.queue, job.raw.id(), nanos);
+    } else {
+      options.listener().failed(job.queue, job.raw.id(), nanos, failure);
+    }
+  }
+
+  /** Whether no outcome waits for a reply. */
+  synchronized boolean isIdle() {
+    return pending == 0;
+  }
+
+  private void succeeded(LeasedJob job, byte @Nullable [] result) {
+    if (job.lost || job.raw.isAtMostOnce()) {
+      return;
+    }
+    if (result == null) {
+      batches.computeIfAbsent(job.queue, newBatcher).done(job);
+    } else {
+      Request<Long> request =
+          Acknowledgements.done(job.raw.key(), job.raw.id(), job.raw.delivery(), result);
+      track(stores.send(job, request), problem -> notStored(job, "the result", problem));
+    }
+  }
+
+  private void acknowledge(List<LeasedJob> batch, Runnable attempted) {
+    track(
+        stores
+            .send(batch, Acknowledgements.done(new AckArguments(batch)), attempted)
+            .whenComplete((count, problem) -> attempted.run()),
+        problem ->
+            AckBatcher.toRetry(
+                    batch, problem, (job, why) -> notStored(job, "the acknowledgement", why))
+                .forEach(rest -> acknowledge(rest, () -> {})));
+  }
+
+  /** Reports a failure. The result is whether the job has died of it. */
+  private CompletableFuture<Boolean> failed(LeasedJob job, Throwable failure) {
+    if (verdict(failure) instanceof RetryLaterException later && later.delay().toMillis() > 0) {
+      pauseIfAsked(job, later);
+    }
+    if (job.lost) {
+      LOG.debug("{} failed after its lease was lost", job, failure);
+      return CompletableFuture.completedFuture(false);
+    }
+    String summary = ErrorText.summary(failure);
+    if (job.raw.isAtMostOnce()) {
+      warn(job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
+      return CompletableFuture.completedFuture(false);
+    }
+    Duration delay = postponement(failure);
+    if (delay != null) {
+      String message = job + " is postponed by " + delay.toMillis() + " ms: " + summary;
+      if (verdict(failure) instanceof RetryLaterException) {
+        LOG.debug(message);
+      } else {
+        options.warnings().warn(message, null);
+      }
+      send(job, Acknowledgements.postpone(job.raw, delay));
+      return CompletableFuture.completedFuture(false);
+    }
+    warn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
+    Request<String> request =
+        Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how(job, failure));
+    StepRunner steps = job.stepRunner;
+    String step = steps == null ? null : steps.failures.stepOf(failure);
+    if (step != null) {
+      request.arguments.add("STEP").add(PendingCalls.key(step));
+    }
+    CompletableFuture<Boolean> died =
+        request
+            .result
+            .exceptionallyCompose(
+                problem ->
+                    wasRepeated(problem) ? stateOf(job) : CompletableFuture.failedFuture(problem))
+            .thenApply(
+                state -> {
+                  boolean isDead = state.equals("dead") || state.equals("moved");
+                  if (isDead) {
+                    warn(
+                        job + " is dead after delivery " + job.raw.deliveries() + ": " + summary,
+                        null);
+                    options.listener().died(job.queue, job.raw.id());
+                  }
+                  return isDead;
+                });
+    send(job, request);
+    return died;
+  }
+
+  private void pauseIfAsked(LeasedJob job, RetryLaterException later) {
+    String group = job.raw.group();
+    if (later.scope == RetryLaterException.Scope.QUEUE) {
+      pause(job, null, later);
+    } else if (later.scope == RetryLaterException.Scope.GROUP && group != null) {
+      pause(job, group, later);
+    } else if (later.scope == RetryLaterException.Scope.GROUP) {
+      options.warnings().warn(job + " has no job group to pause: " + later.getMessage(), null);
+    }
+  }
+
+  private void pause(LeasedJob job, @Nullable String group, RetryLaterException later) {
+    String paused = group == null ? "its queue" : "job group " + group;
+    options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
+    Request<String> request = QueueCommands.pause(job.raw.key(), group, later.delay());
+    track(
+        link.send(request),
+        problem ->
+            options
+                .warnings()
+                .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null));
+  }
+
+  private void warn(String message, @Nullable Throwable failure) {
+    options.warnings().alwaysWarn(message, failure);
+  }
+
+  /** Returns the outermost exception that decides about the job itself, or null. */
+  private static @Nullable Throwable verdict(Throwable failure) {
+    for (Throwable each : ErrorText.chain(failure)) {
+      if (each instanceof DoNotRetryException
+          || each instanceof RetryLaterException
+          || Replies.hasCode(each, "OOM")) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns the delay if the delivery is not to count, else null. A full server is no job's fault.
+   */
+  private static @Nullable Duration postponement(Throwable failure) {
+    Throwable verdict = verdict(failure);
+    if (verdict instanceof RetryLaterException later) {
+      return later.delay();
+    }
+    return verdict == null || verdict instanceof DoNotRetryException ? null : PAUSE;
+  }
+
+  private FailOptions how(LeasedJob job, Throwable failure) {
+    FailOptions how;
+    try {
+      how =
+          verdict(failure) instanceof DoNotRetryException
+              ? FailOptions.defaults().deadNow()
+              : options.retry().afterFailure(job.attempt(), failure);
+    } catch (RuntimeException e) {
+      LOG.warn("the retry policy threw an exception, using the queue's settings", e);
+      how = FailOptions.defaults();
+    }
+    return how.error() == null ? how.error(ErrorText.of(failure)) : how;
+  }
+
+  /** Whether the lease was gone when a command was repeated, most likely by its first attempt. */
+  private static boolean wasRepeated(Throwable problem) {
+    return Connector.cause(problem).getCause() instanceof NotLeasedException;
+  }
+
+  private CompletableFuture<String> stateOf(LeasedJob job) {
+    return link.send(
+        new Request<>(
+            Keyword.JOB,
+            Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
+            true,
+            reply -> reply == null ? "" : new QueueInfo.Facts(reply).text("state")));
+  }
+
+  /**
+   * Returns the jobs that have not ended to the head of their queues, in the original order. The
+   * delivery does not count.
+   */
+  void release(List<LeasedJob> jobs) {
+    List<Request<String>> requests = new ArrayList<>(jobs.size());
+    for (int i = jobs.size() - 1; i >= 0; i--) {
+      LeasedJob job = jobs.get(i);
+      held.remove(job);
+      if (job.end() && !job.lost && !job.raw.isAtMostOnce()) {
+        options.listener().released(job.queue, job.raw.id());
+        Request<String> request =
+            Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery());
+        requests.add(request);
+        trackFail(job, request);
+      }
+    }
+    if (!requests.isEmpty()) {
+      link.sendAll(requests);
+    }
+  }
+
+  /** Sends a Q.FAIL. */
+  private void send(LeasedJob job, Request<String> request) {
+    trackFail(job, request);
+    stores.send(job, request);
+  }
+
+  private void trackFail(LeasedJob job, Request<String> request) {
+    track(
+        request.result,
+        problem -> {
+          if (!wasRepeated(problem)) {
+            lost(job, problem);
+          }
+        });
+  }
+
+  private void track(CompletableFuture<?> outcome, Consumer<Throwable> onFailure) {
+    track(
+        outcome.whenComplete(
+            (reply, problem) -> {
+              if (problem != null) {
+                onFailure.accept(Connector.cause(problem));
+              }
+            }));
+  }
+
+  private void track(CompletableFuture<?> outcome) {
+    synchronized (this) {
+      if (pending++ == 0) {
+        idle = new CompletableFuture<>();
+      }
+    }
+    outcome.whenComplete((reply, problem) -> untrack());
+  }
+
+  private void untrack() {
+    CompletableFuture<Void> reached;
+    synchronized (this) {
+      if (--pending > 0) {
+        return;
+      }
+      reached = idle;
+    }
+    reached.complete(null);
+  }
+
+  private void lost(LeasedJob job, Throwable problem) {
+    options
+        .warnings()
+        .warn(job + " was not acknowledged and may run again: " + problem.getMessage(), null);
+    options.listener().leaseLost(job.queue, job.raw.id());
+  }
+
+  /** Completes when the server has answered all outcomes, and those that follow from them. */
+  synchronized CompletableFuture<Void> whenIdle() {
+    return idle;
+  }
+}

@@ -1,0 +1,125 @@
+package io.miniredis.client.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** A job that is leased to a {@link Worker}. */
+final class LeasedJob {
+  final RawJob raw;
+  final String queue;
+
+  /** Time of the fetch by {@link System#nanoTime}, at the latest. */
+  final long fetchedAt;
+
+  /** Start of the current lease, like {@link #fetchedAt}. */
+  volatile long leasedAt;
+
+  /** Whether the lease was lost, so that the job may run elsewhere. */
+  volatile boolean lost;
+
+  /** Whether an extension of the lease waits for its reply. */
+  volatile boolean extending;
+
+  /** The index in {@link LeasedJobs}, which guards it; negative after the removal. */
+  int index;
+
+  /** The latest call of the handler with this job. */
+  volatile @Nullable HandlerCall call;
+
+  /** The encoded result that the handler has left, if any. Only its thread uses this. */
+  byte @Nullable [] result;
+
+  /** Why this job of a batch has failed, if it has. Only the handler's thread uses this. */
+  @Nullable Throwable failure;
+
+  /** Created when the handler asks for them. Only its thread uses this. */
+  @Nullable Steps steps;
+
+  /** Created with {@link #steps}. */
+  volatile @Nullable StepRunner stepRunner;
+
+  /** When the time limit ends the lease, like {@link #fetchedAt}; null until that is near. */
+  volatile @Nullable Long limitAt;
+
+  private final AtomicBoolean ended = new AtomicBoolean();
+  private @Nullable CompletableFuture<Optional<Throwable>> death; // null unless it has failed
+  private volatile boolean aborted;
+
+  LeasedJob(RawJob raw, long fetchedAt) {
+    this.raw = raw;
+    this.queue = raw.queue();
+    this.fetchedAt = fetchedAt;
+    this.leasedAt = fetchedAt;
+  }
+
+  /** The number of this delivery, as the server counts it now. */
+  int attempt() {
+    StepRunner steps = stepRunner;
+    return steps != null && steps.hasRenewedAttempts ? 1 : raw.deliveries();
+  }
+
+  long leaseNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(raw.leaseMillis());
+  }
+
+  /** Tells the job's {@link HandlerCall}, also a later one, that its work is no longer wanted. */
+  void abort() {
+    aborted = true;
+    HandlerCall running = call;
+    if (running != null) {
+      running.interruptIfAborted();
+    }
+    StepRunner waiting = stepRunner;
+    if (waiting != null) {
+      waiting.abort();
+    }
+  }
+
+  NotLeasedException notLeased() {
+    return new NotLeasedException("this delivery of " + this + " has ended", List.of(raw.id()));
+  }
+
+  boolean isAborted() {
+    return aborted;
+  }
+
+  /**
+   * Marks the job as ended. Returns true for the first caller only, which then reports the outcome.
+   */
+  boolean end() {
+    return ended.compareAndSet(false, true);
+  }
+
+  /**
+   * As {@link #end}, with a failure. Returns the future for the caller to complete, if it is first.
+   */
+  synchronized @Nullable CompletableFuture<Optional<Throwable>> endWithFailure() {
+    if (!end()) {
+      return null;
+    }
+    death = new CompletableFuture<>();
+    return death;
+  }
+
+  /** Waits for the outcome of a failed delivery. Returns its failure if the job has died of it. */
+  Optional<Throwable> awaitDeath() {
+    CompletableFuture<Optional<Throwable>> outcome;
+    synchronized (this) {
+      outcome = death;
+    }
+    return outcome == null ? Optional.empty() : outcome.join();
+  }
+
+  boolean hasEnded() {
+    return ended.get();
+  }
+
+  @Override
+  public String toString() {
+    return JobName.of(raw.id(), queue, raw.headers());
+  }
+}

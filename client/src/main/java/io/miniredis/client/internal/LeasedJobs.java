@@ -1,0 +1,244 @@
+package io.miniredis.client.internal;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs that are leased to a {@link Worker}, and the heartbeat that extends their leases. All
+ * extensions of one heartbeat are sent together. It also checks whether the jobs are still wanted.
+ * The heartbeat includes the jobs whose handlers have ended, while {@link RetryingSender} repeats
+ * their outcomes.
+ */
+final class LeasedJobs {
+  /** Heartbeats per lease. A lease is extended when it is at least two heartbeats old. */
+  private static final int BEATS = 5;
+
+  /** The longest time between two heartbeats; a job is checked from this age on. */
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** How long before the time limit, which ends the lease, a repeated command is given up. */
+  private static final long LAST_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final RetryingSender stores;
+  private final ClientContext context;
+  private final WorkerListener listener;
+  private final Consumer<LeasedJob> overtime;
+  private final List<LeasedJob> jobs = new ArrayList<>();
+  private final AtomicInteger size = new AtomicInteger();
+  private final RateLimitedLog warnings;
+  private volatile boolean checking;
+  private long periodNanos = CHECK_NANOS; // only shrinks, for a short lease
+  private int heartbeats; // the number of the current series
+  private boolean beating; // only while there are jobs, so that an idle worker costs nothing
+
+  /**
+   * @param overtime called with a job that has reached its own time limit, or its queue's
+   */
+  LeasedJobs(
+      ClientContext clientContext,
+      WorkerOptions options,
+      RetryingSender stores,
+      Consumer<LeasedJob> overtime) {
+    this.stores = stores;
+    this.context = clientContext;
+    this.listener = options.listener();
+    this.warnings = options.warnings();
+    this.overtime = overtime;
+  }
+
+  int size() {
+    return size.get();
+  }
+
+  synchronized List<LeasedJob> all() {
+    return List.copyOf(jobs);
+  }
+
+  /** Returns the job of a delivery, or null. */
+  synchronized @Nullable LeasedJob find(Job<?> job) {
+    for (LeasedJob each : jobs) {
+      if (each.raw.delivery() == job.delivery()
+          && each.raw.id().equals(job.id())
+          && each.queue.equals(job.queue())) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  List<LeasedJob> add(List<RawJob> raw) {
+    long now = System.nanoTime();
+    List<LeasedJob> added = new ArrayList<>(raw.size());
+    for (RawJob each : raw) {
+      added.add(new LeasedJob(each, now));
+    }
+    synchronized (this) {
+      for (LeasedJob job : added) {
+        job.index = jobs.size();
+        jobs.add(job);
+        if (!job.raw.isAtMostOnce() && job.leaseNanos() / BEATS < periodNanos) {
+          periodNanos = job.leaseNanos() / BEATS;
+          beating = false;
+        }
+      }
+      startHeartbeat();
+      size.setRelease(jobs.size());
+    }
+    return added;
+  }
+
+  /** Whether no lease was confirmed recently, so that the last one may have expired. */
+  boolean mayHaveExpired(LeasedJob job, long now) {
+    return job.lost || (!job.raw.isAtMostOnce() && now - job.leasedAt >= job.leaseNanos());
+  }
+
+  synchronized void remove(LeasedJob job) {
+    if (job.index >= 0) {
+      LeasedJob last = jobs.get(jobs.size() - 1);
+      jobs.set(job.index, last);
+      last.index = job.index;
+      jobs.remove(jobs.size() - 1);
+      job.index = -1;
+      if (job.raw.isolation() > 0) {
+        Quarantine.leave(job);
+      }
+      size.setRelease(jobs.size());
+    }
+  }
+
+  synchronized void startHeartbeat() {
+    if (!beating) {
+      beating = true;
+      scheduleHeartbeat(++heartbeats);
+    }
+  }
+
+  private void scheduleHeartbeat(int series) {
+    context.timer().after(periodNanos, () -> heartbeat(series));
+  }
+
+  private synchronized boolean continueHeartbeat(int series) {
+    if (series != heartbeats) {
+      return false; // a quicker heartbeat has taken over
+    }
+    beating = !jobs.isEmpty() || stores.repeatedCount() > 0;
+    if (beating) {
+      scheduleHeartbeat(series);
+    }
+    return beating;
+  }
+
+  private void heartbeat(int series) {
+    if (!continueHeartbeat(series)) {
+      return;
+    }
+    long now = System.nanoTime();
+    List<Request<Long>> beats = new ArrayList<>();
+    Map<String, List<LeasedJob>> toCheck = new HashMap<>();
+    Set<LeasedJob> storing = stores.waitingJobs();
+    storing.stream().filter(job -> isNearTimeLimit(job, now)).forEach(overtime);
+    List<LeasedJob> leased = new ArrayList<>(storing);
+    all().stream().filter(job -> !job.hasEnded() && !storing.contains(job)).forEach(leased::add);
+    for (LeasedJob job : leased) {
+      if (job.lost || job.raw.isAtMostOnce()) {
+        continue;
+      }
+      if (!job.extending && now - job.leasedAt >= job.leaseNanos() / BEATS * 2) {
+        beats.add(extension(job, now));
+      }
+      if (!checking && now - job.fetchedAt >= CHECK_NANOS) {
+        toCheck.computeIfAbsent(job.queue, queue -> new ArrayList<>()).add(job);
+      }
+    }
+    if (!beats.isEmpty()) {
+      context.link().sendAll(beats);
+    }
+    if (!toCheck.isEmpty()) {
+      checking = true;
+      CompletableFuture.allOf(
+              toCheck.values().stream().map(this::check).toArray(CompletableFuture<?>[]::new))
+          .whenComplete((nothing, problem) -> checking = false);
+    }
+  }
+
+  private static boolean isNearTimeLimit(LeasedJob job, long now) {
+    Long limitAt = job.limitAt;
+    return limitAt != null && limitAt - now < Math.min(LAST_CALL_NANOS, job.leaseNanos() / 2);
+  }
+
+  private CompletableFuture<Void> check(List<LeasedJob> ofOneQueue) {
+    return context
+        .link()
+        .send(Acknowledgements.check(ofOneQueue))
+        .thenAccept(
+            states -> {
+              for (int i = 0; i < states.size(); i++) {
+                if (states.get(i).equals("lost")) {
+                  lose(ofOneQueue.get(i));
+                } else if (states.get(i).equals("overtime")) {
+                  overtime.accept(ofOneQueue.get(i));
+                }
+              }
+            });
+  }
+
+  private Request<Long> extension(LeasedJob job, long now) {
+    job.extending = true;
+    Request<Long> request =
+        Acknowledgements.extend(
+            job.raw.key(), job.raw.id(), job.raw.delivery(), job.raw.leaseMillis());
+    request.result.whenComplete(
+        (millis, problem) -> {
+          job.extending = false;
+          if (problem == null) {
+            job.leasedAt = now;
+            if (millis < job.raw.leaseMillis()) {
+              job.limitAt = now + TimeUnit.MILLISECONDS.toNanos(millis);
+            }
+          } else if (problem instanceof NotLeasedException) {
+            lose(job);
+          }
+        });
+    return request;
+  }
+
+  /** Aborts a job whose lease is lost, and logs the reason. */
+  void lose(LeasedJob job) {
+    boolean wasRunning = !job.lost && !job.hasEnded();
+    job.lost = true;
+    if (!wasRunning) {
+      return;
+    }
+    listener.leaseLost(job.queue, job.raw.id());
+    job.abort();
+    context
+        .link()
+        .send(
+            new Request<>(
+                Keyword.JOB,
+                Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
+                true,
+                LeasedJobs::reason))
+        .exceptionally(problem -> "its lease is lost")
+        .thenAccept(reason -> warnings.alwaysWarn(job + " was interrupted: " + reason, null));
+  }
+
+  private static String reason(@Nullable Object reply) {
+    if (reply == null) {
+      return "it was cancelled, purged or done elsewhere";
+    }
+    QueueInfo.Facts job = new QueueInfo.Facts(reply);
+    return (job.get("finished") == null ? "its lease has expired" : "it is " + job.text("state"))
+        + job.optional("error")
+            .map(error -> ", " + error.lines().findFirst().orElse(""))
+            .orElse("");
+  }
+}

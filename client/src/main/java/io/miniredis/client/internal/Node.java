@@ -1,0 +1,29 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.RedisURI;
+
+/**
+ * The address of a server.
+ *
+ * @param host a name or an IP address; with port 0, the path of a Unix socket
+ */
+record Node(String host, int port) {
+  /** Stands for the master until a Sentinel has named it. */
+  static final Node UNKNOWN = new Node("the master", 0);
+
+  static Node of(RedisURI uri) {
+    return uri.getSocket() == null
+        ? new Node(uri.getHost(), uri.getPort())
+        : new Node(uri.getSocket(), 0);
+  }
+
+  /** Returns a node that this one has named. An empty host stands for this node's own. */
+  Node named(String otherHost, long otherPort) {
+    return new Node(otherHost.isEmpty() ? host : otherHost, (int) otherPort);
+  }
+
+  @Override
+  public String toString() {
+    return port == 0 ? host : host + ":" + port;
+  }
+}

@@ -1,0 +1,144 @@
+package io.miniredis.client.internal;
+
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The waiting puts and gets of a client. Callers that wait for the same queue share one blocking
+ * command.
+ */
+final class PendingCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(PendingCalls.class);
+
+  private static final int TOKEN_PREFIX_BYTES = 9;
+
+  private final ClientContext context;
+  private final Declarations declarations;
+  private final Workers workers;
+  private final String tokenPrefix = randomText();
+  private final AtomicLong tokens = new AtomicLong();
+  private final Interceptors interceptors = new Interceptors();
+  private final SharedByKey<String, PendingPuts> puts;
+  private final SharedByKey<GetKey, PendingGets> gets;
+
+  private final DurabilityWarning durabilityWarning =
+      new DurabilityWarning(LoggerFactory.getLogger(MiniRedisQueues.class));
+
+  PendingCalls(ClientContext clientContext) {
+    this.context = clientContext;
+    this.declarations = new Declarations(clientContext.timer());
+    this.workers = new Workers(clientContext.timer());
+    this.puts =
+        new SharedByKey<>(
+            (queue, mayBeIdle) -> new PendingPuts(clientContext, mayBeIdle), PendingPuts::isIdle);
+    this.gets =
+        new SharedByKey<>(
+            (key, mayBeIdle) -> newGet(key.queues, key.leaseMillis, null, mayBeIdle),
+            PendingGets::isIdle);
+  }
+
+  private static String randomText() {
+    byte[] random = new byte[TOKEN_PREFIX_BYTES];
+    new SecureRandom().nextBytes(random);
+    return Base64.getEncoder().encodeToString(random);
+  }
+
+  /** Returns a text that no other put of any client has. */
+  String nextToken() {
+    return tokenPrefix + Long.toString(tokens.incrementAndGet(), Character.MAX_RADIX);
+  }
+
+  Interceptors interceptors() {
+    return interceptors;
+  }
+
+  Declarations declarations() {
+    return declarations;
+  }
+
+  Workers workers() {
+    return workers;
+  }
+
+  ClientContext context() {
+    return context;
+  }
+
+  DurabilityWarning durabilityWarning() {
+    return durabilityWarning;
+  }
+
+  PendingPuts.Putter put(Put put) {
+    return puts.use(put.queue(), pending -> pending.put(put));
+  }
+
+  CompletableFuture<List<RawJob>> take(List<String> queues, long leaseMillis, int maxJobs) {
+    return gets.use(new GetKey(queues, leaseMillis), pending -> pending.take(maxJobs));
+  }
+
+  /** Whether no put or get waits or is running, apart from those of workers. */
+  boolean isIdle() {
+    return puts.isEmpty() && gets.isEmpty();
+  }
+
+  /** Returns a {@link PendingGets} for one worker. */
+  PendingGets newGet(List<String> queues, long leaseMillis, String worker) {
+    return newGet(queues, leaseMillis, worker, () -> {});
+  }
+
+  private PendingGets newGet(
+      List<String> queues, long leaseMillis, @Nullable String worker, Runnable mayBeIdle) {
+    return new PendingGets(
+        context,
+        keys(queues),
+        leaseMillis,
+        worker,
+        this::release,
+        () -> queues.forEach(declarations::restore),
+        mayBeIdle);
+  }
+
+  static List<byte[]> keys(List<String> queues) {
+    List<byte[]> keys = new ArrayList<>(queues.size());
+    for (String queue : queues) {
+      keys.add(key(queue));
+    }
+    return keys;
+  }
+
+  static byte[] key(String queue) {
+    return queue.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns jobs to the head of their queues, in the original order. The delivery does not count.
+   */
+  CompletableFuture<Void> release(List<RawJob> jobs) {
+    List<Request<String>> requests = new ArrayList<>(jobs.size());
+    for (int i = jobs.size() - 1; i >= 0; i--) {
+      RawJob job = jobs.get(i);
+      Request<String> request = Acknowledgements.release(job.key(), job.id(), job.delivery());
+      request.result.whenComplete(
+          (where, problem) -> {
+            if (problem != null) {
+              LOG.debug("job {} could not be released: {}", job.id(), problem.toString());
+            }
+          });
+      requests.add(request);
+    }
+    context.link().sendAll(requests);
+    return CompletableFuture.allOf(
+            requests.stream().map(request -> request.result).toArray(CompletableFuture<?>[]::new))
+        .exceptionally(problem -> null);
+  }
+
+  private record GetKey(List<String> queues, long leaseMillis) {}
+}

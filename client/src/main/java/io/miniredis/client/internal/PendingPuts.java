@@ -1,0 +1,208 @@
+package io.miniredis.client.internal;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The puts into one queue. A put is tried without blocking on the shared connection. If the queue
+ * is full, it waits, and later puts wait after it; only the first one blocks at the server.
+ */
+final class PendingPuts {
+  private final ClientContext context;
+  private final Runnable mayBeIdle;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final LinkedHashSet<Putter> putters = new LinkedHashSet<>();
+  private int trying; // puts on the shared connection
+  private @Nullable Putter first;
+  private @Nullable BlockingCommand<?> wait;
+
+  /**
+   * @param mayBeIdle called when a put has ended
+   */
+  PendingPuts(ClientContext clientContext, Runnable mayBeIdle) {
+    this.context = clientContext;
+    this.mayBeIdle = mayBeIdle;
+  }
+
+  /**
+   * Puts as soon as the queue has room. {@link Putter#abortWait} ends the wait and reports whether
+   * the put succeeded at the last moment.
+   */
+  Putter put(Put put) {
+    Putter putter = new Putter(this, put);
+    lock.lock();
+    try {
+      if (!putters.isEmpty()) {
+        putters.add(putter);
+        return putter;
+      }
+      trying++;
+    } finally {
+      lock.unlock();
+    }
+    context
+        .link()
+        .send(put.request(true))
+        .whenComplete((answer, problem) -> tried(putter, answer, problem));
+    return putter;
+  }
+
+  private void end(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+    putter.finish(answer, problem);
+    mayBeIdle.run();
+  }
+
+  static QueueFullException noRoom() {
+    return new QueueFullException("QUEUEFULL the queue was still full at the timeout");
+  }
+
+  boolean isIdle() {
+    lock.lock();
+    try {
+      return trying == 0 && putters.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void tried(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+    boolean isFull = problem != null && Connector.cause(problem) instanceof QueueFullException;
+    boolean waits;
+    lock.lock();
+    try {
+      trying--;
+      waits = isFull && !putter.ended();
+      if (waits) {
+        putters.add(putter);
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (waits) {
+      next();
+    } else if (isFull) {
+      mayBeIdle.run();
+    } else {
+      end(putter, answer, problem);
+    }
+  }
+
+  /** Lets the first put wait at the server, unless one does already. */
+  private void next() {
+    Putter putter;
+    lock.lock();
+    try {
+      if (wait != null || putters.isEmpty()) {
+        return;
+      }
+      putter = putters.iterator().next();
+      first = putter;
+      wait = BlockingCommand.start(context, putter.waiting());
+    } finally {
+      lock.unlock();
+    }
+    putter.listen();
+  }
+
+  private void answered(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+    List<Putter> unsent = new ArrayList<>();
+    lock.lock();
+    try {
+      putters.remove(putter);
+      wait = null;
+      first = null;
+      if (problem instanceof QueueTimeoutException) { // or each would wait as long again
+        unsent.addAll(putters);
+        putters.clear();
+      }
+    } finally {
+      lock.unlock();
+    }
+    end(putter, answer, problem);
+    for (Putter later : unsent) {
+      end(
+          later,
+          null,
+          new QueueTimeoutException("no node accepted the put before this one in time"));
+    }
+    next();
+  }
+
+  /**
+   * Removes a waiting put. For the one that blocks at the server, the server's reply decides the
+   * outcome.
+   */
+  private void leave(Putter putter) {
+    BlockingCommand<?> atServer = null;
+    boolean removed = false;
+    lock.lock();
+    try {
+      if (first == putter) {
+        atServer = wait;
+      } else {
+        removed = putters.remove(putter);
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (atServer != null) {
+      atServer.cancel();
+    } else if (removed) {
+      end(putter, null, noRoom());
+    }
+  }
+
+  /**
+   * A running put. Completes with the reply, or with {@link QueueFullException} after {@link
+   * #abortWait}.
+   */
+  static final class Putter extends CompletableFuture<List<String>> {
+    private final PendingPuts owner;
+    private final Put put;
+    private @Nullable Request<List<String>> waiting;
+    private volatile boolean aborted;
+
+    private Putter(PendingPuts owner, Put put) {
+      this.owner = owner;
+      this.put = put;
+    }
+
+    private Request<List<String>> waiting() {
+      Request<List<String>> request = put.request(false);
+      waiting = request;
+      return request;
+    }
+
+    private void listen() {
+      Request<List<String>> request = waiting;
+      if (request != null) {
+        request.result.whenComplete((answer, problem) -> owner.answered(this, answer, problem));
+      }
+    }
+
+    private boolean ended() {
+      if (aborted && !isDone()) {
+        finish(null, noRoom());
+      }
+      return isDone();
+    }
+
+    private void finish(@Nullable List<String> answer, @Nullable Throwable problem) {
+      if (problem != null) {
+        completeExceptionally(Connector.cause(problem));
+      } else {
+        complete(answer);
+      }
+    }
+
+    /** Ends the wait. The future completes soon, with the reply if the put succeeded after all. */
+    void abortWait() {
+      aborted = true;
+      owner.leave(this);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the commands for the queue as a whole. */
+final class QueueCommands {
+  private QueueCommands() {}
+
+  static Request<String> create(byte[] key, QueueOptions options) {
+    return text(Keyword.CREATE, options(key, options));
+  }
+
+  static Request<String> alter(byte[] key, QueueOptions options) {
+    return text(Keyword.ALTER, options(key, options));
+  }
+
+  private static CommandArgs<byte[], byte[]> options(byte[] key, QueueOptions options) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    options.values().forEach((name, value) -> arguments.add(name).add(PendingCalls.key(value)));
+    return arguments;
+  }
+
+  /** Creates the queue unless it was created before; the result says whether it was missing. */
+  static Request<Boolean> createIfMissing(byte[] key, QueueOptions options) {
+    return new Request<>(
+        Keyword.CREATE, options(key, options).add("NX"), true, reply -> reply != null);
+  }
+
+  static Request<QueueInfo> info(byte[] key) {
+    return new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, QueueInfo::new);
+  }
+
+  static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {
+    return new Request<>(
+        Keyword.REPEATS,
+        Request.arguments().addKey(key),
+        true,
+        reply -> Replies.list(reply).stream().map(each -> new RepeatInfo<>(each, codec)).toList());
+  }
+
+  static Request<Long> unrepeat(byte[] key, String name) {
+    return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(PendingCalls.key(name)));
+  }
+
+  /** Returns false if the wait was cancelled. */
+  static Request<Boolean> join(byte[] key) {
+    return new Request<>(
+        Keyword.JOIN,
+        new WaitArguments(Request.arguments().addKey(key)),
+        true,
+        reply -> reply != null);
+  }
+
+  static Request<Optional<byte[]>> result(byte[] key, String id, boolean nowait) {
+    CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(PendingCalls.key(id));
+    return new Request<>(
+        Keyword.RESULT,
+        nowait ? job.add("NOWAIT") : new WaitArguments(job),
+        true,
+        reply -> reply == null ? Optional.empty() : Optional.of(Replies.bytes(reply)));
+  }
+
+  /** Pauses a job group, or the queue if that is null. */
+  static Request<String> pause(byte[] key, @Nullable String group, Duration duration) {
+    return text(Keyword.PAUSE, arguments(key, group).add("FOR").add(duration.toMillis()));
+  }
+
+  /** The key, and the option GROUP unless the group is null. */
+  static CommandArgs<byte[], byte[]> arguments(byte[] key, @Nullable String group) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    return group == null ? arguments : arguments.add("GROUP").add(PendingCalls.key(group));
+  }
+
+  static Request<String> shutdown(byte[] key, boolean immediate) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    return text(Keyword.SHUTDOWN, immediate ? arguments.add("IMMEDIATE") : arguments);
+  }
+
+  static Request<String> text(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(keyword, arguments, true, Replies::text);
+  }
+
+  static Request<Long> number(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(keyword, arguments, true, Replies::number);
+  }
+
+  static JobState state(String word) {
+    return JobState.valueOf(word.toUpperCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,41 @@
+package io.miniredis.client.internal;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A delivered job with its encoded payload.
+ *
+ * @param key the key of its queue
+ * @param queue the name of its queue
+ * @param deliveries number of deliveries, including this one
+ * @param delivery the unique number of this delivery, for acknowledgements
+ * @param leaseMillis the length of the lease, if a worker has asked for it
+ * @param isolation for a worker: 0, or after lost leases {@link Quarantine#SUSPECT} or {@link
+ *     Quarantine#ALONE}
+ */
+record RawJob(
+    byte[] key,
+    String queue,
+    String id,
+    byte[] payload,
+    int deliveries,
+    long delivery,
+    long leaseMillis,
+    Map<String, String> headers,
+    int isolation,
+    @Nullable String group) {
+  /** Whether the job was done at its delivery, so that it can be neither failed nor released. */
+  boolean isAtMostOnce() {
+    return delivery == 0;
+  }
+
+  <T> Job<T> decode(Codec<T> codec) {
+    try {
+      return new Job<>(queue, id, codec.decode(payload), deliveries, delivery, headers, group);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot decode job " + id + " of queue " + queue + ": " + e.getMessage(), e);
+    }
+  }
+}

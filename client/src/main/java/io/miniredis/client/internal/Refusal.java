@@ -1,0 +1,61 @@
+package io.miniredis.client.internal;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** An error reply after which a command is sent again: later, or to another node. */
+record Refusal(String code, String message) {
+  private static final Set<String> CODES =
+      Set.of("MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "READONLY", "MASTERDOWN", "LOADING");
+
+  /** The server is the right one, but cannot write for a while. */
+  private static final Set<String> HINDRANCES = Set.of("BUSY", "MISCONF", "NOREPLICAS");
+
+  /**
+   * Returns null for any other error.
+   *
+   * @param persistent whether the command also outlasts a server that cannot write
+   */
+  static @Nullable Refusal of(String error, boolean persistent) {
+    String code = error.split(" ", 2)[0];
+    return CODES.contains(code) || (persistent && HINDRANCES.contains(code))
+        ? new Refusal(code, error)
+        : null;
+  }
+
+  /** Returns the refusal of a full server; null for any other error. */
+  static @Nullable Refusal ofFullServer(String error) {
+    return error.startsWith("OOM ") ? new Refusal("OOM", error) : null;
+  }
+
+  boolean isForMemory() {
+    return code.equals("OOM");
+  }
+
+  boolean isRedirection() {
+    return code.equals("MOVED") || code.equals("ASK");
+  }
+
+  /** Whether a new connection to the same name may lead to a server that accepts the command. */
+  boolean suggestsAnotherServer() {
+    return code.equals("READONLY") || code.equals("MASTERDOWN") || code.equals("CLUSTERDOWN");
+  }
+
+  /** A leader that is deposed before its commit cannot know whether the command counts. */
+  boolean mayHaveRun() {
+    return message.endsWith("the outcome is unknown");
+  }
+
+  /** The slot of {@code MOVED 3999 host:6381}. */
+  int slot() {
+    return Integer.parseInt(message.split(" ", 3)[1]);
+  }
+
+  /** The node that MOVED or ASK names. */
+  Node target(Node sender) {
+    String address = message.split(" ", 3)[2];
+    int colon = address.lastIndexOf(':');
+    return sender.named(
+        address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+  }
+}

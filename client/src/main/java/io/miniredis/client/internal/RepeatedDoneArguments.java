@@ -1,0 +1,30 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.protocol.CommandArgs;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * The arguments of a Q.DONE whose earlier attempt may have run. Only then may a job that is done
+ * already count as acknowledged: otherwise that is a mistake of the caller.
+ */
+final class RepeatedDoneArguments extends CommandArgs<byte[], byte[]> {
+  private final CommandArgs<byte[], byte[]> first;
+
+  RepeatedDoneArguments(CommandArgs<byte[], byte[]> first) {
+    super(ByteArrayCodec.INSTANCE);
+    this.first = first;
+    add("REPEATABLE");
+  }
+
+  @Override
+  public int count() {
+    return first.count() + super.count();
+  }
+
+  @Override
+  public void encode(ByteBuf out) {
+    first.encode(out);
+    super.encode(out);
+  }
+}

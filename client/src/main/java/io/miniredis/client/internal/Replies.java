@@ -1,0 +1,135 @@
+package io.miniredis.client.internal;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the replies that {@link ReplyOutput} collected. */
+final class Replies {
+  private Replies() {}
+
+  static String text(@Nullable Object reply) {
+    if (reply instanceof byte[] bytes) {
+      return new String(bytes, StandardCharsets.UTF_8);
+    }
+    if (reply == null) {
+      throw unexpected("text", "nil");
+    }
+    return reply.toString();
+  }
+
+  static byte[] bytes(@Nullable Object reply) {
+    if (reply instanceof byte[] bytes) {
+      return bytes;
+    }
+    throw unexpected("bytes", String.valueOf(reply));
+  }
+
+  static long number(@Nullable Object reply) {
+    if (reply instanceof Long number) {
+      return number;
+    }
+    return Long.parseLong(text(reply));
+  }
+
+  @SuppressWarnings("unchecked") // ReplyOutput creates no other lists
+  static List<@Nullable Object> list(@Nullable Object reply) {
+    if (reply instanceof List<?> list) {
+      return (List<@Nullable Object>) list;
+    }
+    throw unexpected("a list", String.valueOf(reply));
+  }
+
+  static List<String> texts(@Nullable Object reply) {
+    List<String> texts = new ArrayList<>();
+    for (Object element : list(reply)) {
+      texts.add(text(element));
+    }
+    return texts;
+  }
+
+  /** Returns the jobs of a Q.GET reply; an empty list for nil. */
+  @SuppressWarnings("unchecked") // from JobsOutput
+  static List<RawJob> jobs(@Nullable Object reply) {
+    return reply == null ? List.of() : (List<RawJob>) reply;
+  }
+
+  /** Returns the exception for an error reply. */
+  static QueueException error(String message) {
+    int end = message.indexOf(' ');
+    return switch (end < 0 ? message : message.substring(0, end)) {
+      case "QUEUEFULL" -> new QueueFullException(message);
+      case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
+      case "JOBDEAD" -> new NoResultException(message, JobState.DEAD);
+      case "JOBDONE" -> new NoResultException(message, JobState.DONE);
+      case "JOBCANCELLED" -> new NoResultException(message, JobState.CANCELLED);
+      case "NORESULT", "NOJOB" -> new NoSuchJobException(message);
+      case "NOQUEUE" -> new NoSuchQueueException(message);
+      case "NOTLEASED" -> new NotLeasedException(message, named(message));
+      default -> new QueueCommandException(message);
+    };
+  }
+
+  /** Whether a command has failed with this error code. */
+  static boolean hasCode(Throwable problem, String code) {
+    return Connector.cause(problem) instanceof QueueCommandException refused
+        && refused.code().equals(code);
+  }
+
+  /** Returns the exception of a failed future as a {@link QueueException}. */
+  static QueueException asQueueException(Throwable problem) {
+    Throwable cause = Connector.cause(problem);
+    return cause instanceof QueueException known
+        ? known
+        : new QueueException(cause.toString(), cause);
+  }
+
+  /**
+   * Copies an exception, with the stack trace of this thread and the original as its cause or
+   * suppressed exception.
+   */
+  static QueueException copyOf(QueueException problem) {
+    String message = String.valueOf(problem.getMessage());
+    QueueException copy;
+    if (problem instanceof QueueFullException) {
+      copy = new QueueFullException(message);
+    } else if (problem instanceof QueueEmptyException) {
+      copy = new QueueEmptyException(message);
+    } else if (problem instanceof QueueShutDownException) {
+      copy = new QueueShutDownException(message);
+    } else if (problem instanceof NoSuchQueueException) {
+      copy = new NoSuchQueueException(message);
+    } else if (problem instanceof NoResultException ended) {
+      copy = new NoResultException(message, ended.state());
+    } else if (problem instanceof NoSuchJobException) {
+      copy = new NoSuchJobException(message);
+    } else if (problem instanceof QueueTimeoutException) {
+      copy = new QueueTimeoutException(message);
+    } else if (problem instanceof QueueCommandException) {
+      copy = new QueueCommandException(message);
+    } else if (problem instanceof NotLeasedException not) {
+      copy = new NotLeasedException(message, not.ids());
+    } else if (problem instanceof QueueCodecException codec) {
+      copy = new QueueCodecException(message, codec);
+    } else if (problem instanceof QueueConnectionException lost) {
+      copy = new QueueConnectionException(message, lost.getCause());
+    } else {
+      copy = new QueueException(message, problem.getCause());
+    }
+    if (copy.getCause() == null) {
+      copy.addSuppressed(problem);
+    }
+    return copy;
+  }
+
+  /** Returns the IDs at the end of an error: {@code NOTLEASED there is no such lease: 17 18}. */
+  private static List<String> named(String message) {
+    int colon = message.indexOf(": ");
+    return colon < 0 ? List.of() : List.of(message.substring(colon + 2).split(" "));
+  }
+
+  private static QueueException unexpected(String wanted, String was) {
+    return new QueueException("expected a reply of type " + wanted + ", was " + was);
+  }
+}

@@ -1,0 +1,330 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandArgs;
+import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command and the future of its reply. It may be sent several times, but only one after the
+ * other.
+ *
+ * @param <R> the type of the converted reply
+ */
+final class Request<R> {
+  /** A time limit that never ends, and can be added to {@link System#nanoTime}. */
+  static final long FOREVER = Long.MAX_VALUE / 4;
+
+  /** From this size on, the upload of a command may take noticeable time. */
+  private static final int LARGE_BYTES = 64 * 1024;
+
+  final Keyword keyword;
+  final CommandArgs<byte[], byte[]> arguments;
+  final CompletableFuture<R> result = new CompletableFuture<>();
+
+  /** Whether the command may run twice, so that it is repeated after a lost connection. */
+  final boolean repeatable;
+
+  private final Reader<R> reader;
+
+  /** Whether an earlier attempt was lost and may have run. */
+  volatile boolean uncertain;
+
+  /** Time limit for the reply by {@link System#nanoTime}; set when the request is first sent. */
+  long deadline;
+
+  /** The time limit for the reply in nanoseconds; 0 for the timeout of the URI. */
+  long timeoutNanos;
+
+  /**
+   * Whether the command is repeated until it is answered or the client is closed, even if its
+   * future has failed at the deadline.
+   */
+  volatile boolean persistent;
+
+  /** Called before each repetition. If it is set, the command also outlasts a full server. */
+  @Nullable Runnable onRepeat;
+
+  /** The node for the next attempt; null for the master of the key. */
+  volatile @Nullable Node node;
+
+  /** Whether {@link #node} comes from ASK, and so holds for one attempt only. */
+  volatile boolean asking;
+
+  volatile @Nullable Refusal lastRefusal;
+
+  /** The number of refused attempts, which lengthens the pause before the next one. */
+  int refusals;
+
+  /** The number of attempts that were refused or lost on the shared connection. */
+  int losses;
+
+  Request(
+      Keyword keyword,
+      CommandArgs<byte[], byte[]> arguments,
+      boolean repeatable,
+      Function<@Nullable Object, R> reader) {
+    this(keyword, arguments, repeatable, (reply, repeated) -> reader.apply(reply));
+  }
+
+  Request(
+      Keyword keyword,
+      CommandArgs<byte[], byte[]> arguments,
+      boolean repeatable,
+      Reader<R> reader) {
+    this.keyword = keyword;
+    this.arguments = arguments;
+    this.repeatable = repeatable;
+    this.reader = reader;
+  }
+
+  /** Sends the request to one node, whichever keys it serves. */
+  Request<R> at(Node target) {
+    node = target;
+    return this;
+  }
+
+  /** Makes the request {@link #persistent}. */
+  Request<R> persistent() {
+    persistent = true;
+    return this;
+  }
+
+  /** Sets the time limit for the reply. */
+  Request<R> within(long nanos) {
+    timeoutNanos = nanos;
+    return this;
+  }
+
+  /** Fails the future, and ends the repetitions. An attempt that is under way may still run. */
+  void abandon(RuntimeException reason) {
+    persistent = false;
+    result.completeExceptionally(reason);
+  }
+
+  /** Whether the last refusal came from a full server. */
+  boolean waitsForMemory() {
+    Refusal last = lastRefusal;
+    return last != null && last.isForMemory();
+  }
+
+  /** Whether no further attempt is wanted. */
+  boolean isAbandoned() {
+    return result.isDone() && !persistent;
+  }
+
+  /**
+   * Fails the future at its deadline.
+   *
+   * @param connecting why no connection could be opened, if that is known
+   */
+  void expire(@Nullable String connecting) {
+    Refusal last = lastRefusal;
+    String why = connecting == null && last != null ? last.message() : connecting;
+    String reason =
+        why == null
+            ? "timed out waiting for the reply"
+            : "no node accepted " + keyword + " in time: " + why;
+    result.completeExceptionally(
+        new QueueTimeoutException(
+            uncertain ? reason + "; " + keyword + " may or may not have run" : reason));
+  }
+
+  /** Sends the next attempt to the node that imports the slot of the key. */
+  void ask(Node target) {
+    node = target;
+    asking = true;
+  }
+
+  void forgetAsk() {
+    if (asking) {
+      asking = false;
+      node = null;
+    }
+  }
+
+  /** Returns the ASKING that must precede the next attempt, or null if it needs none. */
+  Request<?>.@Nullable Attempt takeAsking() {
+    if (!asking) {
+      return null;
+    }
+    forgetAsk();
+    return new Request<>(Keyword.ASKING, arguments(), true, Replies::text)
+        .attempt(new BlockingConnection.FailLost());
+  }
+
+  /** Returns an attempt to send the command. */
+  Attempt attempt(Sender sender) {
+    return new Attempt(sender);
+  }
+
+  /** Completes the request as if the server had replied nil. */
+  void answerNil() {
+    R read;
+    try {
+      read = reader.read(null, uncertain);
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+      return;
+    }
+    result.complete(read);
+  }
+
+  static CommandArgs<byte[], byte[]> arguments() {
+    return new CommandArgs<>(ByteArrayCodec.INSTANCE);
+  }
+
+  /** Converts a reply. */
+  interface Reader<R> {
+    /**
+     * @param repeated whether an earlier attempt was lost and may have run
+     */
+    R read(@Nullable Object reply, boolean repeated);
+  }
+
+  /** Sends requests, and is notified of the outcome. */
+  interface Sender {
+    /** The server replied, and the future of the request is complete. */
+    void answered(Request<?> request);
+
+    /**
+     * The attempt was lost without a reply; the future is not complete.
+     *
+     * @param mayHaveRun whether the server may have run the command
+     */
+    void lost(Request<?> request, boolean mayHaveRun);
+
+    /** The node does not serve the command now; the future is not complete. */
+    void refused(Request<?> request, Refusal refusal);
+
+    /** The server replied nil. Returns true if the sender has sent the command again. */
+    default boolean renew() {
+      return false;
+    }
+
+    /** A part of a reply has arrived. */
+    default void receiving() {}
+
+    /** A large command is being written, or with a negative number: it has ended. */
+    default void uploading(int bytes) {}
+  }
+
+  /** One attempt, as a Lettuce command. */
+  final class Attempt extends Command<byte[], byte[], @Nullable Object> {
+    private final Sender sender;
+    private int largeBytes; // like written, used by the event loop only
+    private boolean written;
+
+    private Attempt(Sender sender) {
+      super(
+          keyword,
+          keyword == Keyword.GET ? new JobsOutput() : new ReplyOutput(),
+          keyword == Keyword.DONE && uncertain ? new RepeatedDoneArguments(arguments) : arguments);
+      this.sender = sender;
+    }
+
+    @Override
+    public void encode(ByteBuf out) {
+      int start = out.writerIndex();
+      super.encode(out);
+      written = true;
+      if (out.writerIndex() - start >= LARGE_BYTES) {
+        largeBytes = out.writerIndex() - start;
+        sender.uploading(largeBytes);
+      }
+    }
+
+    /** Lettuce asks for the output whenever it has read a part of the reply. */
+    @Override
+    public CommandOutput<byte[], byte[], @Nullable Object> getOutput() {
+      if (written) {
+        sender.receiving();
+      }
+      return super.getOutput();
+    }
+
+    @Override
+    public void complete() {
+      if (isDone()) {
+        return;
+      }
+      super.complete();
+      if (largeBytes > 0) {
+        sender.uploading(-largeBytes);
+      }
+      String error = getError();
+      Refusal refusal = error == null ? null : Refusal.of(error, persistent);
+      if (refusal == null && error != null && onRepeat != null) {
+        refusal = Refusal.ofFullServer(error);
+      }
+      if (refusal != null) {
+        lastRefusal = refusal;
+        refusals++;
+        sender.refused(Request.this, refusal);
+        return;
+      }
+      if (error == null && get() == null && sender.renew()) {
+        return;
+      }
+      sender.answered(Request.this);
+      if (error != null) {
+        result.completeExceptionally(problem(error));
+      } else {
+        read();
+      }
+    }
+
+    /**
+     * Returns the exception for an error. NOTLEASED after a lost attempt is ambiguous: that attempt
+     * may have acknowledged the job.
+     */
+    private QueueException problem(String error) {
+      QueueException problem = Replies.error(error);
+      return uncertain && problem instanceof NotLeasedException
+          ? new QueueConnectionException(
+              "connection lost; " + keyword + " may or may not have run", problem)
+          : problem;
+    }
+
+    private void read() {
+      R read;
+      try {
+        read = reader.read(get(), uncertain);
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+        return;
+      }
+      result.complete(read);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable problem) {
+      if (isDone()) {
+        return false;
+      }
+      super.completeExceptionally(problem);
+      sender.lost(Request.this, true);
+      return true;
+    }
+
+    @Override
+    public void cancel() {
+      if (!isDone()) {
+        super.cancel();
+        sender.lost(Request.this, true);
+      }
+    }
+
+    /** Marks the attempt as never sent. */
+    void notSent() {
+      if (!isDone()) {
+        super.cancel();
+        sender.lost(Request.this, false);
+      }
+    }
+  }
+}

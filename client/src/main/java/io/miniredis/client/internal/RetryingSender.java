@@ -1,0 +1,128 @@
+package io.miniredis.client.internal;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Sends the commands with which a {@link Worker} stores what its handlers have done: steps,
+ * results, acknowledgements, failures and suspensions.
+ *
+ * <p>A refusal must not discard finished work. So a command is repeated after every refusal that
+ * can pass, and {@link LeasedJobs} extends the leases of its jobs meanwhile. That ends with any
+ * other reply, with the loss of the lease, or with {@link #giveUp}.
+ */
+final class RetryingSender {
+  private final SharedConnection link;
+  private final RateLimitedLog warnings;
+  private final Runnable changed;
+  private final Runnable serverFull;
+  private final Map<Request<?>, List<LeasedJob>> repeated = new ConcurrentHashMap<>();
+
+  /**
+   * @param changed called when a command begins or ceases to be repeated
+   * @param serverFull called for each command that is refused for lack of memory
+   */
+  RetryingSender(
+      SharedConnection link, RateLimitedLog warnings, Runnable changed, Runnable serverFull) {
+    this.link = link;
+    this.warnings = warnings;
+    this.changed = changed;
+    this.serverFull = serverFull;
+  }
+
+  <R> CompletableFuture<R> send(LeasedJob job, Request<R> request) {
+    return send(List.of(job), request, () -> {});
+  }
+
+  /**
+   * @param onRepeat called on a network thread before each repetition
+   */
+  <R> CompletableFuture<R> send(List<LeasedJob> jobs, Request<R> request, Runnable onRepeat) {
+    request.onRepeat =
+        () -> {
+          repeat(jobs, request);
+          onRepeat.run();
+        };
+    return link.send(Acknowledgements.untilAnswered(request));
+  }
+
+  private void repeat(List<LeasedJob> jobs, Request<?> request) {
+    if (request.waitsForMemory()) {
+      if (jobs.stream().allMatch(job -> job.lost)) { // a full server does not check the lease
+        request.abandon(jobs.get(0).notLeased());
+        return;
+      }
+      if (request.refusals == 1) {
+        warnings.warn(
+            jobs.get(0) + " repeats " + request.keyword + " until the server has memory for it",
+            null);
+      }
+      serverFull.run();
+    }
+    if (repeated.put(request, jobs) == null) {
+      changed.run();
+      request.result.whenComplete(
+          (reply, problem) -> {
+            repeated.remove(request);
+            changed.run();
+          });
+    }
+  }
+
+  /** The number of commands that are being repeated. */
+  int repeatedCount() {
+    return repeated.size();
+  }
+
+  /** The jobs of these commands. */
+  Set<LeasedJob> waitingJobs() {
+    Set<LeasedJob> jobs = new HashSet<>();
+    repeated.values().forEach(jobs::addAll);
+    return jobs;
+  }
+
+  /**
+   * Fails the repeated commands of a job with a {@link DoNotRetryException}.
+   *
+   * @param limit what ends the repetitions
+   * @param which selects the commands
+   * @param first gets that exception before any command does
+   */
+  void giveUp(LeasedJob job, String limit, Predicate<Request<?>> which, Consumer<Throwable> first) {
+    repeated.forEach(
+        (request, jobs) -> {
+          if (jobs.contains(job) && which.test(request)) {
+            Refusal last = request.lastRefusal;
+            DoNotRetryException reason =
+                new DoNotRetryException(
+                    "the work of the job could not be stored within "
+                        + limit
+                        + ", and a retry repeats it. "
+                        + request.keyword
+                        + (last == null ? " got no reply" : " was refused: " + last.message()));
+            first.accept(reason);
+            request.abandon(reason);
+          }
+        });
+  }
+
+  /** Whether a command has failed with an error reply that no repetition would change. */
+  static boolean isPermanentError(Throwable problem) {
+    return problem instanceof QueueCommandException || problem instanceof QueueShutDownException;
+  }
+
+  /** The failure of a job whose work the server will never accept. */
+  static DoNotRetryException refused(String what, Throwable refusal) {
+    String advice =
+        Replies.hasCode(refusal, "CROSSSLOT")
+            ? ": give both queues the same hash tag, as in {reports} and {reports}:pages"
+            : "";
+    return new DoNotRetryException(what + " was refused: " + refusal.getMessage() + advice);
+  }
+}

@@ -1,0 +1,127 @@
+package io.miniredis.client.internal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the non-blocking commands of a client, on one {@link NodeConnection} for each master. */
+final class SharedConnection {
+  /** Lets the connection report first: it knows whether a command was ever sent. */
+  private static final long DEADLINE_SLACK_NANOS = 2 * Ticks.NANOS;
+
+  private final Connector connector;
+  private final Topology topology;
+  private final Consumer<Node> onSilence;
+  private final long replyTimeoutNanos;
+  private final Map<Node, NodeConnection> connections = new ConcurrentHashMap<>();
+
+  /** For commands after ASK: the ASKING of one thread must not reach the command of another. */
+  private final Map<Node, NodeConnection> askingConnections = new ConcurrentHashMap<>();
+
+  private volatile boolean closed;
+
+  /**
+   * @param onSilence called with a node whose connection was replaced for its silence
+   */
+  SharedConnection(Connector connector, Topology topology, Consumer<Node> onSilence) {
+    this.onSilence = onSilence;
+    this.connector = connector;
+    this.topology = topology;
+    this.replyTimeoutNanos = connector.replyTimeoutNanos();
+    connector.delayedExecutor().after(Ticks.NANOS, this::tick);
+  }
+
+  <R> CompletableFuture<R> send(Request<R> request) {
+    sendAll(List.of(request));
+    return request.result;
+  }
+
+  /** Sends several commands in this order; those that follow each other to a node in one write. */
+  void sendAll(List<? extends Request<?>> requests) {
+    long now = System.nanoTime();
+    for (Request<?> request : requests) {
+      long timeout = request.timeoutNanos == 0 ? replyTimeoutNanos : request.timeoutNanos;
+      request.deadline = now + timeout;
+      if (timeout < replyTimeoutNanos) {
+        expireAfter(timeout + DEADLINE_SLACK_NANOS, request);
+      }
+    }
+    route(requests);
+  }
+
+  /** For a deadline before that of a silent connection. */
+  private void expireAfter(long nanos, Request<?> request) {
+    Runnable stop =
+        connector
+            .delayedExecutor()
+            .after(
+                nanos,
+                () -> {
+                  request.uncertain = true;
+                  request.expire(null);
+                });
+    request.result.whenComplete((answer, problem) -> stop.run());
+  }
+
+  /** The time limit for a reply, in nanoseconds. */
+  long replyTimeoutNanos() {
+    return replyTimeoutNanos;
+  }
+
+  /** Returns the connection to a node; it connects on demand. */
+  NodeConnection to(Node node) {
+    return connectionOf(connections, node);
+  }
+
+  /** Returns why commands for a key get no answer at present; null if nothing is known. */
+  @Nullable QueueException failure(byte[] key) {
+    return to(topology.nodeOf(Request.arguments().addKey(key))).failure();
+  }
+
+  private void route(List<? extends Request<?>> requests) {
+    int start = 0;
+    while (start < requests.size()) {
+      NodeConnection connection = connectionOf(requests.get(start));
+      int end = start + 1;
+      while (end < requests.size() && connectionOf(requests.get(end)) == connection) {
+        end++;
+      }
+      connection.dispatch(end - start == requests.size() ? requests : requests.subList(start, end));
+      start = end;
+    }
+  }
+
+  private NodeConnection connectionOf(Request<?> request) {
+    return connectionOf(request.asking ? askingConnections : connections, topology.nodeOf(request));
+  }
+
+  private NodeConnection connectionOf(Map<Node, NodeConnection> kind, Node node) {
+    NodeConnection connection = kind.get(node);
+    if (connection == null) {
+      connection =
+          kind.computeIfAbsent(
+              node, to -> new NodeConnection(connector, topology, to, this::route, onSilence));
+      if (closed) {
+        connection.close();
+      }
+    }
+    return connection;
+  }
+
+  private void tick() {
+    if (!closed) {
+      connector.delayedExecutor().after(Ticks.NANOS, this::tick);
+      connections.values().forEach(NodeConnection::tick);
+      askingConnections.values().forEach(NodeConnection::tick);
+    }
+  }
+
+  void close() {
+    closed = true;
+    connections.values().forEach(NodeConnection::close);
+    askingConnections.values().forEach(NodeConnection::close);
+  }
+}

@@ -1,0 +1,52 @@
+package io.miniredis.client.internal;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Compares the order of the stored steps with that in which the handler reaches them. They differ
+ * when a deployment has added or moved a step.
+ */
+final class StepOrder {
+  private final Map<String, Integer> positions = new HashMap<>(); // new steps come after all
+  private final NavigableMap<Integer, Set<String>> passed = new TreeMap<>(); // by position
+
+  /** Takes the names of the stored steps, in their order. */
+  synchronized void load(Collection<String> names) {
+    names.forEach(name -> positions.putIfAbsent(name, positions.size()));
+  }
+
+  synchronized boolean isLast(String name) {
+    return position(name) == Collections.max(positions.values());
+  }
+
+  /** Notes a stored step that the handler has passed. */
+  synchronized void pass(String name) {
+    at(position(name)).add(name);
+  }
+
+  /** Returns the passed steps that the server must move before a stored one. */
+  synchronized List<String> reach(String name) {
+    Collection<Set<String>> later = passed.tailMap(position(name), false).values();
+    List<String> moved = later.stream().flatMap(Set::stream).toList();
+    later.clear();
+    at(position(name)).addAll(moved);
+    moved.forEach(each -> positions.replace(each, position(name)));
+    return moved;
+  }
+
+  private int position(String name) {
+    return positions.getOrDefault(name, Integer.MAX_VALUE);
+  }
+
+  private Set<String> at(int position) {
+    return passed.computeIfAbsent(position, absent -> new HashSet<>());
+  }
+}

@@ -1,0 +1,53 @@
+package io.miniredis.client.internal;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Makes daemon threads whose names are a prefix with a number, from 0. */
+final class Threads {
+  private static final int FIRST_JAVA_WITH_VIRTUAL_THREADS = 21;
+
+  private Threads() {}
+
+  /** Platform threads, with the context class loader of the calling thread. */
+  static ThreadFactory platform(String prefix) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return named(
+        prefix,
+        task -> {
+          Thread thread = new Thread(null, task, prefix, 0, false);
+          thread.setDaemon(true);
+          thread.setContextClassLoader(loader);
+          return thread;
+        });
+  }
+
+  static boolean hasVirtual() {
+    return Runtime.version().feature() >= FIRST_JAVA_WITH_VIRTUAL_THREADS;
+  }
+
+  /** Virtual threads where the JVM has them, else platform threads. */
+  static ThreadFactory virtual(String prefix) {
+    return hasVirtual() ? named(prefix, ofVirtual()) : platform(prefix);
+  }
+
+  private static ThreadFactory named(String prefix, ThreadFactory unnamed) {
+    AtomicLong created = new AtomicLong();
+    return task -> {
+      Thread thread = unnamed.newThread(task);
+      thread.setName(prefix + created.getAndIncrement());
+      return thread;
+    };
+  }
+
+  /** {@code Thread.ofVirtual().factory()}, which code for Java 17 cannot name. */
+  private static ThreadFactory ofVirtual() {
+    try {
+      Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+      return (ThreadFactory)
+          Class.forName("java.lang.Thread$Builder").getMethod("factory").invoke(builder);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("no virtual threads on Java " + Runtime.version(), e);
+    }
+  }
+}

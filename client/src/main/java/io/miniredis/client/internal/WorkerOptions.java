@@ -1,0 +1,46 @@
+package io.miniredis.client.internal;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a {@link WorkerBuilder}.
+ *
+ * @param batchSize the maximum number of jobs in a call of the handler
+ * @param batchWaitNanos how long a job may wait for its batch to fill
+ * @param prefetch how many jobs may wait in the worker, in addition to the running ones
+ * @param leaseMillis {@link AsyncQueue#LEASE_OF_QUEUE} for that of each queue
+ * @param timeLimit the maximum run time of a handler, null for that of the queue
+ * @param onDead returns the hook for the last failure of a job; null for none
+ */
+record WorkerOptions(
+    String name,
+    int concurrency,
+    int batchSize,
+    long batchWaitNanos,
+    int prefetch,
+    long leaseMillis,
+    @Nullable Duration timeLimit,
+    RetryPolicy retry,
+    @Nullable Function<Throwable, JobRunner.Body> onDead,
+    Duration grace,
+    Executor threads,
+    WorkerListener listener,
+    RateLimitedLog warnings) {
+  static final WorkerListener NO_LISTENER = new WorkerListener() {};
+
+  WorkerOptions {
+    listener = listener.equals(NO_LISTENER) ? listener : new GuardedListener(listener);
+  }
+
+  boolean hasListener() {
+    return listener instanceof GuardedListener;
+  }
+
+  /** The maximum number of leased jobs. */
+  int maxLeased() {
+    return (int) Math.min((long) concurrency * batchSize + prefetch, Integer.MAX_VALUE);
+  }
+}
