@@ -599,10 +599,10 @@ tests:
   - name: MiniRedisQueueJobsWaitTooLong
     interval: 5m
     input_series:
-      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="a", queue="bad"}', values: 400x4 0x4 }
-      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="b", queue="bad"}', values: 400x4 0x4 }
-      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="a", queue="good"}', values: 200x9 }
-      - { series: 'miniredis_queue_oldest_waiting_seconds{job="mini-redis", instance="b", queue="good"}', values: 200x9 }
+      - { series: 'miniredis_queue_oldest_ready_seconds{job="mini-redis", instance="a", queue="bad"}', values: 400x4 0x4 }
+      - { series: 'miniredis_queue_oldest_ready_seconds{job="mini-redis", instance="b", queue="bad"}', values: 400x4 0x4 }
+      - { series: 'miniredis_queue_oldest_ready_seconds{job="mini-redis", instance="a", queue="good"}', values: 200x9 }
+      - { series: 'miniredis_queue_oldest_ready_seconds{job="mini-redis", instance="b", queue="good"}', values: 200x9 }
     alert_rule_test:
       - eval_time: 20m
         alertname: MiniRedisQueueJobsWaitTooLong

@@ -296,7 +296,7 @@ groups:
           summary: "Queue {{ $labels.queue }} has jobs, and no worker takes them."
           runbook: docs/reference/alerts.md#miniredisqueuenoworker
       - alert: MiniRedisQueueJobsWaitTooLong
-        expr: max by (job, namespace, db, queue) (miniredis_queue_oldest_waiting_seconds) > 300
+        expr: max by (job, namespace, db, queue) (miniredis_queue_oldest_ready_seconds) > 300
         for: 5m
         labels: { severity: warning }
         annotations:

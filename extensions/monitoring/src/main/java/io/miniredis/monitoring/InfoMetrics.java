@@ -136,17 +136,15 @@ final class InfoMetrics {
       gauge cluster_bus_previous_certificate_connections cluster_bus_previous_certificate_connections Connections of the cluster bus from before the last reload of the TLS files.
       """;
 
-  /**
-   * As {@link #TABLE}, with the fields of a line such as {@code queue0:db=0,waiting=1,key=mail}.
-   */
+  /** As {@link #TABLE}, with the fields of a line such as {@code queue0:db=0,ready=1,key=mail}. */
   private static final String QUEUES =
       """
-      gauge queue_jobs{state="waiting"} waiting Jobs of a queue, by state.
+      gauge queue_jobs{state="ready"} ready Jobs of a queue, by state.
       gauge queue_jobs{state="delayed"} delayed
       gauge queue_jobs{state="leased"} leased
       gauge queue_jobs{state="suspended"} suspended
       gauge queue_jobs{state="dead"} dead
-      gauge queue_oldest_waiting_seconds oldest_waiting_ms Time since the oldest waiting job became ready.
+      gauge queue_oldest_ready_seconds oldest_ready_ms Time since the oldest ready job became ready.
       gauge queue_unattended_seconds unattended_ms Time for which a job could have been delivered, while none was leased.
       gauge queue_stalled_seconds stalled_ms Time for which flows have waited for memory without progress. 0 on followers.
       gauge queue_blocked_jobs{reason="no_room"} gathers_waiting Suspended jobs whose gather waits for room, or for a queue without a worker.

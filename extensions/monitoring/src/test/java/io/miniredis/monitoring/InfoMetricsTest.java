@@ -57,7 +57,7 @@ class InfoMetricsTest {
   @Test
   void theFiguresOfAQueueHaveItsDatabaseAndKeyAsLabels() {
     String figures =
-        "waiting=3,oldest_waiting_ms=1500,delayed=0,leased=1,suspended=0,dead=2,total_put=9,total_done=3,"
+        "ready=3,oldest_ready_ms=1500,delayed=0,leased=1,suspended=0,dead=2,total_put=9,total_done=3,"
             + "total_failed=4,total_expired=5,total_dead=2,total_stale=0,gathers_waiting=6,no_worker=7"
             + ",stalled_ms=2500,unattended_ms=500";
     assertThat(
@@ -72,13 +72,13 @@ class InfoMetricsTest {
             "miniredis_queues 2.0\n",
             """
             # TYPE miniredis_queue_jobs gauge
-            miniredis_queue_jobs{db="1",queue="a\\"b\\\\x0a,c:d=e",state="waiting"} 3
-            miniredis_queue_jobs{db="*",queue="*",state="waiting"} 3
+            miniredis_queue_jobs{db="1",queue="a\\"b\\\\x0a,c:d=e",state="ready"} 3
+            miniredis_queue_jobs{db="*",queue="*",state="ready"} 3
             """,
             "miniredis_queue_blocked_jobs{db=\"*\",queue=\"*\",reason=\"no_worker\"} 7\n",
             "miniredis_queue_stalled_seconds{db=\"*\",queue=\"*\"} 2.5\n",
             "miniredis_queue_unattended_seconds{db=\"*\",queue=\"*\"} 0.5\n",
-            "miniredis_queue_oldest_waiting_seconds{db=\"*\",queue=\"*\"} 1.5\n",
+            "miniredis_queue_oldest_ready_seconds{db=\"*\",queue=\"*\"} 1.5\n",
             "miniredis_queue_jobs_total{db=\"*\",queue=\"*\",event=\"failed\"} 4\n")
         .containsOnlyOnce("# HELP miniredis_queue_jobs_total");
   }

@@ -49,9 +49,9 @@ final class InfoQueues {
   }
 
   private static String line(QueueMetrics queue) {
-    return ",waiting="
-        + queue.waiting()
-        + ",oldest_waiting_ms="
+    return ",ready="
+        + queue.ready()
+        + ",oldest_ready_ms="
         + queue.oldestMillis()
         + ",delayed="
         + queue.delayed()

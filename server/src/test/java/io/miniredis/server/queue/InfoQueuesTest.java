@@ -45,10 +45,10 @@ class InfoQueuesTest {
     assertThat(info())
         .contains(
             "# Queues\r\nqueues:2\r\n",
-            "queue0:db=0,waiting=2,oldest_waiting_ms=2500,delayed=1,leased=1,suspended=0,dead=1,total_put=6,"
+            "queue0:db=0,ready=2,oldest_ready_ms=2500,delayed=1,leased=1,suspended=0,dead=1,total_put=6,"
                 + "total_done=1,total_failed=2,total_expired=0,total_dead=1,total_stale=0,"
                 + "stalled_ms=0,unattended_ms=0,gathers_waiting=0,no_worker=0,key=mail\r\n",
-            "queue1:db=3,waiting=0,oldest_waiting_ms=0,delayed=0,",
+            "queue1:db=3,ready=0,oldest_ready_ms=0,delayed=0,",
             ",key=a,b\r\n");
   }
 
@@ -61,7 +61,7 @@ class InfoQueuesTest {
     server.tick();
     server.advance(Duration.ofMillis(700));
     client.send("Q.PUT", "q", "urgent");
-    assertThat(info()).contains("waiting=2,oldest_waiting_ms=700,");
+    assertThat(info()).contains("ready=2,oldest_ready_ms=700,");
   }
 
   @ParameterizedTest
@@ -70,9 +70,9 @@ class InfoQueuesTest {
     server.clock().adjust(Duration.ofHours(hours));
     client.send("Q.MPUT", "q", "GROUP", "g", "VALUES", "2", "a", "b");
     server.advance(Duration.ofMillis(700));
-    assertThat(info()).contains("waiting=2,oldest_waiting_ms=700,");
+    assertThat(info()).contains("ready=2,oldest_ready_ms=700,");
     client.send("Q.GET", "q", "LEASE", "0");
-    assertThat(info()).contains("waiting=1,oldest_waiting_ms=700,");
+    assertThat(info()).contains("ready=1,oldest_ready_ms=700,");
   }
 
   @Test
@@ -83,9 +83,9 @@ class InfoQueuesTest {
     client.send("Q.MPUT", "q", "GROUP", "other", "VALUES", "2", "c", "d");
     client.send("Q.GET", "q");
     server.advance(Duration.ofMillis(50));
-    assertThat(info()).contains("waiting=2,oldest_waiting_ms=750,");
+    assertThat(info()).contains("ready=2,oldest_ready_ms=750,");
     client.send("Q.CANCEL", "q", "2");
-    assertThat(info()).contains("waiting=1,oldest_waiting_ms=50,");
+    assertThat(info()).contains("ready=1,oldest_ready_ms=50,");
   }
 
   @Test
@@ -117,7 +117,7 @@ class InfoQueuesTest {
     try {
       assertThat(CompletableFuture.supplyAsync(() -> UnlockedInfo.of(server.parts())))
           .succeedsWithin(Duration.ofSeconds(10), STRING)
-          .contains("waiting=1,");
+          .contains("ready=1,");
     } finally {
       shards.unlock(shards.all());
     }
@@ -129,7 +129,7 @@ class InfoQueuesTest {
       client.send("Q.PUT", "q" + i, "job");
     }
     assertThat(info())
-        .contains("queues:1003\r\n", "queue999:", "queue_others:db=*,waiting=3,")
+        .contains("queues:1003\r\n", "queue999:", "queue_others:db=*,ready=3,")
         .doesNotContain("queue1000:");
     assertThat(client.send("INFO")).doesNotContain("# Queues");
     assertThat(client.send("INFO", "everything")).contains("# Queues");
@@ -142,7 +142,7 @@ class InfoQueuesTest {
     client.send("Q.GET", "q");
     client.send("Q.FAIL", "q", "1", "DEAD");
     server.advance(Duration.ofHours(1));
-    assertThat(info()).contains("waiting=1,oldest_waiting_ms=0,");
+    assertThat(info()).contains("ready=1,oldest_ready_ms=0,");
   }
 
   @Test

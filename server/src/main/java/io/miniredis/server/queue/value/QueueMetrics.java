@@ -5,7 +5,7 @@ import io.miniredis.server.value.PinnedValue;
 /**
  * The metrics of a queue for monitoring: jobs by state, and counters since its creation.
  *
- * @param oldestMillis how long the first of the waiting jobs could have been taken, or 0
+ * @param oldestMillis how long the first of the ready jobs could have been taken, or 0
  * @param gathersWaiting the suspended jobs whose gather waits for memory or for a full queue
  * @param noWorker the suspended jobs that wait for a queue without a worker
  * @param stalledMillis see {@link MemoryStall}
@@ -16,7 +16,7 @@ import io.miniredis.server.value.PinnedValue;
 public record QueueMetrics(
     int database,
     byte[] key,
-    long waiting,
+    long ready,
     long oldestMillis,
     long delayed,
     long leased,
@@ -68,7 +68,7 @@ public record QueueMetrics(
 
   /** Whether the queue has no job in any state. */
   public boolean isEmpty() {
-    return waiting + delayed + leased + suspended + dead == 0;
+    return ready + delayed + leased + suspended + dead == 0;
   }
 
   /** The sums of two queues, with the database and key of this one. */
@@ -76,7 +76,7 @@ public record QueueMetrics(
     return new QueueMetrics(
         database,
         key,
-        waiting + other.waiting,
+        ready + other.ready,
         Math.max(oldestMillis, other.oldestMillis),
         delayed + other.delayed,
         leased + other.leased,

@@ -348,7 +348,7 @@ class QueueStepsTest extends QueueTestBase {
     assertThat(gather(children)).startsWith(reply);
 
     assertThat(state("q", "p")).isEqualTo("leased");
-    assertThat(send("INFO queues")).doesNotContain("waiting=1");
+    assertThat(send("INFO queues")).doesNotContain("ready=1");
   }
 
   @Test
