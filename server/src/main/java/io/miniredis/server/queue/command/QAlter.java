@@ -11,14 +11,14 @@ import io.miniredis.server.queue.value.QueueOptions;
 import io.miniredis.server.queue.value.QueueValue;
 
 /**
- * Changes the named options of a queue and replies OK.
+ * Changes the named options of a queue, if any, and replies OK.
  *
  * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, the options in their order,
  * the rights for a new DEADLETTER or IDLE (NOPERM).
  */
 final class QAlter implements Command {
   static final CommandSpec Q_ALTER =
-      CommandSpec.queue("Q.ALTER", -3, "key <" + QCreate.OPTIONS + ">")
+      CommandSpec.queue("Q.ALTER", -2, "key " + QCreate.OPTIONS)
           .keys(
               KeySpec.readWrite(1, KeySpec.Use.UPDATE),
               KeySpec.readWrite(2, KeySpec.Use.INSERT).afterKeyword("DEADLETTER"))

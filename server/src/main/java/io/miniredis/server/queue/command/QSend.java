@@ -14,8 +14,9 @@ import io.miniredis.server.value.bytes.Slice;
 
 /**
  * Sends a job the value that it awaits under a name, now or later, and replies with 1. The first
- * value counts: the reply to any other is 0, also while the history has the finished job. The job
- * may be dead, or in its dead-letter queue. It may use the reserve of a full server.
+ * value counts: the reply to its repetition is 1 again, and to any other 0. The history keeps no
+ * values, so for a finished job that had one it is always 0. The job may be dead, or in its
+ * dead-letter queue. It may use the reserve of a full server.
  *
  * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, the job (NOJOB), that no
  * put is replacing it (TRYAGAIN), that the wait has not timed out (TIMEDOUT), the name, the type of
@@ -62,8 +63,9 @@ final class QSend implements Command {
       throw REPLACED;
     }
     JobStep step = job.flow().step(call.arg(NAME));
-    if (step == null ? job.flow().wasSent(call.arg(NAME)) : hasValue(call, step.summary())) {
-      call.reply().integer(0);
+    JobStep first = step == null ? job.flow().sent(call.arg(NAME)) : step;
+    if (first != null && (step == null || hasValue(call, step.summary()))) {
+      call.reply().integer(Slice.of(first.value()).contentEquals(call.arg(VALUE)) ? 1 : 0);
       return;
     }
     Flows.checkStep(call, job, JobStep.Type.AWAIT, call.length(VALUE));

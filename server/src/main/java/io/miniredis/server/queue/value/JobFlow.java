@@ -95,8 +95,9 @@ public final class JobFlow {
     return sent == null ? List.of() : sent.values();
   }
 
-  public boolean wasSent(Slice name) {
-    return sent != null && sent.containsKey(name.toString());
+  /** The value that was sent under a name, and is not awaited yet. */
+  public @Nullable JobStep sent(Slice name) {
+    return sent == null ? null : sent.get(name.toString());
   }
 
   /** Whether the newest step is of a type, and has not ended. */
@@ -187,7 +188,7 @@ public final class JobFlow {
       throw new IllegalArgumentException(
           "the step " + name + " is " + old.type().withArticle() + ", not " + type.withArticle());
     }
-    if (old == null && !wasSent(name) && steps().size() + sent().size() >= MAX_STEPS) {
+    if (old == null && sent(name) == null && steps().size() + sent().size() >= MAX_STEPS) {
       throw new IllegalArgumentException("a job can have at most " + MAX_STEPS + " steps");
     }
     long growth = name.length() + valueSize - (old == null ? 0 : old.size());

@@ -39,6 +39,7 @@ class QAwaitTest extends FlowTestBase {
     assertThat(send("Q.SEND q p answer yes")).isEqualTo(":1");
     reload("q");
     assertThat(send("Q.SEND q p answer no")).isEqualTo(":0");
+    assertThat(send("Q.SEND q p answer yes")).as("a repetition").isEqualTo(":1");
 
     run(after + "; Q.GET q");
     assertThat(send(AWAIT)).isEqualTo("+leased");
