@@ -401,6 +401,10 @@ public final class Async {
   /**
    * Returns a future of the running loop that completes as {@code stage} does. Cancelling it
    * cancels the stage.
+   *
+   * <p>If the stage has its result by then, a task that awaits the future still gets it, and is
+   * cancelled at its next await instead. So {@link #waitFor} loses no result, such as a job that
+   * has just arrived.
    */
   public static <T extends @Nullable Object> Future<T> wrapFuture(CompletionStage<T> stage) {
     return CompletableFutureBridge.wrap(stage, EventLoop.getRunningLoop());

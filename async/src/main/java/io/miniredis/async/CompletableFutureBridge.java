@@ -49,7 +49,7 @@ final class CompletableFutureBridge {
   }
 
   static <T extends @Nullable Object> Future<T> wrap(CompletionStage<T> stage, EventLoop loop) {
-    Future<T> inside = loop.createFuture();
+    Future<T> inside = new Wrapped<>(stage, loop);
     loop.events.pendingExternal.incrementAndGet();
     stage.whenComplete(
         (result, problem) ->
@@ -58,12 +58,7 @@ final class CompletableFutureBridge {
                   loop.events.pendingExternal.decrementAndGet();
                   finish(inside, result, problem);
                 }));
-    inside.whenDone(
-        done -> {
-          if (done.cancelled()) {
-            stage.toCompletableFuture().cancel(true);
-          }
-        });
+
     return inside;
   }
 
@@ -80,6 +75,31 @@ final class CompletableFutureBridge {
       inside.fail(problem.getCause());
     } else {
       inside.fail(problem);
+    }
+  }
+
+  /** Lets the stage decide the race between its completion and a cancellation. */
+  private static final class Wrapped<T extends @Nullable Object> extends Future<T> {
+    private final CompletionStage<T> stage;
+
+    Wrapped(CompletionStage<T> stage, EventLoop loop) {
+      super(loop);
+      this.stage = stage;
+      external = true;
+    }
+
+    @Override
+    public boolean cancel(@Nullable String message) {
+      if (done()) {
+        return false;
+      }
+      loop.checkThread("cancel");
+      CompletableFuture<T> outside = stage.toCompletableFuture();
+      outside.cancel(true);
+      if (outside.isDone() && !outside.isCompletedExceptionally()) {
+        setResult(outside.join());
+      }
+      return super.cancel(message);
     }
   }
 }

@@ -449,7 +449,9 @@ public final class EventLoop implements AutoCloseable {
   /**
    * Runs {@code work} in a thread of {@code executor}. The returned future gets its result or
    * exception. Cancelling the future prevents work that has not started, and interrupts the thread
-   * of work that runs.
+   * of work that runs. The tasks that {@code shutdownNow()} returns are {@link
+   * java.util.concurrent.Future}s, as with {@code submit}: cancel them to cancel their futures
+   * here.
    *
    * @param executor null for the default pool, which is meant for blocking calls
    */
@@ -467,7 +469,7 @@ public final class EventLoop implements AutoCloseable {
         });
     events.pendingExternal.incrementAndGet();
     try {
-      where.execute(executorTask);
+      where.execute(executorTask.asCancellable());
     } catch (RejectedExecutionException refused) {
       events.pendingExternal.decrementAndGet();
       throw refused;

@@ -1,12 +1,15 @@
 package io.miniredis.async;
 
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a job in an executor's thread and completes its future in the loop. */
-final class ExecutorTask<T extends @Nullable Object> implements Runnable {
+final class ExecutorTask<T extends @Nullable Object> {
   private final Future<T> future;
   private final Callable<T> work;
+  private final AtomicBoolean taken = new AtomicBoolean();
 
   /** The thread that runs the job; null before and after. Guarded by this object's monitor. */
   private @Nullable Thread worker;
@@ -39,8 +42,22 @@ final class ExecutorTask<T extends @Nullable Object> implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
+  /** Returns what the executor gets. It can be cancelled, as after {@code shutdownNow()}. */
+  Runnable asCancellable() {
+    return new FutureTask<@Nullable Void>(this::run, null) {
+      @Override
+      protected void done() {
+        if (isCancelled() && !taken.getAndSet(true)) {
+          finish(future::cancel);
+        }
+      }
+    };
+  }
+
+  private void run() {
+    if (taken.getAndSet(true)) {
+      return;
+    }
     Runnable result = () -> {};
     if (begin()) {
       try {

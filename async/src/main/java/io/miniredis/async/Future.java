@@ -30,6 +30,9 @@ public class Future<T extends @Nullable Object> implements Awaitable<T>, Waitabl
 
   @Nullable String cancelMessage;
 
+  /** Whether the result comes from a wrapped stage, so that no cancellation may discard it. */
+  boolean external;
+
   /** Null, a waiting {@link Task}, a {@link DoneCallback}, or a list of those. */
   private @Nullable Object waiters;
 
@@ -55,6 +58,10 @@ public class Future<T extends @Nullable Object> implements Awaitable<T>, Waitabl
   /** Whether the future has a result or an exception, or was cancelled. */
   public final boolean done() {
     return state != PENDING;
+  }
+
+  final boolean hasExternalResult() {
+    return external && state == FINISHED;
   }
 
   /** Whether the future was cancelled. */

@@ -35,6 +35,12 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
   /** Whether a request is being passed to the awaited future. */
   private boolean cancelling;
 
+  /** Whether the awaited future has accepted a request. */
+  private boolean forwarded;
+
+  /** Whether the pending request has let an external result pass, which it does only once. */
+  private boolean deferred;
+
   private @Nullable Object coroutine;
   private @Nullable String name;
   private final int number;
@@ -146,7 +152,9 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
   private boolean cancelAwaited(Waitable waitable, @Nullable String message) {
     cancelling = true;
     try {
-      return waitable.cancel(message);
+      boolean accepted = waitable.cancel(message);
+      forwarded |= accepted;
+      return accepted;
     } finally {
       cancelling = false;
     }
@@ -172,6 +180,22 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
       }
     }
     return cancelRequests;
+  }
+
+  /** The requests that the coroutine has seen. */
+  int receivedCancellations() {
+    return cancelRequests - (mustCancel ? 1 : 0);
+  }
+
+  /**
+   * Withdraws the request of a context. Returns whether no other has come within it.
+   *
+   * @param before the number of requests when it was entered
+   */
+  boolean withdraw(int before) {
+    boolean wasOnlyOne = uncancel() <= before;
+    mustCancel &= !wasOnlyOne;
+    return wasOnlyOne;
   }
 
   /**
@@ -221,7 +245,7 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
       loop.errorReporter.reportSuppressed(problem, this);
     } else if (problem != null) {
       fail(problem);
-    } else if (mustCancel) {
+    } else if (mustCancel && !deferred) {
       // Cancelled during its last step, without another await: the result is dropped.
       mustCancel = false;
       becomeCancelled(cancelMessage);
@@ -236,7 +260,15 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
     if (exit) {
       throw new CoroutineExit(this + " was waiting, and its loop was closed");
     }
-    throwIfCancelled();
+    // A task that ends without another await passes the external result on.
+    external = waited instanceof Future<?> future && future.hasExternalResult();
+    if (external && forwarded && waited instanceof Task<?> inner && inner.mustCancel) {
+      mustCancel = true; // it has ended before it could receive the request
+    }
+    deferred = external && mustCancel && !deferred;
+    if (!deferred) {
+      throwIfCancelled();
+    }
     if (waited instanceof Sleep sleep && sleep.cancelled()) {
       throw cancelledError();
     }
@@ -247,7 +279,9 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
    */
   void waitFor(Waitable waitable) {
     waitingFor = waitable;
-    if (mustCancel && waitable.cancel(cancelMessage)) {
+    deferred &= mustCancel;
+    forwarded = mustCancel && waitable.cancel(cancelMessage);
+    if (forwarded) {
       mustCancel = false;
     }
   }

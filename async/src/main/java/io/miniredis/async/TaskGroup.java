@@ -27,6 +27,10 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
   private @Nullable EventLoop loop;
   private @Nullable Task<?> parent;
   private @Nullable NonCancellable part;
+
+  /** The requests to cancel the parent that it had received before the group. */
+  private int cancelledBefore;
+
   private boolean exiting;
   private boolean aborting;
   private boolean parentCancelRequested;
@@ -44,6 +48,7 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
     EventLoop running = EventLoop.getRunningLoop();
     Task<?> current = running.scheduler.currentTask("TaskGroup");
     parent = current;
+    cancelledBefore = current.receivedCancellations();
     part = current.nonCancellable;
     loop = running;
     return this;
@@ -153,7 +158,7 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
 
   /**
    * Ends the group without a failure: cancels its tasks and its body, and {@link Async#with}
-   * returns. (In Python from version 3.15 on.)
+   * returns. (In Python from version 3.15 on.) A cancellation from outside still propagates.
    */
   public void cancel() {
     Task<?> owner = parent();
@@ -198,13 +203,13 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
       abort();
     }
     CancelledError whileWaiting = awaitTasks(owner);
-    if (whileWaiting != null) {
+    if (cancelled == null) {
       cancelled = whileWaiting;
     }
     if (fatal != null) {
       throw SneakyThrow.rethrow(fatal);
     }
-    if (parentCancelRequested && owner.uncancel() == 0) {
+    if (parentCancelRequested && owner.withdraw(cancelledBefore)) {
       // Only this group requested the cancellation.
       cancelled = null;
     }
@@ -227,7 +232,7 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
     return problem instanceof CancelledError;
   }
 
-  /** Waits for all tasks; returns the last cancellation from outside the group. */
+  /** Waits for all tasks; returns the first cancellation meanwhile, whoever requested it. */
   private @Nullable CancelledError awaitTasks(Task<?> owner) {
     CancelledError cancelled = null;
     while (!tasks.isEmpty()) {
@@ -235,9 +240,9 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
       allDone = done;
       try {
         done.await();
-      } catch (CancelledError outside) {
+      } catch (CancelledError request) {
+        cancelled = cancelled == null ? request : cancelled;
         if (!aborting) {
-          cancelled = outside;
           abort();
         }
       }

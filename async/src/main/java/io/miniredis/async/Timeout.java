@@ -118,7 +118,7 @@ public final class Timeout implements AsyncContext<Timeout> {
     if (state == State.EXPIRING) {
       state = State.EXPIRED;
       // A cancellation from elsewhere is thrown on unchanged.
-      if (owner().uncancel() <= cancelling && problem instanceof CancelledError) {
+      if (owner().withdraw(cancelling) && problem instanceof CancelledError) {
         if (silent) {
           owner().loop.errorReporter.reportSuppressed(problem, owner());
           return true;
