@@ -204,3 +204,58 @@ async def test_a_bad_value_is_corrected_without_repeating_a_step_that_was_added(
         await queue.send("1", "approval", "yes")
         assert await queue.result("1") == "yes"
     assert world.effects == ["added"]
+
+
+@pytest.mark.parametrize("in_task", [False, True])
+@pytest.mark.parametrize("has_fallback", [False, True])
+async def test_going_on_after_a_timeout_around_a_step_is_refused(server, in_task, has_fallback):
+    queue, world = server.queue(), Straight()
+
+    async def pay(steps):
+        try:
+            await asyncio.wait_for(steps.run("card", asyncio.Event().wait), 0.01)
+        except TimeoutError:
+            if has_fallback:
+                await steps.run("invoice", world.work, "invoice", 0)
+        await steps.sleep("ship", 0)
+
+    async def handle(job):
+        await (asyncio.create_task(pay(job.steps)) if in_task else pay(job.steps))
+
+    async with Worker(queue, handle):
+        with pytest.raises(QueueError, match="cancelled step card.*timeout inside the work"):
+            await queue.result(await queue.put("job"))
+    assert world.effects == []
+
+
+async def test_a_timeout_around_a_step_that_leaves_the_handler_is_retried(server):
+    queue = server.queue(backoff=0)
+
+    async def handle(job):
+        if job.deliveries == 1:
+            await asyncio.wait_for(job.steps.run("card", asyncio.Event().wait), 0.01)
+        return await job.steps.run("card", lambda: "paid")
+
+    async with Worker(queue, handle):
+        assert await queue.result(await queue.put("job")) == "paid"
+
+
+async def test_a_timeout_inside_a_step_takes_the_same_branch_in_a_task_group(server):
+    queue, world = server.queue(), Straight()
+
+    async def charge():
+        world.effects.append("card")
+        await asyncio.wait_for(asyncio.Event().wait(), 0.01)
+
+    async def handle(job):
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(job.steps.run("card", charge))
+                group.create_task(job.steps.run("cancelled", asyncio.Event().wait))
+        except* StepFailed:
+            await job.steps.run("invoice", world.work, "invoice", 0)
+        await job.steps.sleep("ship", 0)
+
+    async with Worker(queue, handle):
+        await queue.result(await queue.put("job"))
+    assert world.effects == ["card", "invoice"]

@@ -3,7 +3,7 @@ import threading
 
 import pytest
 
-from mini_redis import TEXT, ChildFailed, Producer, QueueError, StepTimeout, Worker
+from mini_redis import TEXT, ChildFailed, Producer, QueueError, SendResult, StepTimeout, Worker
 
 
 async def task_group(*coroutines):
@@ -229,7 +229,8 @@ async def test_a_value_comes_early_in_time_or_too_late(server, mini_redis):
         return [await job.steps.await_("approval", timeout=600)]
 
     early, punctual, late = await queue.put_all([1, 2, 3])
-    assert [await queue.send(early, "approval", value) for value in (None, 1)] == [True, False]
+    results = [await queue.send(early, "approval", value) for value in (None, None, 1)]
+    assert results == [SendResult.ACCEPTED, SendResult.ACCEPTED, SendResult.ALREADY_SENT]
     async with Worker(queue, handle):
         assert await queue.result(early) == [None]
         await server.until(lambda: server.map("Q.INFO jobs")["suspended"] == 2)
@@ -240,13 +241,11 @@ async def test_a_value_comes_early_in_time_or_too_late(server, mini_redis):
         mini_redis.clock.advance(601)
         with pytest.raises(QueueError, match=f"^JOBDEAD.*{StepTimeout.__name__}"):
             await queue.result(late)
-        with pytest.raises(QueueError, match="^TIMEDOUT"):
-            await queue.send(late, "approval", 1)
+        assert await queue.send(late, "approval", 1) is SendResult.TOO_LATE
         assert await queue.retry(late, from_step="approval")
         assert await queue.send(late, "approval", 1)
         assert await queue.result(late) == [1]
-    with pytest.raises(QueueError, match="^NOJOB"):
-        await queue.send("unknown", "approval", 1)
+    assert await queue.send("unknown", "approval", 1) is SendResult.NO_SUCH_JOB
 
 
 async def test_a_flow_is_repaired_from_the_gather_that_failed(server):

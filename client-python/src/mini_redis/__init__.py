@@ -16,7 +16,7 @@ from ._errors import (
 )
 from ._job import Job
 from ._producer import Producer
-from ._protocol import PutOptions, QueueOptions
+from ._protocol import PutOptions, QueueOptions, SendResult
 from ._queue import Queue
 from ._steps import ChildOutcome, Steps
 from ._worker import Worker
@@ -41,6 +41,7 @@ __all__ = [
     "QueueOptions",
     "QueueShutDown",
     "RetryLater",
+    "SendResult",
     "StepFailed",
     "StepTimeout",
     "Steps",

@@ -23,3 +23,19 @@ def _to_json(value: Any) -> bytes:
 JSON: Codec[Any] = Codec(_to_json, json.loads)
 TEXT: Codec[str] = Codec(str.encode, bytes.decode)
 BYTES: Codec[bytes] = Codec(lambda value: memoryview(value).tobytes(), bytes)
+
+#: Stands for None in steps and sent values. A value that looks like it has a further zero byte.
+_NULL = b"\0null"
+
+
+def encode_value(codec: Codec[Any], value: Any) -> bytes:
+    if value is None:
+        return _NULL
+    encoded = codec.encode(value)
+    return encoded + b"\0" if encoded.rstrip(b"\0") == _NULL else encoded
+
+
+def decode_value(codec: Codec[Any], stored: bytes) -> Any:
+    if stored == _NULL or (codec is JSON and not stored):
+        return None
+    return codec.decode(stored[:-1] if stored.rstrip(b"\0") == _NULL else stored)

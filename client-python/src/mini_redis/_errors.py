@@ -22,7 +22,7 @@ class QueueError(Exception):
 
 
 class QueueConnectionError(QueueError, ConnectionError):
-    """No server has answered in time, or the queue is closed. The command may have run."""
+    """The outcome is unknown: a reply is lost, no server has answered, or the queue is closed."""
 
 
 class NotLeased(QueueError):

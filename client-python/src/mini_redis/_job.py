@@ -25,7 +25,7 @@ class Job(Generic[T]):
     payload: T
 
     def __init__(self, leases: Leases, result_codec: Codec[Any], reply: list[Any]) -> None:
-        _, id, self._raw, deliveries, delivery, lease, headers, self._isolation, group = reply
+        _, id, self._raw, deliveries, delivery, lease, headers, self._isolation, group, *_ = reply
         self.id = text(id)
         #: The number of this attempt, from 1.
         self.deliveries: int = deliveries

@@ -25,13 +25,10 @@ _MAX_CONCURRENT = 32
 class Request:
     """One command. Its reply is None if it was blocking and has timed out, or was abandoned."""
 
-    def __init__(
-        self, command: Command, patience: float, blocking: bool, prelude: Command, once: bool
-    ) -> None:
+    def __init__(self, command: Command, patience: float, blocking: bool, prelude: Command) -> None:
         self.command = with_wait(command, "TIMEOUT", millis(POLL)) if blocking else command
         self.prelude = prelude
-        self.once = once
-        self.may_have_run = False
+        self.was_sent = False  # in the last attempt
         self.retries = Retries(command, patience)
         self.blocking = blocking
         self.abandoned = False
@@ -77,16 +74,14 @@ class Link:
         patience: float = math.inf,
         blocking: bool = False,
         prelude: Command = (),
-        once: bool = False,
         unwanted: Callable[[Any], None] = lambda reply: None,
     ) -> Any:
         """Returns the reply. If the caller is cancelled, `unwanted` gets it instead.
 
-        `prelude` is sent first in the same round trip, and its reply is ignored. With `once`, the
-        command is not repeated if it may have run.
+        `prelude` is sent first in the same round trip, and its reply is ignored.
         """
         self._require_open()
-        request = Request(command, patience, blocking, prelude, once)
+        request = Request(command, patience, blocking, prelude)
         task = self.loop.create_task(self._repeat(request))
         self._running[task] = request
         task.add_done_callback(self._running.pop)
@@ -154,26 +149,25 @@ class Link:
         while not request.abandoned:
             try:
                 async with contextlib.nullcontext() if request.blocking else self._slots:
-                    return await self._attempt(request)
+                    reply = await self._attempt(request)
             except (redis.RedisError, OSError) as failure:
                 if request.interrupted and isinstance(failure, redis.ConnectionError):
                     break
-                pause = request.retries.pause_after(failure)
-                if request.once and request.may_have_run:
-                    lost = f"the reply to {request.command[0]} is lost, and it may have run"
-                    raise QueueConnectionError(lost) from failure
+                pause = request.retries.pause_after(failure, request.was_sent)
+            else:
+                return request.retries.checked(reply)
             await self._drop_idle()  # they may lead to a deposed leader
             await asyncio.sleep(0 if request.abandoned else pause)
         return None
 
     async def _attempt(self, request: Request) -> Any:
         connection = self._idle.pop() if self._idle else self._connection_class(**self._settings)
-        reusable = request.interrupted = False
+        reusable = request.interrupted = request.was_sent = False
         # The command's own timeout never comes while a test has frozen the server's clock.
         timer = self.loop.call_later(3 * POLL, request.interrupt)
         try:
             async with asyncio.timeout(self._timeout + (3 * POLL if request.blocking else 0)):
-                if request.once:  # a stale connection would look like a lost reply
+                if request.retries.reconnects or _is_closed(connection):
                     await _disconnect(connection)
                 await connection.connect()
                 if request.abandoned:
@@ -181,7 +175,7 @@ class Link:
                     return None
                 commands = filter(None, (request.prelude, request.command))
                 packed = connection.pack_commands(commands)
-                request.may_have_run = True
+                request.was_sent = True
                 await connection.send_packed_command(packed)
                 request.connection = connection
                 if request.abandoned:
@@ -192,7 +186,7 @@ class Link:
                 try:
                     reply = await connection.read_response()
                 except redis.ResponseError:
-                    reusable, request.may_have_run = True, False
+                    reusable = True
                     raise
                 reusable = True
                 return reply
@@ -219,6 +213,12 @@ class Link:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
         await self._drop_idle()
+
+
+def _is_closed(connection: Any) -> bool:
+    """Whether the server has closed an idle connection."""
+    reader = getattr(connection, "_reader", None)
+    return reader is not None and (reader.at_eof() or reader.exception() is not None)
 
 
 async def _disconnect(connection: Any) -> None:

@@ -5,12 +5,13 @@ import math
 import os
 import time
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis
 
-from ._codecs import JSON, Codec
+from ._codecs import JSON, Codec, encode_value
+from ._errors import QueueError
 from ._protocol import (
     DEFAULT_URL,
     PATIENCE,
@@ -20,10 +21,12 @@ from ._protocol import (
     JobOptions,
     PutOptions,
     Retries,
+    SendResult,
     job_id,
     millis,
     put_all_command,
     put_command,
+    send_result,
     text,
     with_wait,
 )
@@ -88,10 +91,13 @@ class Producer(Generic[T]):
         *,
         codec: Codec[Any] = JSON,
         timeout: float | None = None,
-    ) -> bool:
+    ) -> SendResult:
         """See Queue.send."""
-        command = ("Q.SEND", self.name, id, name, codec.encode(value))
-        return bool(self._call(command, _deadline(timeout)))
+        command = ("Q.SEND", self.name, id, name, encode_value(codec, value))
+        try:
+            return send_result(self._call(command, _deadline(timeout)))
+        except QueueError as error:
+            return send_result(error)
 
     def cancel(self, id: str, *, timeout: float | None = None) -> bool:
         """See Queue.cancel."""
@@ -119,23 +125,29 @@ class Producer(Generic[T]):
         while True:
             left = deadline - time.monotonic()
             wait = ("TIMEOUT", max(1, millis(min(left, POLL)))) if left > 0 else ("NOWAIT",)
+            was_sent = False
             try:
-                words = with_wait(command, *wait) if blocking else command
-                return self._attempt(words, max(0.01, left + _LAST_REPLY))
+                with self._connected(max(0.01, left + _LAST_REPLY)) as connection:
+                    was_sent = True
+                    connection.send_command(*(with_wait(command, *wait) if blocking else command))
+                    reply = connection.read_response()
             except (redis.RedisError, OSError) as failure:
-                pause = retries.pause_after(failure)
+                pause = retries.pause_after(failure, was_sent)
+            else:
+                return retries.checked(reply)
             self.close()  # the other connections may lead to a deposed leader
             time.sleep(pause)
 
-    def _attempt(self, command: Command, limit: float) -> Any:
+    @contextlib.contextmanager
+    def _connected(self, limit: float) -> Iterator[Any]:
         connection = self._take_connection()
         try:
             for name in ("socket_timeout", "socket_connect_timeout"):
                 setattr(connection, name, min(limit, self._settings.get(name) or REPLY_TIMEOUT))
             connection.connect()
             connection._sock.settimeout(connection.socket_timeout)  # redis-py sets it only once
-            connection.send_command(*command)
-            return connection.read_response()
+            connection.can_read()  # raises if it is stale, which would look like a lost reply
+            yield connection
         except BaseException as error:
             if not isinstance(error, redis.ResponseError):
                 connection.disconnect()

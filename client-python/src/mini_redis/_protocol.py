@@ -1,5 +1,6 @@
 """Arguments, replies and errors of the Q.* commands, without any I/O."""
 
+import enum
 import logging
 import math
 import os
@@ -93,6 +94,30 @@ class QueueOptions(TypedDict, total=False):
     idle: float
 
 
+class SendResult(enum.Enum):
+    """What has become of a value that was sent to a job. Only ACCEPTED is true."""
+
+    #: The job has this value, from this call or from an earlier one with the same bytes.
+    ACCEPTED = "accepted"
+    #: An earlier value counts. If the job has finished, that may be the same one.
+    ALREADY_SENT = "already sent"
+    #: The wait has timed out.
+    TOO_LATE = "too late"
+    #: The job or its queue is unknown, or the job has finished without awaiting the value.
+    NO_SUCH_JOB = "no such job"
+
+    def __bool__(self) -> bool:
+        return self is SendResult.ACCEPTED
+
+
+def send_result(reply: int | QueueError) -> SendResult:
+    if isinstance(reply, int):
+        return SendResult.ACCEPTED if reply else SendResult.ALREADY_SENT
+    if reply.code not in ("TIMEDOUT", "NOJOB", "NOQUEUE"):
+        raise reply
+    return SendResult.TOO_LATE if reply.code == "TIMEDOUT" else SendResult.NO_SUCH_JOB
+
+
 def millis(duration: float | timedelta) -> int:
     """A number means seconds. Rounds up, since 0 would disable most options."""
     seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
@@ -157,9 +182,14 @@ def fields(reply: Any) -> dict[str, Any]:
 def description(reply: Any) -> dict[str, Any]:
     """The map of a job, a step or a schedule, in which only payloads and values stay bytes."""
 
+    def is_map(value: Any) -> bool:
+        if isinstance(value, list) and len(value) % 2 == 0:
+            return all(isinstance(name, bytes) for name in value[::2])
+        return isinstance(value, dict)
+
     def readable(value: Any) -> Any:
         if isinstance(value, list):
-            return [description(v) if isinstance(v, (list, dict)) else readable(v) for v in value]
+            return [description(v) if is_map(v) else readable(v) for v in value]
         return text(value) if isinstance(value, bytes) else value
 
     return {
@@ -188,19 +218,47 @@ _OTHERS = (
 ).split()
 _TYPES = {"NOTLEASED": NotLeased, "QUEUEFULL": QueueFull, "QUEUESHUTDOWN": QueueShutDown}
 
+#: Not repeated after a lost reply, since they would change other jobs.
+_ONCE = ("Q.RETRY", "DEL")
+#: Their repetition proves only success: a lost attempt may be why it finds nothing to do.
+_CHANGES = ("Q.CANCEL", "Q.RESUME", "Q.SEND", "Q.UNREPEAT")
+
 
 class Retries:
-    """The attempts of one command, with exponential backoff."""
+    """The attempts of one command, with exponential backoff.
+
+    After an attempt that may have run, a repetition must not report that one's work as a failure.
+    """
 
     def __init__(self, command: Command, patience: float) -> None:
         self._subject = f"{command[0]} {command[1]}"
         self._deadline = time.monotonic() + patience
         self._pause = 0.02
+        self._command = command
+        self._may_have_run = False
         self._next_warning = 0.0
+        #: Whether it needs a new connection, since a stale one would look like a lost reply.
+        self.reconnects = command[0] in _ONCE
         #: Of the last attempt. The first one does not count: its connection may just be stale.
         self.failure: QueueConnectionError | None = None
 
-    def pause_after(self, failure: Exception) -> float:
+    def checked(self, reply: Any) -> Any:
+        """Returns the reply, unless a lost attempt has made it meaningless."""
+        name, last = self._command[0], self._command[-1]
+        if self._may_have_run and not reply:
+            if name in _CHANGES or (name, last) == ("Q.GET", "NOWAIT"):
+                raise self._unknown()
+        return reply
+
+    def _may_hide_success(self, code: str) -> bool:
+        if self._command[0] in ("Q.PUT", "Q.MPUT"):
+            return code in ("OOM", "NOPERM", "NOAUTH")  # they come before the check of its token
+        return self._command[0] in _CHANGES and code != "TIMEDOUT"
+
+    def _unknown(self) -> QueueConnectionError:
+        return QueueConnectionError(f"the reply to {self._subject} is lost, and it may have run")
+
+    def pause_after(self, failure: Exception, was_sent: bool) -> float:
         """Returns the time until the next attempt, or raises our exception if there is none."""
         if isinstance(failure, exceptions.RedisError):
             # A server that lacks AUTH or HELLO quotes their arguments.
@@ -214,9 +272,16 @@ class Retries:
             elif code in ("MOVED", "ASK"):
                 message += ": connect to the leader-port of a replication group, not to a cluster"
             if code not in _TRANSIENT:
+                if self._may_have_run and self._may_hide_success(code):
+                    raise self._unknown() from failure
                 raise _TYPES.get(code, QueueError)(message) from None
+            self._may_have_run |= message.endswith("the outcome is unknown")  # a deposed leader
         elif isinstance(failure, exceptions.DataError):
             raise TypeError(f"{self._subject}: {message}") from None
+        else:
+            self._may_have_run |= was_sent
+        if self._may_have_run and self._command[0] in _ONCE:
+            raise self._unknown() from failure
         now = time.monotonic()
         if self._pause > 0.02:
             self.failure = QueueConnectionError(f"{self._subject} has failed: {message}")

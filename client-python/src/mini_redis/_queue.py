@@ -12,7 +12,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis.asyncio
 
-from ._codecs import JSON, Codec
+from ._codecs import JSON, Codec, encode_value
 from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown
 from ._failures import is_interruption
 from ._job import Job
@@ -27,6 +27,7 @@ from ._protocol import (
     PutOptions,
     QueueOptions,
     RepeatOptions,
+    SendResult,
     description,
     fields,
     job_id,
@@ -35,6 +36,7 @@ from ._protocol import (
     optional,
     put_all_command,
     put_command,
+    send_result,
     text,
     with_wait,
 )
@@ -234,13 +236,16 @@ class Queue(Generic[T]):
         """The fields of Q.STEPS for each step of a job, also of a finished one in the history."""
         return [description(step) for step in await self._call("Q.STEPS", self.name, id) or []]
 
-    async def send(self, id: str, name: str, value: Any, *, codec: Codec[Any] = JSON) -> bool:
+    async def send(self, id: str, name: str, value: Any, *, codec: Codec[Any] = JSON) -> SendResult:
         """Gives a job the value for its `steps.await_(name)`, also before it waits.
 
-        Returns False if it has one already: the first counts. Raises QueueError with the code
-        TIMEDOUT if the wait has timed out, and NOJOB or NOQUEUE if there is no such job.
+        The first value counts, so the call is safe to repeat.
         """
-        return bool(await self._call("Q.SEND", self.name, id, name, codec.encode(value)))
+        command = ("Q.SEND", self.name, id, name, encode_value(codec, value))
+        try:
+            return send_result(await self._call(*command))
+        except QueueError as error:
+            return send_result(error)
 
     async def cancel(self, id: str) -> bool:
         """Removes a job in any state, with its children. Returns False if it was gone already."""
@@ -253,7 +258,7 @@ class Queue(Generic[T]):
         that would only fail the same way raises a QueueError that names the step.
         """
         command = ("Q.RETRY", self.name, id, *optional("FROM", from_step))
-        return bool(await self._call(*command, once=True))
+        return bool(await self._call(*command))
 
     async def retry_all(self, *, from_step: str | None = None) -> int:
         """Makes the dead jobs ready, and returns their number.
@@ -261,7 +266,7 @@ class Queue(Generic[T]):
         With `from_step`, only those that have died in that step, which then runs again.
         """
         command = ("Q.RETRY", self.name, "ALL", *optional("FROM", from_step))
-        return int(await self._call(*command, once=True))
+        return int(await self._call(*command))
 
     async def pause(self, seconds: float | None = None, *, group: str | None = None) -> None:
         """Stops the deliveries of the queue or of one job group, for a time or until `resume`."""
@@ -374,10 +379,10 @@ class Queue(Generic[T]):
             raise QueueConnectionError("the queue is closed")
         return await link.call(*command, patience=patience, prelude=self._create, **how)
 
-    async def _call(self, *command: Any, once: bool = False) -> Any:
+    async def _call(self, *command: Any) -> Any:
         link = self._connect()
         await drain(link.chores)
-        return await self._send(link, command, once=once)
+        return await self._send(link, command)
 
     def _send_soon(self, command: Command) -> _Sending:
         link, sending = self._connect(), _Sending()

@@ -9,7 +9,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, Literal, NoReturn, Protocol, TypeVar, Unpack, cast, overload
 
-from ._codecs import JSON, Codec
+from ._codecs import JSON, Codec, decode_value
 from ._errors import (
     ChildFailed,
     DoNotRetry,
@@ -29,7 +29,6 @@ from ._threads import in_thread, is_async
 
 _CHILDREN_PER_READ = 1000
 _MAX_NAME_BYTES = 512
-_NO_VALUE = (b"", b"\0null")  # of a step of the Java client
 
 #: The step whose work the current task belongs to.
 _ENCLOSING = ContextVar[asyncio.Future[None] | None]("mini_redis_step", default=None)
@@ -54,6 +53,7 @@ class ChildOutcome:
 
     queue: str
     id: str
+    #: A newer server may have further states.
     state: Literal["done", "dead", "cancelled", "lost", "timeout"]
     result: Any = None
     error: str | None = None
@@ -64,6 +64,7 @@ class Steps:
 
     `gather`, `sleep` and `await_` end the handler, so that the job holds no lease while it waits.
     They first let the steps finish that run in other tasks. A job has one such wait at a time.
+    Flows are experimental.
     """
 
     def __init__(self, lease: Lease) -> None:
@@ -93,20 +94,28 @@ class Steps:
         repeated, and not the work. The first success renews the job's attempts.
 
         Raises StepFailed if the work raises an Exception, or if its failure is stored.
+
+        A timeout belongs inside the work. A handler that cancels the step, as asyncio.wait_for
+        does, and goes on to another step or wait makes its job dead: a replay could not follow it.
         """
+        is_nested = _ENCLOSING.get() in self._lease.work
         running = self._lease.track(self._lease.link.loop.create_future())
         token = _ENCLOSING.set(running)
         try:
             step = await self._begin(name, "value")
             if step and step["outcome"] == b"failed":
-                failure = StepFailed(name, text(step["value"]))
-                failure._is_final = True
-                raise failure
+                raise self._failures.replayed(name, text(step["value"]))
+            if step and step["outcome"] != b"done":
+                raise ValueError(f"step {name} is {text(step['outcome'])}: upgrade this client")
             stored = step["value"] if step else await self._attempt(name, work, args)
+        except asyncio.CancelledError:
+            if not is_nested:  # else the outer step stores what has come of it
+                self._failures.cancelled(name, self._handler)
+            raise
         finally:
             running.set_result(None)
             _ENCLOSING.reset(token)
-        return None if stored in _NO_VALUE else JSON.decode(stored)
+        return decode_value(JSON, stored)
 
     async def _attempt(self, name: str, work: Callable[..., Any], args: Command) -> bytes:
         try:
@@ -161,10 +170,8 @@ class Steps:
             await self._suspend((*self._lease.command("Q.AWAIT", name), *_timeout_words(timeout)))
         if step["value"] is None:
             raise StepTimeout(f"no value was sent for step {name} in time", name)
-        if codec is JSON and step["value"] in _NO_VALUE:
-            return None
         try:
-            return codec.decode(step["value"])
+            return decode_value(codec, step["value"])
         except Exception as error:
             advice = "to send another one, retry the dead job from that step"
             message = f"cannot decode the value of step {name}: {advice}"
@@ -267,6 +274,7 @@ class Steps:
         if name in self._used:
             raise DoNotRetry(f"two steps have the name {name}: give each its own")
         self._used.add(name)
+        self._refuse_after(self._failures.cancelled_before(self._handler))
         await self._store_failures(self._failures.left_behind(self._handler))
         async with self._loading:
             if self._stored is None:
@@ -305,6 +313,14 @@ class Steps:
             raise asyncio.CancelledError
         if not self._lease.is_open:
             raise NotLeased(f"NOTLEASED the delivery of {self._lease} has ended")
+
+    def _refuse_after(self, cancelled: Iterable[str]) -> None:
+        for step in cancelled:
+            raise self._lease.condemn(
+                f"the handler has gone on after it cancelled step {step}, so a replay could take"
+                " another branch: put the timeout inside the work, as in steps.run(name, lambda:"
+                " asyncio.wait_for(work(), 5)), and catch StepFailed"
+            )
 
     def _warn_if_held_up(self, name: str, is_new: bool) -> None:
         """Two tasks that reach their waits at different times show only in the next delivery."""
@@ -345,6 +361,7 @@ class Steps:
             while self._lease.is_open and (caught := self._failures.caught()):
                 await self._store_failures(caught)
                 await self._lease.idle()
+            self._refuse_after(self._failures.cancellations)
         except BaseException:
             self._wait = None
             raise
