@@ -1168,7 +1168,7 @@
                 <include>io/miniredis/async/**/*.java</include>
               </sourceFileIncludes>
               <!-- The internal classes that the API uses. -->
-              <additionalOptions>-sourcepath "${project.basedir}/protocol/src/main/java${path.separator}${project.basedir}/lua/src/main/java${path.separator}${project.basedir}/server/src/main/java${path.separator}${project.basedir}/frameworks/spring/src/main/java"</additionalOptions>
+              <additionalOptions>-sourcepath "${project.basedir}/protocol/src/main/java${path.separator}${project.basedir}/lua/src/main/java${path.separator}${project.basedir}/server/src/main/java${path.separator}${project.basedir}/frameworks/spring/src/main/java${path.separator}${project.basedir}/client/src/main/java"</additionalOptions>
             </configuration>
           </plugin>
         </plugins>

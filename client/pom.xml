@@ -54,6 +54,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
@@ -100,6 +106,15 @@
         <configuration>
           <!-- Else the jar of the last build would get a second descriptor. -->
           <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>
+            <include>io/miniredis/client/*.java</include>
+          </sourceFileIncludes>
+          <additionalOptions>-sourcepath ${project.basedir}/src/main/java</additionalOptions>
         </configuration>
       </plugin>
       <plugin>

@@ -1,8 +1,9 @@
 /** The queue for Java programs. */
 module io.miniredis.client {
-  requires transitive lettuce.core;
+  requires lettuce.core;
   requires org.slf4j;
   requires static com.fasterxml.jackson.databind;
+  requires static tools.jackson.databind;
   requires static micrometer.core;
 
   // Also for Lettuce: an automatic module cannot require what it needs.
@@ -14,4 +15,6 @@ module io.miniredis.client {
   requires jdk.net;
 
   exports io.miniredis.client;
+  exports io.miniredis.client.internal to
+      io.miniredis.spring.queue;
 }

@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Codecs;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Batch<T> {
   private final List<Job<T>> jobs;
-  private final Map<Job<T>, Outcome> outcomes;
+  private final Map<Job<T>, Entry> outcomes;
+  private final Codecs codecs;
   private boolean closed;
 
   /** Creates a batch, for example for the test of a handler. */
   public Batch(List<Job<T>> jobs) {
+    this(jobs, new Codecs());
+  }
+
+  Batch(List<Job<T>> jobs, Codecs codecs) {
+    this.codecs = codecs;
     this.jobs = List.copyOf(jobs);
     outcomes = new IdentityHashMap<>(jobs.size());
-    this.jobs.forEach(job -> outcomes.put(job, new Outcome()));
+    this.jobs.forEach(job -> outcomes.put(job, new Entry()));
   }
 
   /** The jobs in the order of their delivery; unmodifiable. A worker passes at least one. */
@@ -54,11 +61,11 @@ public final class Batch<T> {
    * @throws IllegalArgumentException if the job is not one of {@link #jobs}
    * @throws IllegalStateException if the handler has ended
    */
-  public synchronized <R> void setResult(Job<T> job, R result, Codec<R> codec) {
+  public synchronized <R> void setResult(Job<T> job, @Nullable R result, Codec<R> codec) {
     requireOpen();
-    Outcome outcome = outcomeOf(job);
+    Entry outcome = outcomeOf(job);
     try {
-      outcome.result = Worker.encodeResult(codec, result);
+      outcome.result = codecs.encodeResult(codec, result);
     } catch (DoNotRetryException e) {
       outcome.failure = e;
     }
@@ -73,14 +80,10 @@ public final class Batch<T> {
     return Optional.ofNullable(outcomeOf(job).failure);
   }
 
-  /** Passes the outcomes on to the leased jobs, which are in the order of {@link #jobs}. */
-  synchronized void close(List<LeasedJob> leased) {
+  /** Refuses further changes, and returns the encoded results in the order of {@link #jobs}. */
+  synchronized List<Optional<byte[]>> close() {
     closed = true;
-    for (int i = 0; i < jobs.size(); i++) {
-      Outcome outcome = outcomeOf(jobs.get(i));
-      leased.get(i).result = outcome.result;
-      leased.get(i).failure = outcome.failure;
-    }
+    return jobs.stream().map(job -> Optional.ofNullable(outcomeOf(job).result)).toList();
   }
 
   private void requireOpen() {
@@ -89,8 +92,8 @@ public final class Batch<T> {
     }
   }
 
-  private Outcome outcomeOf(Job<T> job) {
-    Outcome outcome = outcomes.get(job);
+  private Entry outcomeOf(Job<T> job) {
+    Entry outcome = outcomes.get(job);
     if (outcome == null) {
       throw new IllegalArgumentException("job " + job.id() + " is not one of this batch's jobs()");
     }
@@ -102,7 +105,7 @@ public final class Batch<T> {
     return "Batch" + jobs.stream().map(Job::id).toList();
   }
 
-  private static final class Outcome {
+  private static final class Entry {
     byte @Nullable [] result;
     @Nullable Throwable failure;
   }

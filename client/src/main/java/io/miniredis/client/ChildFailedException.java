@@ -1,10 +1,12 @@
 package io.miniredis.client;
 
 /**
- * Thrown by {@link Steps#gather} when all children have ended, and one of them is not done, or at
- * its timeout. Unless the handler catches it, the parent is dead at once. {@link QueueAdmin#retry}
- * then repeats only the children that failed; after a later step, {@link QueueAdmin#retryFrom}
- * does.
+ * Thrown by {@link Steps#gather} when all children have ended, and one of them is not done, and by
+ * {@link Outcome#orElseThrow} of such a child. Unless the handler catches it, the parent is dead at
+ * once. {@link QueueAdmin#retry} then repeats only the children that failed; after a later step,
+ * {@link QueueAdmin#retryFrom} does.
+ *
+ * <p><b>Experimental:</b> flows may change in a minor release.
  */
 public final class ChildFailedException extends DoNotRetryException {
   private static final long serialVersionUID = 1;
@@ -12,42 +14,23 @@ public final class ChildFailedException extends DoNotRetryException {
   /** The name of the gather. */
   private final String step;
 
-  /** Whether its timeout has ended it. */
-  private final boolean timedOut;
-
   /** The queue of the first child that failed. */
   private final String queue;
 
   /** The ID of the first child that failed. */
   private final String id;
 
-  ChildFailedException(
-      String step, boolean timedOut, ChildOutcome<?> first, long failed, long all) {
-    super(
-        failed
-            + " of "
-            + all
-            + " children failed in step "
-            + step
-            + (timedOut ? ", which has reached its timeout" : "")
-            + "; in queue "
-            + first.queue()
-            + ", "
-            + first);
+  /** Creates the exception, for example for the test of a handler. */
+  public ChildFailedException(String message, String step, String queue, String id) {
+    super(message);
     this.step = step;
-    this.timedOut = timedOut;
-    this.queue = first.queue();
-    this.id = first.id();
+    this.queue = queue;
+    this.id = id;
   }
 
   /** The name of the gather. */
   public String step() {
     return step;
-  }
-
-  /** Whether the timeout has ended the gather, and cancelled the unfinished children. */
-  public boolean timedOut() {
-    return timedOut;
   }
 
   /** The queue of the first child that failed. */

@@ -1,44 +1,50 @@
 package io.miniredis.client;
 
-import java.util.ArrayList;
+import io.miniredis.client.internal.DefaultChildren;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * The child jobs that a {@linkplain Steps#gather(String, List) gather} puts into one queue. It is
- * immutable.
+ * The child jobs of a {@linkplain Steps#gather(String, Children) gather}. It is immutable: each
+ * {@code with} method returns a changed copy.
+ *
+ * <p><b>Experimental:</b> flows may change in a minor release.
  *
  * @param <R> the type of their results
  */
-public final class Children<R> {
-  final String queue;
-  final List<?> payloads;
-  final Class<R> resultType;
-  final PutOptions options;
-
-  private Children(String queue, List<?> payloads, Class<R> resultType, PutOptions options) {
-    this.queue = queue;
-    this.payloads = payloads;
-    this.resultType = resultType;
-    this.options = options;
-  }
-
+public interface Children<R> {
   /**
    * Returns a child for each payload.
    *
-   * @param queue the name of their queue
-   * @param payloads each is encoded by its class
-   * @param resultType {@code Void.class} to ignore the results
+   * @param queue of the same client as the parent's worker; its codec encodes the payloads
+   * @param results the codec with which the children's worker encodes their results
    */
-  public static <R> Children<R> of(String queue, Collection<?> payloads, Class<R> resultType) {
-    return new Children<>(queue, new ArrayList<>(payloads), resultType, PutOptions.defaults());
+  static <P, R> Children<R> of(Queue<P> queue, Collection<? extends P> payloads, Codec<R> results) {
+    return DefaultChildren.of(queue, payloads, Objects.requireNonNull(results, "results"));
   }
 
   /**
-   * Returns the same children with a job group, a priority or headers in place of those that they
-   * inherit. The gather refuses any other option.
+   * Like {@link #of(Queue, Collection, Codec)}, but their results are not read, and count as null.
    */
-  public Children<R> options(PutOptions options) {
-    return new Children<>(queue, payloads, resultType, options);
+  static <P> Children<Void> of(Queue<P> queue, Collection<? extends P> payloads) {
+    return DefaultChildren.of(queue, payloads, null);
   }
+
+  /**
+   * Joins children in this order, as for several queues. Each part keeps its options and its
+   * codecs, so {@code R} may be a common supertype.
+   */
+  static <R> Children<R> concat(List<? extends Children<? extends R>> parts) {
+    return DefaultChildren.concat(parts);
+  }
+
+  /** Sets their job group, in place of the one that they inherit. */
+  Children<R> withGroup(String group);
+
+  /** Sets their priority, in place of the one that they inherit. */
+  Children<R> withPriority(long priority);
+
+  /** Sets a header, beside those that they inherit. */
+  Children<R> withHeader(String name, String value);
 }

@@ -1,11 +1,16 @@
 package io.miniredis.client;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /**
- * Converts payloads to bytes and back. Must be thread-safe.
+ * Converts payloads, results and the values of steps to bytes and back. Must be thread-safe.
  *
- * @param <T> the type of the payloads
+ * <p>A result, the value of a step and a sent value may be null with any codec, which is not called
+ * for it. A null payload is passed to the codec: {@link JsonCodec} accepts it, while {@link
+ * #string} and {@link #bytes} refuse it.
+ *
+ * @param <T> the type of the values
  * @see JsonCodec
  */
 public interface Codec<T> {
@@ -30,7 +35,7 @@ public interface Codec<T> {
     return new Codec<>() {
       @Override
       public byte[] encode(byte[] payload) {
-        return payload;
+        return Objects.requireNonNull(payload, "it is null, which needs a JsonCodec");
       }
 
       @Override
@@ -45,7 +50,8 @@ public interface Codec<T> {
     return new Codec<>() {
       @Override
       public byte[] encode(String payload) {
-        return payload.getBytes(StandardCharsets.UTF_8);
+        return Objects.requireNonNull(payload, "it is null, which needs a JsonCodec")
+            .getBytes(StandardCharsets.UTF_8);
       }
 
       @Override

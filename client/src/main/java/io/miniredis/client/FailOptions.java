@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Options of {@link Queue#fail}. Each method returns a changed copy. */
+/**
+ * Options of {@link Queue#fail}. It is immutable: each {@code with} method returns a changed copy.
+ */
 public final class FailOptions {
   private static final FailOptions DEFAULT = new FailOptions(null, null, false);
 
@@ -24,17 +26,17 @@ public final class FailOptions {
   }
 
   /** Sets the delay, in whole milliseconds. */
-  public FailOptions delay(Duration delay) {
+  public FailOptions withDelay(Duration delay) {
     return new FailOptions(delay, error, dead);
   }
 
   /** Sets the description of the failure, which is stored with the job. */
-  public FailOptions error(String error) {
+  public FailOptions withError(String error) {
     return new FailOptions(delay, error, dead);
   }
 
   /** Makes the job dead at once, however many attempts are left. */
-  public FailOptions deadNow() {
+  public FailOptions withoutRetry() {
     return new FailOptions(delay, error, true);
   }
 
@@ -49,7 +51,7 @@ public final class FailOptions {
   }
 
   /** Whether the job becomes dead without further attempts. */
-  public boolean dead() {
+  public boolean isDead() {
     return dead;
   }
 

@@ -1,109 +1,53 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Fields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a job.
  *
  * @param <T> the type of the payload
  */
-public final class JobInfo<T> {
-  private final String id;
-  private final JobState state;
-  private final byte[] bytes;
-  private final Codec<T> codec;
-  private final int deliveries;
-  private final long priority;
-  private final Instant put;
-  private final Optional<Duration> dueIn;
-  private final Optional<String> error;
-  private final Optional<String> group;
-  private final Optional<Integer> maxDeliveries;
-  private final Optional<Duration> timeLimit;
-  private final Optional<String> origin;
-  private final Optional<String> consumer;
-  private final Optional<Progress> progress;
-  private final List<JobAttempt> attempts;
-  private final Optional<Instant> finished;
-  private final Optional<WaitReason> waitsFor;
-  private final Optional<String> blockedBy;
-  private final Optional<String> waitsIn;
-  private final Optional<String> fullQueue;
-  private final Optional<String> noWorker;
-  private final Optional<String> failedStep;
-  private final List<String> sent;
+public final class JobInfo<T> extends Reply {
 
-  JobInfo(@Nullable Object reply, Codec<T> codec) {
-    QueueInfo.Facts facts = new QueueInfo.Facts(reply);
-    long due = facts.number("due-in");
-    id = facts.text("id");
-    state = JobState.valueOf(facts.text("state").toUpperCase(Locale.ROOT));
-    bytes = facts.get("payload") == null ? new byte[0] : Replies.bytes(facts.get("payload"));
+  private final Codec<T> codec;
+
+  JobInfo(Fields fields, Codec<T> codec) {
+    super(fields);
     this.codec = codec;
-    deliveries = (int) facts.number("deliveries");
-    priority = facts.number("priority");
-    put = Instant.ofEpochMilli(facts.number("put"));
-    dueIn = due < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(due));
-    error = facts.optional("error");
-    group = facts.optional("group");
-    waitsFor = WaitReason.read(facts);
-    blockedBy = facts.optional("blocked-by");
-    waitsIn = facts.optional("waits-in");
-    fullQueue = facts.optional("full-queue");
-    noWorker = facts.optional("no-worker");
-    failedStep = facts.optional("failed-step");
-    sent = facts.get("sent") == null ? List.of() : List.copyOf(Replies.texts(facts.get("sent")));
-    maxDeliveries = facts.optional("maxdeliveries").map(Integer::valueOf);
-    timeLimit = facts.optional("timelimit").map(Long::valueOf).map(Duration::ofMillis);
-    origin = facts.optional("origin");
-    consumer = facts.optional("consumer");
-    progress = Progress.read(facts);
-    attempts =
-        facts.get("attempts") == null
-            ? List.of()
-            : Replies.list(facts.get("attempts")).stream().map(JobAttempt::new).toList();
-    finished =
-        facts.optional("finished").map(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
   }
 
   /** The ID, unique in the queue. */
   public String id() {
-    return id;
+    return fields.text("id");
   }
 
   /** The state, or the outcome of a finished job. */
   public JobState state() {
-    return state;
+    return Fields.constant(fields.text("state"), JobState.UNKNOWN);
   }
 
   /** The encoded payload; empty for a finished job. */
   public byte[] bytes() {
-    return bytes;
-  }
-
-  /** The codec for {@link #payload}. */
-  public Codec<T> codec() {
-    return codec;
+    return fields.bytes("payload");
   }
 
   /** The number of deliveries so far. */
   public int deliveries() {
-    return deliveries;
+    return (int) fields.number("deliveries");
   }
 
-  /** The priority; 0 unless the queue has {@link Order#PRIORITY}. */
+  /** The priority; 0 unless the queue has {@link QueueOrder#PRIORITY}. */
   public long priority() {
-    return priority;
+    return fields.number("priority");
   }
 
   /** The time of the put, in whole milliseconds. */
-  public Instant put() {
-    return put;
+  public Instant putAt() {
+    return Instant.ofEpochMilli(fields.number("put"));
   }
 
   /**
@@ -111,52 +55,56 @@ public final class JobInfo<T> {
    * of a leased one expires.
    */
   public Optional<Duration> dueIn() {
-    return dueIn;
+    return fields.duration("due-in");
   }
 
   /** The error of the last failed attempt. */
   public Optional<String> error() {
-    return error;
+    return fields.optional("error");
   }
 
-  /** The {@linkplain PutOptions#group(String) job group}. */
+  /** The {@linkplain PutOptions#withGroup(String) job group}. */
   public Optional<String> group() {
-    return group;
+    return fields.optional("group");
   }
 
-  /** The {@linkplain PutOptions#maxDeliveries(int) limit of deliveries} that its put has set. */
+  /**
+   * The {@linkplain PutOptions#withMaxDeliveries(int) limit of deliveries} that its put has set.
+   */
   public Optional<Integer> maxDeliveries() {
-    return maxDeliveries;
+    return fields.optional("maxdeliveries").map(Integer::valueOf);
   }
 
-  /** The {@linkplain PutOptions#timeLimit(Duration) time limit} that its put has set. */
+  /** The {@linkplain PutOptions#withTimeLimit(Duration) time limit} that its put has set. */
   public Optional<Duration> timeLimit() {
-    return timeLimit;
+    return fields.duration("timelimit");
   }
 
   /** The queue from which a dead letter comes. */
   public Optional<String> origin() {
-    return origin;
+    return fields.optional("origin");
   }
 
   /** The consumer that holds the lease, or has held it until the job's end. */
   public Optional<String> consumer() {
-    return consumer;
+    return fields.optional("consumer");
   }
 
   /** The last report of its consumer. */
   public Optional<Progress> progress() {
-    return progress;
+    return fields
+        .optional("progress-message")
+        .map(any -> new Progress(fields.startingWith("progress")));
   }
 
   /** The last ten failed deliveries and the final one, the oldest first. */
   public List<JobAttempt> attempts() {
-    return attempts;
+    return fields.maps("attempts").stream().map(JobAttempt::new).toList();
   }
 
   /** The time at which the job left the queue; empty while it is there. */
-  public Optional<Instant> finished() {
-    return finished;
+  public Optional<Instant> finishedAt() {
+    return fields.instant("finished");
   }
 
   /**
@@ -166,114 +114,48 @@ public final class JobInfo<T> {
    * @throws IllegalStateException if the job is finished: the queue keeps no payload then
    */
   public T payload() {
-    if (finished.isPresent()) {
-      throw new IllegalStateException("job " + id + " is finished, and its payload is not kept");
+    if (finishedAt().isPresent()) {
+      throw new IllegalStateException("job " + id() + " is finished, and its payload is not kept");
     }
     try {
-      return codec.decode(bytes);
+      return codec.decode(bytes());
     } catch (Exception e) {
-      throw new QueueCodecException("cannot decode job " + id + ": " + e.getMessage(), e);
+      throw new QueueCodecException("cannot decode job " + id() + ": " + e.getMessage(), e);
     }
   }
 
   /** What a suspended job waits for, or why the group of a ready job delivers nothing. */
   public Optional<WaitReason> waitsFor() {
-    return waitsFor;
+    return fields.waitReason();
   }
 
   /** The ID of a job that the group of a ready job waits for. */
   public Optional<String> blockedBy() {
-    return blockedBy;
+    return fields.optional("blocked-by");
   }
 
   /** The name of the step in which a suspended job waits. */
   public Optional<String> waitsIn() {
-    return waitsIn;
+    return fields.optional("waits-in");
   }
 
   /** The queue that has no room for the job's children, with {@link WaitReason#MAXSIZE}. */
   public Optional<String> fullQueue() {
-    return fullQueue;
+    return fields.optional("full-queue");
   }
 
   /** A queue that the job waits for and that has no worker. It shows within ten seconds. */
   public Optional<String> noWorker() {
-    return noWorker;
+    return fields.optional("no-worker");
   }
 
   /** The step in which the last delivery has failed, for {@link QueueAdmin#retryFrom}. */
   public Optional<String> failedStep() {
-    return failedStep;
+    return fields.optional("failed-step");
   }
 
   /** The names of the {@linkplain Queue#send sent} values that the job has not awaited yet. */
   public List<String> sent() {
-    return sent;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof JobInfo<?> that && components().equals(that.components());
-  }
-
-  @Override
-  public int hashCode() {
-    return components().hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return components().toString();
-  }
-
-  private Components components() {
-    return new Components(
-        "JobInfo",
-        "id",
-        id,
-        "state",
-        state,
-        "bytes",
-        bytes,
-        "deliveries",
-        deliveries,
-        "priority",
-        priority,
-        "put",
-        put,
-        "dueIn",
-        dueIn,
-        "error",
-        error,
-        "group",
-        group,
-        "maxDeliveries",
-        maxDeliveries,
-        "timeLimit",
-        timeLimit,
-        "origin",
-        origin,
-        "consumer",
-        consumer,
-        "progress",
-        progress,
-        "attempts",
-        attempts,
-        "finished",
-        finished,
-        "waitsFor",
-        waitsFor,
-        "blockedBy",
-        blockedBy,
-        "waitsIn",
-        waitsIn,
-        "fullQueue",
-        fullQueue,
-        "noWorker",
-        noWorker,
-        "failedStep",
-        failedStep,
-        "sent",
-        sent);
+    return fields.texts("sent");
   }
 }

@@ -23,5 +23,7 @@ public enum JobState {
   /** Finished: dead, and moved to the dead-letter queue. */
   MOVED,
   /** Finished: dead, and deleted for its age or for the number of dead jobs. */
-  DISCARDED
+  DISCARDED,
+  /** Sent by a newer server, and not known to this client. */
+  UNKNOWN
 }

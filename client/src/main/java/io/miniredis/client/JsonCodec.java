@@ -1,76 +1,79 @@
 package io.miniredis.client;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import java.io.IOException;
+import io.miniredis.client.internal.Json;
 import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Objects;
 
 /**
- * Encodes payloads as JSON with Jackson. Needs {@code jackson-databind} 2, an optional dependency
- * that the program must add.
+ * Encodes values as JSON. The program must add {@code jackson-databind}, of Jackson 2 or 3; with
+ * both, Jackson 2 is used. Kotlin's data classes also need its {@code jackson-module-kotlin}.
+ *
+ * <pre>{@code
+ * Codec<Email> email = JsonCodec.of(Email.class);
+ * Codec<List<Email>> emails = JsonCodec.listOf(Email.class);
+ * Codec<Map<String, Item>> items = new JsonCodec<Map<String, Item>>() {}; // any generic type
+ * }</pre>
  *
  * <p>A job may be older or newer than the program that reads it. So unknown fields are ignored, and
- * missing ones are null, 0 or false, whatever the mapper says.
+ * missing ones are null, 0 or false, whatever the mapper says. The default mapper writes the values
+ * of {@code java.time} as text of ISO 8601. A client in the Spring Boot starter uses the
+ * application's mapper in its place.
  *
- * @param <T> the type of the payloads
+ * @param <T> the type of the values
  */
-public final class JsonCodec<T> implements Codec<T> {
-  private static final ObjectMapper DEFAULT =
-      new ObjectMapper().registerModule(JavaTimeAsText.module());
+public class JsonCodec<T> implements Codec<T> {
+  final Type type;
+  private final Codec<T> json;
 
-  private final ObjectWriter writer;
-  private final ObjectReader reader;
+  /**
+   * Creates a codec for the type argument of an anonymous subclass; in Kotlin, {@code object :
+   * JsonCodec<Map<String, Item>>() {}}.
+   *
+   * @throws IllegalArgumentException if that is missing, or has a type variable
+   * @throws IllegalStateException if Jackson is missing
+   */
+  protected JsonCodec() {
+    type = Json.typeArgument(getClass());
+    json = Json.codec(null, type);
+  }
 
-  private JsonCodec(ObjectWriter writer, ObjectReader reader) {
-    this.writer = writer;
-    this.reader =
-        reader.withoutFeatures(
-            DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-            DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
-            DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-            DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-            DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+  private JsonCodec(Type type) {
+    this.type = type;
+    json = Json.codec(null, type);
   }
 
   /**
-   * Returns a codec for a class or record. It writes the values of {@code java.time} as text of ISO
-   * 8601.
+   * Returns a codec for a class or record.
+   *
+   * @throws IllegalStateException if Jackson is missing
    */
   public static <T> JsonCodec<T> of(Class<T> type) {
-    return of(DEFAULT, type);
+    return new JsonCodec<>(type);
   }
 
-  /** Like {@link #of(Class)}, for a generic type such as {@code List<String>}. */
-  public static <T> JsonCodec<T> of(TypeReference<T> type) {
-    return of(DEFAULT, type);
+  /** Like {@link #of}, for a list of them. */
+  public static <T> JsonCodec<List<T>> listOf(Class<T> elementType) {
+    return new JsonCodec<>(Json.listOf(elementType));
   }
 
-  static Codec<Object> ofType(Type type) {
-    JavaType resolved = DEFAULT.constructType(type);
-    return new JsonCodec<>(DEFAULT.writerFor(resolved), DEFAULT.readerFor(resolved));
-  }
-
-  /** Returns a codec for a class or record, with the given mapper. */
-  public static <T> JsonCodec<T> of(ObjectMapper mapper, Class<T> type) {
-    return new JsonCodec<>(mapper.writerFor(type), mapper.readerFor(type));
-  }
-
-  /** Returns a codec for a generic type such as {@code List<String>}, with the given mapper. */
-  public static <T> JsonCodec<T> of(ObjectMapper mapper, TypeReference<T> type) {
-    return new JsonCodec<>(mapper.writerFor(type), mapper.readerFor(type));
+  /**
+   * Returns a codec for the same type with another mapper.
+   *
+   * @param mapper an {@code ObjectMapper} of Jackson 2 or 3, which have no common type
+   * @throws IllegalArgumentException if it is neither
+   */
+  public final Codec<T> withMapper(Object mapper) {
+    return Json.codec(Objects.requireNonNull(mapper, "mapper"), type);
   }
 
   @Override
-  public byte[] encode(T payload) throws IOException {
-    return writer.writeValueAsBytes(payload);
+  public final byte[] encode(T value) throws Exception {
+    return json.encode(value);
   }
 
   @Override
-  public T decode(byte[] bytes) throws IOException {
-    return reader.readValue(bytes);
+  public final T decode(byte[] bytes) throws Exception {
+    return json.decode(bytes);
   }
 }

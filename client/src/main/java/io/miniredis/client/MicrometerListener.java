@@ -6,11 +6,12 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -19,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <ul>
  *   <li>{@code miniredis.worker.jobs}: timer of the handlers, by {@code queue} and {@code outcome}
- *       ({@code succeeded}, {@code failed}, {@code postponed})
+ *       ({@code done}, {@code failed}, {@code postponed}, {@code suspended})
  *   <li>{@code miniredis.worker.dead}: jobs that are dead after a failure in this worker, by {@code
  *       queue}
  *   <li>{@code miniredis.worker.running}: number of running jobs
@@ -67,60 +68,65 @@ public final class MicrometerListener implements WorkerListener {
   }
 
   @Override
-  public void fetched(int jobs) {
-    fetched.record(jobs);
+  public void fetched(List<Job<byte[]>> jobs) {
+    fetched.record(jobs.size());
   }
 
   @Override
-  public void batchStarted(String queue, int jobs) {
+  public void batchStarted(List<Job<byte[]>> jobs) {
     DistributionSummary.builder("miniredis.worker.batches")
-        .tags(worker.and("queue", queue))
+        .tags(worker.and("queue", jobs.get(0).queue()))
         .baseUnit("jobs")
         .register(registry)
-        .record(jobs);
+        .record(jobs.size());
   }
 
   @Override
-  public void started(String queue, String id) {
+  public void started(Job<byte[]> job) {
     running.incrementAndGet();
   }
 
   @Override
-  public void succeeded(String queue, String id, long nanos) {
-    ended(queue, "succeeded", nanos);
+  public void done(Job<byte[]> job, Duration elapsed) {
+    ended(job.queue(), "done", elapsed);
   }
 
   @Override
-  public void failed(String queue, String id, long nanos, Throwable failure) {
-    ended(queue, "failed", nanos);
+  public void failed(Job<byte[]> job, Duration elapsed, Throwable failure) {
+    ended(job.queue(), "failed", elapsed);
   }
 
   @Override
-  public void postponed(String queue, String id, long nanos) {
-    ended(queue, "postponed", nanos);
+  public void postponed(Job<byte[]> job, Duration elapsed) {
+    ended(job.queue(), "postponed", elapsed);
   }
 
   @Override
-  public void died(String queue, String id) {
-    count("miniredis.worker.dead", queue);
+  public void suspended(Job<byte[]> job, Duration elapsed) {
+    ended(job.queue(), "suspended", elapsed);
   }
 
-  private void ended(String queue, String outcome, long nanos) {
+  @Override
+  public void died(Job<byte[]> job) {
+    count("miniredis.worker.dead", job.queue());
+  }
+
+  private void ended(String queue, String outcome, Duration elapsed) {
     running.decrementAndGet();
     Timer.builder("miniredis.worker.jobs")
         .tags(worker.and("queue", queue, "outcome", outcome))
         .register(registry)
-        .record(nanos, TimeUnit.NANOSECONDS);
+        .record(elapsed);
   }
 
   @Override
-  public void released(String queue, String id) {
-    count("miniredis.worker.released", queue);
+  public void released(Job<byte[]> job) {
+    count("miniredis.worker.released", job.queue());
   }
 
   @Override
-  public void leaseLost(String queue, String id) {
-    count("miniredis.worker.lost", queue);
+  public void leaseLost(Job<byte[]> job) {
+    count("miniredis.worker.lost", job.queue());
   }
 
   private void count(String name, String queue) {

@@ -1,80 +1,57 @@
 package io.miniredis.client;
 
-import java.util.Locale;
+import java.util.NoSuchElementException;
 import java.util.Optional;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a child of {@link Steps#gatherSettled} has ended.
+ * How a wait for a value has ended: for the {@linkplain Queue#result result} of a job, for a
+ * {@linkplain Steps#gatherSettled child}, or for a {@linkplain Steps#await(String, Codec, Duration)
+ * sent value}. Unlike an {@code Optional}, it tells null from a timeout.
  *
- * @param <R> the type of the result
+ * @param <V> the type of the value
  */
-public final class ChildOutcome<R> {
-  /** The ways in which a child ends. */
-  public enum State {
-    /** Acknowledged by its worker. */
+public interface Outcome<V extends @Nullable Object> {
+  /** The ways in which a wait ends. */
+  enum State {
+    /** The job was acknowledged, or the value was sent. */
     DONE,
-    /** Failed permanently, or its parent had no room for its result. */
+    /** The job has failed permanently, or its parent had no room for its result. */
     DEAD,
-    /** Cancelled, purged, or dropped by a shutdown of its queue. */
+    /**
+     * The job was cancelled or purged, or dropped at the end of its time to live or by a shutdown.
+     */
     CANCELLED,
-    /** Its queue was deleted, renamed or replaced. */
+    /** The child's queue was deleted, renamed or replaced. */
     LOST,
-    /** Unfinished at the timeout of the gather, and therefore cancelled. */
-    TIMEOUT
+    /** The timeout came first. That cancels a child; any other job goes on. */
+    TIMEOUT,
+    /** Sent by a newer server, and not known to this client. */
+    UNKNOWN
   }
 
-  private final String queue;
-  private final String id;
-  private final State state;
-  private final @Nullable R result;
-  private final @Nullable String error;
+  /** The name of the job's queue. */
+  String queue();
 
-  ChildOutcome(String queue, String id, State state, @Nullable R result, @Nullable String error) {
-    this.queue = queue;
-    this.id = id;
-    this.state = state;
-    this.result = result;
-    this.error = error;
-  }
+  /** The ID of the job; "0" for a child whose gather timed out before there was room for it. */
+  String id();
 
-  /** The name of the child's queue. */
-  public String queue() {
-    return queue;
-  }
-
-  /** The ID of the child in its queue; "0" if the gather timed out before there was room for it. */
-  public String id() {
-    return id;
-  }
-
-  /** How it has ended. */
-  public State state() {
-    return state;
-  }
+  /** How the wait has ended. */
+  State state();
 
   /** Whether the state is {@link State#DONE}. */
-  public boolean isDone() {
-    return state == State.DONE;
-  }
+  boolean isDone();
 
-  /** The result; empty unless the child is done and has returned one. */
-  public Optional<R> result() {
-    return Optional.ofNullable(result);
-  }
+  /**
+   * Returns the value, which is null if the job has returned none, or null was sent.
+   *
+   * @throws NoSuchElementException unless the state is {@link State#DONE}, with the reason
+   * @throws ChildFailedException in its place, for a child
+   */
+  @NullUnmarked
+  V orElseThrow();
 
-  /** The first line of the last error of a dead child, cut at 256 bytes. */
-  public Optional<String> error() {
-    return Optional.ofNullable(error);
-  }
-
-  @Override
-  public String toString() {
-    return "job "
-        + id
-        + (state == State.TIMEOUT
-            ? " has timed out"
-            : " is " + state.name().toLowerCase(Locale.ROOT))
-        + (error == null ? "" : ": " + error);
-  }
+  /** The first line of the last error of a dead job; that of a child is cut at 256 bytes. */
+  Optional<String> error();
 }

@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.internal.Components;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a put. Each method returns a changed copy. Times are in whole milliseconds. */
+/**
+ * Options of a put. It is immutable: each {@code with} method returns a changed copy. Times are in
+ * whole milliseconds.
+ */
 public final class PutOptions {
   /** Half of the time for which the server recognizes a repeated put. */
-  static final Duration MAX_RETRY_TIME = Duration.ofMinutes(1);
+  private static final Duration MAX_RETRY_TIME = Duration.ofMinutes(1);
 
   private static final PutOptions DEFAULT = new PutOptions(new Values());
 
@@ -102,13 +105,16 @@ public final class PutOptions {
     return DEFAULT;
   }
 
-  /** Sets the priority. A queue with {@link Order#PRIORITY} delivers the lowest first. */
-  public PutOptions priority(long priority) {
+  /** Sets the priority. A queue with {@link QueueOrder#PRIORITY} delivers the lowest first. */
+  public PutOptions withPriority(long priority) {
     return with(v -> v.priority = priority);
   }
 
-  /** Sets the time until the job is ready, in place of an {@linkplain #at(Instant) instant}. */
-  public PutOptions delay(Duration delay) {
+  /**
+   * Sets the time until the job is ready, in place of an {@linkplain #withReadyAt(Instant)
+   * instant}.
+   */
+  public PutOptions withDelay(Duration delay) {
     return with(
         v -> {
           v.delay = delay;
@@ -120,7 +126,7 @@ public final class PutOptions {
    * Sets the instant at which the job is ready, by the server's clock, in place of a delay or a
    * debounce. If it has passed, the job is ready at once.
    */
-  public PutOptions at(Instant instant) {
+  public PutOptions withReadyAt(Instant instant) {
     Instant sinceEpoch = instant.isBefore(Instant.EPOCH) ? Instant.EPOCH : instant;
     return with(
         v -> {
@@ -136,7 +142,7 @@ public final class PutOptions {
    *
    * @throws IllegalArgumentException if it is less than 1
    */
-  public PutOptions maxDeliveries(int deliveries) {
+  public PutOptions withMaxDeliveries(int deliveries) {
     if (deliveries < 1) {
       throw new IllegalArgumentException("maxDeliveries must be at least 1, was " + deliveries);
     }
@@ -149,7 +155,7 @@ public final class PutOptions {
    *
    * @throws IllegalArgumentException if it is less than 1 ms
    */
-  public PutOptions timeLimit(Duration limit) {
+  public PutOptions withTimeLimit(Duration limit) {
     if (limit.toMillis() < 1) {
       throw new IllegalArgumentException("the time limit must be at least 1 ms, was " + limit);
     }
@@ -157,11 +163,11 @@ public final class PutOptions {
   }
 
   /**
-   * Sets the ID. If a job has it already, nothing is put.
+   * Sets the ID. If a job has it already, nothing is put; {@link Queue#putIfAbsent} reports that.
    *
    * @param id not a plain number; the server generates those
    */
-  public PutOptions id(String id) {
+  public PutOptions withId(String id) {
     return with(
         v -> {
           v.id = id;
@@ -172,9 +178,9 @@ public final class PutOptions {
   /**
    * Sets the ID. A waiting job that has it already is replaced; while such a job runs, the new one
    * waits for its end. A job that has failed keeps its attempts and its backoff: see {@link
-   * #reset}.
+   * #withReset}.
    */
-  public PutOptions replace(String id) {
+  public PutOptions withReplace(String id) {
     return with(
         v -> {
           v.id = id;
@@ -183,31 +189,30 @@ public final class PutOptions {
   }
 
   /**
-   * Debounces the puts with an ID: they {@linkplain #replace(String) replace} each other, and the
-   * last one runs when no further one has come for {@code delay}.
+   * Debounces the puts with an ID: they {@linkplain #withReplace(String) replace} each other, and
+   * the last one runs when no further one has come for {@code delay}.
    *
    * @param maxDelay the longest wait, counted from the first of these puts
    * @throws IllegalArgumentException unless {@code delay} is from 1 ms to {@code maxDelay}
    */
-  public PutOptions debounce(String id, Duration delay, Duration maxDelay) {
+  public PutOptions withDebounce(String id, Duration delay, Duration maxDelay) {
     if (delay.toMillis() < 1 || delay.compareTo(maxDelay) > 0) {
       throw new IllegalArgumentException(
           "the delay must be from 1 ms to the maximum of " + maxDelay + ", was " + delay);
     }
-    return replace(id).delay(delay).with(v -> v.maxDelay = maxDelay);
+    return withReplace(id).withDelay(delay).with(v -> v.maxDelay = maxDelay);
   }
 
   /**
-   * Lets the job that is {@linkplain #replace(String) replaced} or {@linkplain Queue#update
-   * updated} start afresh: without its steps, attempts, errors and backoff. Any other put refuses
-   * this option.
+   * Like {@link #withReplace}, but the job starts afresh: without its steps, attempts, errors and
+   * backoff.
    */
-  public PutOptions reset() {
-    return with(v -> v.reset = true);
+  public PutOptions withReset(String id) {
+    return withReplace(id).with(v -> v.reset = true);
   }
 
   /** Sets the time after which the job is dropped unless it was delivered. */
-  public PutOptions ttl(Duration ttl) {
+  public PutOptions withTtl(Duration ttl) {
     return with(v -> v.ttl = ttl);
   }
 
@@ -215,7 +220,7 @@ public final class PutOptions {
    * Sets the job group, such as a tenant. Job groups take turns. The jobs of one are delivered in
    * order and one at a time, unless the queue has another {@link QueueOptions#groupLeased()}.
    */
-  public PutOptions group(String group) {
+  public PutOptions withGroup(String group) {
     return with(v -> v.group = group);
   }
 
@@ -223,7 +228,7 @@ public final class PutOptions {
    * Sets a header, such as a trace, which the consumer finds in {@link Job#headers}. The server
    * refuses a job whose headers have more than 16 KiB in UTF-8, with 4 bytes added for each.
    */
-  public PutOptions header(String name, String value) {
+  public PutOptions withHeader(String name, String value) {
     Map<String, String> more = new HashMap<>(values.headers);
     more.put(name, value);
     return with(v -> v.headers = Map.copyOf(more));
@@ -231,12 +236,12 @@ public final class PutOptions {
 
   /**
    * Sets how long the put is repeated while no server accepts it, as in a failover. It then fails
-   * with a {@link QueueTimeoutException}. The default is the timeout of the URI, at most a minute.
-   * It does not limit the wait for room in a full queue.
+   * with a {@link QueueConnectionException}. The default is the timeout of the URI, at most a
+   * minute. It does not limit the wait for room in a full queue.
    *
    * @param time from 1 ms to 1 minute
    */
-  public PutOptions retryFor(Duration time) {
+  public PutOptions withRetryFor(Duration time) {
     if (time.toMillis() < 1 || time.compareTo(MAX_RETRY_TIME) > 0) {
       throw new IllegalArgumentException("a put can be retried for 1 ms to 1 minute, was " + time);
     }
@@ -244,10 +249,10 @@ public final class PutOptions {
   }
 
   /**
-   * Asks a {@link PutInterceptor} not to defer the put. In Spring it is then sent at once, even
-   * within a transaction. Without an interceptor every put is immediate.
+   * Sends the put at once, even within a transaction of Spring. Without the starter, every put is
+   * immediate.
    */
-  public PutOptions immediate() {
+  public PutOptions withImmediate() {
     return with(v -> v.immediate = true);
   }
 
@@ -272,7 +277,7 @@ public final class PutOptions {
   }
 
   /** The instant at which the job is ready; null for none. */
-  public @Nullable Instant at() {
+  public @Nullable Instant readyAt() {
     return values.at;
   }
 
@@ -302,7 +307,7 @@ public final class PutOptions {
   }
 
   /** Whether the job takes the place of a job with the same ID. */
-  public boolean replace() {
+  public boolean isReplace() {
     return values.replace;
   }
 
@@ -319,76 +324,6 @@ public final class PutOptions {
   /** The texts that travel with the job, apart from its payload. */
   public Map<String, String> headers() {
     return values.headers;
-  }
-
-  /** Whether Q.UPDATE has all options that are set. */
-  boolean isValidForUpdate() {
-    return DEFAULT.equals(
-        with(
-            v -> {
-              v.delay = null;
-              v.priority = null;
-              v.reset = false;
-            }));
-  }
-
-  /** Whether Q.GATHER has all options of jobs that are set. */
-  boolean isValidForChildren() {
-    return DEFAULT.equals(
-        with(
-            v -> {
-              v.group = null;
-              v.priority = null;
-              v.headers = Map.of();
-              v.retryFor = null;
-              v.immediate = false;
-            }));
-  }
-
-  PutOptions withoutGroup() {
-    return with(v -> v.group = null);
-  }
-
-  /** Appends the options to a command, except for the ID. */
-  void addTo(CommandArgs<byte[], byte[]> arguments) {
-    Long priority = priority();
-    if (priority != null) {
-      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
-      arguments.add("PRIORITY").add(priority.longValue());
-    }
-    addMillis(arguments, "DELAY", delay());
-    addMillis(arguments, "MAXDELAY", maxDelay());
-    Instant at = at();
-    if (at != null) {
-      arguments.add("AT").add(at.toEpochMilli());
-    }
-    Integer maxDeliveries = maxDeliveries();
-    if (maxDeliveries != null) {
-      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
-    }
-    addMillis(arguments, "TIMELIMIT", timeLimit());
-    addMillis(arguments, "TTL", ttl());
-    String group = group();
-    if (group != null) {
-      arguments.add("GROUP").add(PendingCalls.key(group));
-    }
-    headers()
-        .forEach(
-            (name, value) ->
-                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
-    if (replace()) {
-      arguments.add("REPLACE");
-    }
-    if (isReset()) {
-      arguments.add("RESET");
-    }
-  }
-
-  private static void addMillis(
-      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
-    if (time != null) {
-      arguments.add(option).add(time.toMillis());
-    }
   }
 
   @Override

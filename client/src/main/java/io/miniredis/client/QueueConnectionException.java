@@ -1,10 +1,12 @@
 package io.miniredis.client;
 
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection was lost or could not be opened in time. The server may or may not have run a
- * command that was sent; the client repeats only commands that may run twice.
+ * No server has answered: the connection was lost, could not be opened or stayed silent, or the
+ * client is closed. <b>The outcome of the call is unknown</b>: its command may or may not have run.
+ * If the client has given up waiting, the cause is a {@link TimeoutException}.
  */
 public final class QueueConnectionException extends QueueException {
   private static final long serialVersionUID = 1;

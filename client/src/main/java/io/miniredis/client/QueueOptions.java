@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Fields;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
@@ -8,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a queue. Each method with a parameter returns a changed copy; only the options that
- * were set are sent. The others return the server's defaults.
+ * Options of a queue. It is immutable: each {@code with} method returns a changed copy; only the
+ * options that were set are sent. The others return the server's defaults.
  *
  * <p>Times are in whole milliseconds. 0 and {@link Duration#ZERO} stand for no limit.
  */
@@ -54,12 +55,12 @@ public final class QueueOptions {
     return DEFAULTS;
   }
 
-  static QueueOptions read(QueueInfo.Facts facts) {
+  static QueueOptions read(Fields fields) {
     Map<String, String> values = new TreeMap<>();
     for (String name : OF_SERVER.keySet()) {
-      facts.optional(infoName(name)).ifPresent(value -> values.put(name, value));
+      fields.optional(infoName(name)).ifPresent(value -> values.put(name, value));
     }
-    facts.optional("deadletter").ifPresent(key -> values.put("DEADLETTER", key));
+    fields.optional("deadletter").ifPresent(key -> values.put("DEADLETTER", key));
     return new QueueOptions(values);
   }
 
@@ -106,17 +107,17 @@ public final class QueueOptions {
   }
 
   /** Sets the {@linkplain #maxSize() number of jobs} above which puts wait; 0 for no limit. */
-  public QueueOptions maxSize(long maxSize) {
+  public QueueOptions withMaxSize(long maxSize) {
     return with("MAXSIZE", maxSize);
   }
 
-  /** The order of delivery; default {@link Order#FIFO}. */
-  public Order order() {
-    return Order.valueOf(value("ORDER").toUpperCase(Locale.ROOT));
+  /** The order of delivery; default {@link QueueOrder#FIFO}. */
+  public QueueOrder order() {
+    return Fields.constant(value("ORDER"), QueueOrder.UNKNOWN);
   }
 
   /** Sets the order of delivery. */
-  public QueueOptions order(Order order) {
+  public QueueOptions withOrder(QueueOrder order) {
     return with("ORDER", order);
   }
 
@@ -126,7 +127,7 @@ public final class QueueOptions {
   }
 
   /** Sets the time to acknowledge or extend a delivered job. */
-  public QueueOptions lease(Duration lease) {
+  public QueueOptions withLease(Duration lease) {
     return with("LEASE", lease);
   }
 
@@ -135,8 +136,11 @@ public final class QueueOptions {
     return (int) number("MAXDELIVERIES");
   }
 
-  /** Sets the number of deliveries after which a failed job is dead; 0 for no limit. */
-  public QueueOptions maxDeliveries(int maxDeliveries) {
+  /**
+   * Sets the number of deliveries after which a failed job is dead; 0 for no limit. A fetch whose
+   * reply is lost counts too, so with 1 a job can die without having run.
+   */
+  public QueueOptions withMaxDeliveries(int maxDeliveries) {
     return with("MAXDELIVERIES", maxDeliveries);
   }
 
@@ -146,7 +150,7 @@ public final class QueueOptions {
   }
 
   /** Sets the name of the queue to which dead jobs are moved. */
-  public QueueOptions deadLetter(String queue) {
+  public QueueOptions withDeadLetter(String queue) {
     return with("DEADLETTER", queue);
   }
 
@@ -156,7 +160,7 @@ public final class QueueOptions {
   }
 
   /** Sets the {@linkplain #dedup() time} for which the ID of a job is remembered; zero for none. */
-  public QueueOptions dedup(Duration dedup) {
+  public QueueOptions withDedup(Duration dedup) {
     return with("DEDUP", dedup);
   }
 
@@ -176,7 +180,7 @@ public final class QueueOptions {
   }
 
   /** Sets the delay before the second attempt of a failed job. */
-  public QueueOptions backoff(Duration first) {
+  public QueueOptions withBackoff(Duration first) {
     return with("BACKOFF", first);
   }
 
@@ -187,8 +191,8 @@ public final class QueueOptions {
    * @param factor multiplies the delay with each further attempt
    * @param max the maximum delay
    */
-  public QueueOptions backoff(Duration first, double factor, Duration max) {
-    return backoff(first).with("FACTOR", factor).with("MAX", max);
+  public QueueOptions withBackoff(Duration first, double factor, Duration max) {
+    return withBackoff(first).with("FACTOR", factor).with("MAX", max);
   }
 
   /** The maximum random reduction of each backoff, in percent; default 50. */
@@ -197,7 +201,7 @@ public final class QueueOptions {
   }
 
   /** Sets the {@linkplain #jitter() jitter}: from 0, for exact delays, to 100 percent. */
-  public QueueOptions jitter(int percent) {
+  public QueueOptions withJitter(int percent) {
     return with("JITTER", percent);
   }
 
@@ -207,7 +211,7 @@ public final class QueueOptions {
   }
 
   /** Sets the time for which finished jobs and their results are kept; zero keeps none. */
-  public QueueOptions results(Duration kept) {
+  public QueueOptions withResults(Duration kept) {
     return with("RESULTS", kept);
   }
 
@@ -220,7 +224,7 @@ public final class QueueOptions {
   }
 
   /** Sets the total size of the records of finished jobs, in bytes. */
-  public QueueOptions historyBytes(long bytes) {
+  public QueueOptions withHistoryBytes(long bytes) {
     return with("HISTORYBYTES", bytes);
   }
 
@@ -233,7 +237,7 @@ public final class QueueOptions {
   }
 
   /** Sets the {@linkplain #timeLimit() maximum duration} of a delivery; zero for no limit. */
-  public QueueOptions timeLimit(Duration limit) {
+  public QueueOptions withTimeLimit(Duration limit) {
     return with("TIMELIMIT", limit);
   }
 
@@ -243,12 +247,12 @@ public final class QueueOptions {
   }
 
   /** Sets the maximum number of jobs that all consumers together hold; 0 for no limit. */
-  public QueueOptions maxLeased(int maxLeased) {
+  public QueueOptions withMaxLeased(int maxLeased) {
     return with("MAXLEASED", maxLeased);
   }
 
   /**
-   * The maximum number of jobs of one {@linkplain PutOptions#group(String) job group} that all
+   * The maximum number of jobs of one {@linkplain PutOptions#withGroup(String) job group} that all
    * consumers together hold; default 1.
    */
   public int groupLeased() {
@@ -263,13 +267,13 @@ public final class QueueOptions {
    * @param jobs 0 for no limit: a lone group uses all workers, and shares them fairly with others
    * @throws IllegalArgumentException if it is not 1, and {@link #groupDead()} is {@code HOLD}
    */
-  public QueueOptions groupLeased(int jobs) {
+  public QueueOptions withGroupLeased(int jobs) {
     return with("GROUPLEASED", jobs).checkOrder();
   }
 
   /** Whether a dead job holds up its job group; default {@link GroupDead#SKIP}. */
   public GroupDead groupDead() {
-    return GroupDead.valueOf(value("GROUPDEAD").toUpperCase(Locale.ROOT));
+    return Fields.constant(value("GROUPDEAD"), GroupDead.UNKNOWN);
   }
 
   /**
@@ -279,7 +283,7 @@ public final class QueueOptions {
    *
    * @throws IllegalArgumentException for {@code HOLD}, if {@link #groupLeased()} is not 1
    */
-  public QueueOptions groupDead(GroupDead policy) {
+  public QueueOptions withGroupDead(GroupDead policy) {
     return with("GROUPDEAD", policy).checkOrder();
   }
 
@@ -299,7 +303,7 @@ public final class QueueOptions {
   /**
    * Sets the time for which dead jobs are kept, also in the dead-letter queue; zero for no limit.
    */
-  public QueueOptions deadAge(Duration kept) {
+  public QueueOptions withDeadAge(Duration kept) {
     return with("DEADAGE", kept);
   }
 
@@ -309,7 +313,7 @@ public final class QueueOptions {
   }
 
   /** Sets the maximum number of dead jobs, also in the dead-letter queue; 0 for no limit. */
-  public QueueOptions maxDead(int maxDead) {
+  public QueueOptions withMaxDead(int maxDead) {
     return with("MAXDEAD", maxDead);
   }
 
@@ -319,7 +323,7 @@ public final class QueueOptions {
   }
 
   /** Sets the time after which an empty, unused queue is deleted; zero for never. */
-  public QueueOptions idle(Duration idle) {
+  public QueueOptions withIdle(Duration idle) {
     return with("IDLE", idle);
   }
 
@@ -334,7 +338,7 @@ public final class QueueOptions {
    * @param jobs 0 for no limit
    * @param window at least 1 ms
    */
-  public QueueOptions rate(int jobs, Duration window) {
+  public QueueOptions withRate(int jobs, Duration window) {
     return with("RATE", jobs).with("RATEWINDOW", window);
   }
 
@@ -349,11 +353,12 @@ public final class QueueOptions {
   }
 
   /**
-   * Like {@link #rate(int, Duration)}, for each {@linkplain PutOptions#group job group} by itself.
+   * Like {@link #withRate(int, Duration)}, for each {@linkplain PutOptions#withGroup job group} by
+   * itself.
    *
    * @param jobs at most 100,000; 0 for no limit
    */
-  public QueueOptions groupRate(int jobs, Duration window) {
+  public QueueOptions withGroupRate(int jobs, Duration window) {
     return with("GROUPRATE", jobs).with("GROUPWINDOW", window);
   }
 

@@ -1,10 +1,11 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Components;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a periodic job. Each method returns a changed copy. */
+/** Options of a periodic job. It is immutable: each {@code with} method returns a changed copy. */
 public final class RepeatOptions {
   private static final RepeatOptions DEFAULT = new RepeatOptions(ZoneOffset.UTC, false, null, 0);
 
@@ -26,22 +27,24 @@ public final class RepeatOptions {
   }
 
   /** Sets the time zone of a cron expression. */
-  public RepeatOptions zone(ZoneId zone) {
+  public RepeatOptions withZone(ZoneId zone) {
     return new RepeatOptions(zone, runMissed, group, priority);
   }
 
   /** Sets whether one job is put for the times that were missed while the server was down. */
-  public RepeatOptions runMissed(boolean runMissed) {
+  public RepeatOptions withRunMissed(boolean runMissed) {
     return new RepeatOptions(zone, runMissed, group, priority);
   }
 
-  /** Sets the {@linkplain PutOptions#group(String) job group} of the jobs. */
-  public RepeatOptions group(String group) {
+  /** Sets the {@linkplain PutOptions#withGroup(String) job group} of the jobs. */
+  public RepeatOptions withGroup(String group) {
     return new RepeatOptions(zone, runMissed, group, priority);
   }
 
-  /** Sets the priority of the jobs. Any other than 0 needs a queue with {@link Order#PRIORITY}. */
-  public RepeatOptions priority(long priority) {
+  /**
+   * Sets the priority of the jobs. Any other than 0 needs a queue with {@link QueueOrder#PRIORITY}.
+   */
+  public RepeatOptions withPriority(long priority) {
     return new RepeatOptions(zone, runMissed, group, priority);
   }
 

@@ -1,5 +1,7 @@
 package io.miniredis.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Processes the jobs of a {@link Worker} and returns a result for each.
  *
@@ -11,8 +13,9 @@ public interface ResultHandler<T, R> {
   /**
    * Processes a job. The worker acknowledges it when this returns, and fails it when this throws.
    *
-   * @return the result for {@link Queue#result}
+   * @return the result for {@link Queue#result}, or for the job's parent; may be null with any
+   *     codec
    * @throws Exception as for {@link Handler#handle}
    */
-  R handle(Job<T> job) throws Exception;
+  @Nullable R handle(Job<T> job) throws Exception;
 }

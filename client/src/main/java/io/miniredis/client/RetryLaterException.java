@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.ApiAccess.Scope;
 import java.time.Duration;
 
 /**
@@ -16,12 +17,6 @@ public class RetryLaterException extends RuntimeException {
 
   /** What waits for that time. */
   final Scope scope;
-
-  enum Scope {
-    JOB,
-    GROUP,
-    QUEUE
-  }
 
   /**
    * Creates the exception.

@@ -23,7 +23,7 @@ public interface RetryPolicy {
 
   /** Retries after exactly this delay, without jitter, as often as the queue allows. */
   static RetryPolicy after(Duration delay) {
-    return (deliveries, failure) -> FailOptions.defaults().delay(delay);
+    return (deliveries, failure) -> FailOptions.defaults().withDelay(delay);
   }
 
   /**
@@ -42,7 +42,7 @@ public interface RetryPolicy {
       double millis =
           Math.min(first.toMillis() * Math.pow(factor, deliveries - 1.0), longest.toMillis());
       double part = 1 - ThreadLocalRandom.current().nextDouble() / 2;
-      return FailOptions.defaults().delay(Duration.ofMillis((long) (millis * part)));
+      return FailOptions.defaults().withDelay(Duration.ofMillis((long) (millis * part)));
     };
   }
 
@@ -50,7 +50,7 @@ public interface RetryPolicy {
   default RetryPolicy atMost(int deliveries) {
     return (delivered, failure) ->
         delivered >= deliveries
-            ? FailOptions.defaults().deadNow()
+            ? FailOptions.defaults().withoutRetry()
             : afterFailure(delivered, failure);
   }
 
@@ -58,7 +58,7 @@ public interface RetryPolicy {
   default RetryPolicy deadOn(Class<? extends Throwable> hopeless) {
     return (deliveries, failure) ->
         hopeless.isInstance(failure)
-            ? FailOptions.defaults().deadNow()
+            ? FailOptions.defaults().withoutRetry()
             : afterFailure(deliveries, failure);
   }
 }

@@ -1,12 +1,9 @@
 package io.miniredis.client;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Objects;
-
 /**
- * Thrown by {@link Steps#run} and {@link Steps#list} when the work of a step has thrown an
- * exception, in this delivery or an earlier one. A handler sees the same in both cases: the
- * original's class name and message, and no cause.
+ * Thrown by {@link Steps#run} when the work of a step has thrown an exception, in this delivery or
+ * an earlier one. A handler sees the same in both cases: the original's class name and message, and
+ * no cause.
  *
  * <ul>
  *   <li>If it leaves the handler, the step is retried, and the original exception decides how.
@@ -14,31 +11,27 @@ import java.util.Objects;
  *       failure is final: later deliveries throw it again without running the work. A job that then
  *       fails with it is dead at once, until {@link QueueAdmin#retryFrom} names the step.
  * </ul>
+ *
+ * <p><b>Experimental:</b> flows may change in a minor release.
  */
 public final class StepFailedException extends RuntimeException {
   private static final long serialVersionUID = 1;
-  private static final int MAX_MESSAGE_LENGTH = 1000;
-  private static final String SEPARATOR = ": ";
 
   /** The name of the step. */
   private final String step;
 
-  /** What the server stores: the class name, the separator and the message. */
-  private final String error;
+  /** The name of the original's class. */
+  private final String errorType;
 
-  StepFailedException(String step, byte[] stored) {
+  /** The original's message. */
+  private final String errorMessage;
+
+  /** Creates the exception, for example for the test of a handler. */
+  public StepFailedException(String step, String errorType, String errorMessage) {
+    super("step " + step + " has failed with " + errorType + ": " + errorMessage);
     this.step = step;
-    this.error = new String(stored, StandardCharsets.UTF_8);
-  }
-
-  /** Describes an exception for the server. The failure of an inner step stays what it was. */
-  static byte[] describe(Exception thrown) {
-    if (thrown instanceof StepFailedException inner) {
-      return inner.error.getBytes(StandardCharsets.UTF_8);
-    }
-    String message = Objects.requireNonNullElse(thrown.getMessage(), "");
-    String start = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
-    return (thrown.getClass().getName() + SEPARATOR + start).getBytes(StandardCharsets.UTF_8);
+    this.errorType = errorType;
+    this.errorMessage = errorMessage;
   }
 
   /** The name of the step. */
@@ -51,17 +44,11 @@ public final class StepFailedException extends RuntimeException {
    * java.io.IOException}.
    */
   public String errorType() {
-    return error.split(SEPARATOR, 2)[0];
+    return errorType;
   }
 
   /** The first 1,000 characters of the original's message; empty if it had none. */
   public String errorMessage() {
-    int end = error.indexOf(SEPARATOR);
-    return end < 0 ? "" : error.substring(end + SEPARATOR.length());
-  }
-
-  @Override
-  public String getMessage() {
-    return "step " + step + " has failed with " + error;
+    return errorMessage;
   }
 }

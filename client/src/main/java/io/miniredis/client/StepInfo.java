@@ -1,109 +1,89 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Fields;
 import java.time.Instant;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/** A step of a job, from {@link QueueAdmin#steps}. Times are in whole milliseconds. */
-public final class StepInfo {
-  private final String name;
-  private final String type;
-  private final String outcome;
-  private final Instant started;
-  private final Optional<Instant> ended;
-  private final long children;
-  private final long unfinished;
-  private final long failed;
+/**
+ * A step of a job, from {@link QueueAdmin#steps}. Times are in whole milliseconds.
+ *
+ * <p><b>Experimental:</b> flows may change in a minor release.
+ */
+public final class StepInfo extends Reply {
 
-  StepInfo(@Nullable Object reply) {
-    QueueInfo.Facts facts = new QueueInfo.Facts(reply);
-    name = facts.text("name");
-    type = facts.text("type");
-    outcome = facts.text("outcome");
-    started = Instant.ofEpochMilli(facts.number("started"));
-    ended = Optional.of(facts.number("ended")).filter(at -> at >= 0).map(Instant::ofEpochMilli);
-    children = facts.optional("children").map(Long::valueOf).orElse(0L);
-    unfinished = facts.optional("unfinished").map(Long::valueOf).orElse(0L);
-    failed = facts.optional("failed").map(Long::valueOf).orElse(0L);
+  StepInfo(Fields fields) {
+    super(fields);
   }
 
   /** The name that the handler has given it. */
   public String name() {
-    return name;
+    return fields.text("name");
   }
 
-  /** One of {@code value}, {@code sleep}, {@code gather} and {@code await}. */
-  public String type() {
-    return type;
+  /** The kind of step. */
+  public Type type() {
+    return Fields.constant(fields.text("type"), Type.UNKNOWN);
   }
 
-  /**
-   * One of {@code waiting}, {@code done}, {@code failed}, {@code timeout} and {@code cancelled}.
-   */
-  public String outcome() {
-    return outcome;
+  /** Whether it waits, or how it has ended. */
+  public State state() {
+    return Fields.constant(fields.text("outcome"), State.UNKNOWN);
   }
 
   /**
    * When it began. For a value, that is the end of the step before, or the start of the delivery.
    */
   public Instant started() {
-    return started;
+    return Instant.ofEpochMilli(fields.number("started"));
   }
 
   /** When it ended; empty while it waits. */
   public Optional<Instant> ended() {
-    return ended;
+    return fields.instant("ended");
   }
 
   /** The number of children of a gather; else 0. */
   public long children() {
-    return children;
+    return fields.count("children");
   }
 
   /** The number of children that have not ended. */
   public long unfinished() {
-    return unfinished;
+    return fields.count("unfinished");
   }
 
   /** The number of children that have ended and are not done. */
   public long failed() {
-    return failed;
+    return fields.count("failed");
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof StepInfo that && components().equals(that.components());
+  /** The kinds of steps. */
+  public enum Type {
+    /** From {@link Steps#run} or {@link Steps#save}. */
+    VALUE,
+    /** From {@link Steps#sleep}. */
+    SLEEP,
+    /** From {@link Steps#gather} or {@link Steps#gatherSettled}. */
+    GATHER,
+    /** From {@link Steps#await}. */
+    AWAIT,
+    /** Sent by a newer server, and not known to this client. */
+    UNKNOWN
   }
 
-  @Override
-  public int hashCode() {
-    return components().hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return components().toString();
-  }
-
-  private Components components() {
-    return new Components(
-        "StepInfo",
-        "name",
-        name,
-        "type",
-        type,
-        "outcome",
-        outcome,
-        "started",
-        started,
-        "ended",
-        ended,
-        "children",
-        children,
-        "unfinished",
-        unfinished,
-        "failed",
-        failed);
+  /** The states of a step. */
+  public enum State {
+    /** The job is suspended in it. */
+    WAITING,
+    /** It has succeeded. */
+    DONE,
+    /** Its work or one of its children has failed. */
+    FAILED,
+    /** Its timeout has ended it. */
+    TIMEOUT,
+    /** The job has ended while it waited. */
+    CANCELLED,
+    /** Sent by a newer server, and not known to this client. */
+    UNKNOWN
   }
 }

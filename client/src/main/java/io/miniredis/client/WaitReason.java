@@ -1,8 +1,5 @@
 package io.miniredis.client;
 
-import java.util.Locale;
-import java.util.Optional;
-
 /** Why a queue or a job group delivers no job, or why a job is suspended. */
 public enum WaitReason {
   /** It is paused. */
@@ -30,9 +27,7 @@ public enum WaitReason {
   /** The job waits in {@link Steps#await}. */
   VALUE,
   /** The job waits in {@link Steps#sleep}. */
-  SLEEP;
-
-  static Optional<WaitReason> read(QueueInfo.Facts facts) {
-    return facts.optional("waits-for").map(word -> valueOf(word.toUpperCase(Locale.ROOT)));
-  }
+  SLEEP,
+  /** Sent by a newer server, and not known to this client. */
+  UNKNOWN
 }

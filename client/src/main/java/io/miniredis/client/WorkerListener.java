@@ -1,47 +1,54 @@
 package io.miniredis.client;
 
+import java.time.Duration;
+import java.util.List;
+
 /**
  * Notified of a {@link Worker}'s events, for metrics and logs. It is called from the worker's
  * threads, so it must be fast and thread-safe. Its exceptions are logged and have no other effect.
+ * Jobs come with their encoded payloads, which must not be changed.
  *
  * @see MicrometerListener
  */
 public interface WorkerListener {
-  /** A fetch returned {@code jobs} jobs. */
-  default void fetched(int jobs) {}
+  /** A fetch returned these jobs. */
+  default void fetched(List<Job<byte[]>> jobs) {}
 
   /**
-   * A {@link BatchHandler} with a batch size above 1 was called with {@code jobs} jobs. The other
-   * events are reported once for each job, even if its batch runs again in halves.
+   * A {@link BatchHandler} with a batch size above 1 was called with these jobs. The other events
+   * are reported once for each job, even if its batch runs again in halves.
    */
-  default void batchStarted(String queue, int jobs) {}
+  default void batchStarted(List<Job<byte[]>> jobs) {}
 
   /** A handler was called. */
-  default void started(String queue, String id) {}
+  default void started(Job<byte[]> job) {}
 
-  /** A handler returned after {@code nanos} nanoseconds. Its job may have been released before. */
-  default void succeeded(String queue, String id, long nanos) {}
+  /** A handler returned after the time {@code elapsed}. Its job may have been released before. */
+  default void done(Job<byte[]> job, Duration elapsed) {}
 
   /**
    * A handler threw an exception, or its job could not be decoded. The job may have been released
    * before.
    */
-  default void failed(String queue, String id, long nanos, Throwable failure) {}
+  default void failed(Job<byte[]> job, Duration elapsed, Throwable failure) {}
 
   /**
-   * A handler ended with a {@link RetryLaterException} or a {@link JobSuspension}, or because the
-   * server was too full for its put. It is called instead of {@link #failed}.
+   * A handler ended with a {@link RetryLaterException}, or because the server was too full for its
+   * put. It is called instead of {@link #failed}.
    */
-  default void postponed(String queue, String id, long nanos) {}
+  default void postponed(Job<byte[]> job, Duration elapsed) {}
+
+  /** A handler ended because its job waits in one of its {@link Steps}. */
+  default void suspended(Job<byte[]> job, Duration elapsed) {}
 
   /** A job is dead after its failure in this worker. Only the server sees a lease end a job. */
-  default void died(String queue, String id) {}
+  default void died(Job<byte[]> job) {}
 
   /** A job was returned to the queue unfinished, for example because the worker stops. */
-  default void released(String queue, String id) {}
+  default void released(Job<byte[]> job) {}
 
   /**
    * The lease of a job expired, or its acknowledgement may not have arrived. The job may run twice.
    */
-  default void leaseLost(String queue, String id) {}
+  default void leaseLost(Job<byte[]> job) {}
 }

@@ -26,8 +26,8 @@ class AsyncApiTest extends AsyncioQueueContract {
     }
 
     @Override
-    public void create(int maxSize, Order order) {
-      now(() -> queue.create(QueueOptions.defaults().maxSize(maxSize).order(order)));
+    public void create(int maxSize, QueueOrder order) {
+      now(() -> queue.create(QueueOptions.defaults().withMaxSize(maxSize).withOrder(order)));
     }
 
     @Override
@@ -42,7 +42,7 @@ class AsyncApiTest extends AsyncioQueueContract {
 
     @Override
     public void putNowait(String payload, long priority) {
-      now(() -> queue.putNowait(payload, PutOptions.defaults().priority(priority)));
+      now(() -> queue.putNowait(payload, PutOptions.defaults().withPriority(priority)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.client.QueueUnderTest.Item;
 import io.miniredis.client.QueueUnderTest.Refusal;
 import io.miniredis.client.QueueUnderTest.RefusedException;
+import io.miniredis.client.internal.Background;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,14 +80,14 @@ abstract class AsyncioQueueContract {
 
   @Test
   void aLifoQueueReturnsTheNewestJobFirst() {
-    queue.create(0, Order.LIFO);
+    queue.create(0, QueueOrder.LIFO);
     putAll("1", "3", "2");
     assertThat(drain(3)).containsExactly("2", "3", "1");
   }
 
   @Test
   void aPriorityQueueReturnsTheLowestNumberFirst() {
-    queue.create(0, Order.PRIORITY);
+    queue.create(0, QueueOrder.PRIORITY);
     queue.putNowait("one", 1);
     queue.putNowait("three", 3);
     queue.putNowait("minus", -2);
@@ -105,7 +106,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void putWaitsWhileTheQueueIsFull() throws Exception {
-    queue.create(2, Order.FIFO);
+    queue.create(2, QueueOrder.FIFO);
     done(queue.put("1"));
     done(queue.put("2"));
     CompletableFuture<Void> third = queue.put("3");
@@ -211,7 +212,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void getsWakeWaitingPutsInTheirOrder() throws Exception {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     putAll("a");
     CompletableFuture<Void> second = queue.put("b");
     queue.awaitWaiting(0, 1, 0);
@@ -227,7 +228,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void putNowaitIntoAFullQueueIsRefused() {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     putAll("1");
     assertRefused(Refusal.FULL, () -> queue.putNowait("2"));
     assertThat(drain(1)).containsExactly("1");
@@ -235,7 +236,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void aPutServesAWaitingGetInAQueueOfSizeOne() throws Exception {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     CompletableFuture<Item> get = queue.get();
     queue.awaitWaiting(1, 0, 0);
     done(queue.put("a"));
@@ -246,7 +247,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void aCancelledPutPutsNothing() throws Exception {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     putAll("1");
     CompletableFuture<Void> put = queue.put("2");
     queue.awaitWaiting(0, 1, 0);
@@ -259,7 +260,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void aCancelledPutPassesItsFreePlaceOn() throws Exception {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     putAll("1");
     CompletableFuture<Void> second = queue.put("2");
     queue.awaitWaiting(0, 1, 0);
@@ -278,7 +279,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void manyPuttersAndGettersLoseNoJob() throws Exception {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     List<CompletableFuture<Void>> puts = new ArrayList<>();
     List<CompletableFuture<Item>> gets = new ArrayList<>();
     List<String> wanted = new ArrayList<>();
@@ -308,7 +309,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void joinOfAQueueWithoutJobsDoesNotWait() throws Exception {
-    queue.create(0, Order.FIFO);
+    queue.create(0, QueueOrder.FIFO);
     done(queue.join());
     done(queue.join());
   }
@@ -381,7 +382,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void anEmptyQueueThatWasShutDownRefusesPutsAndGets() {
-    queue.create(0, Order.FIFO);
+    queue.create(0, QueueOrder.FIFO);
     queue.shutdown(false);
     assertRefused(Refusal.SHUT_DOWN, () -> queue.getNowait());
     assertRefused(Refusal.SHUT_DOWN, () -> queue.putNowait("1"));
@@ -389,7 +390,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void shutdownWakesGettersWithARefusal() {
-    queue.create(0, Order.FIFO);
+    queue.create(0, QueueOrder.FIFO);
     CompletableFuture<Item> first = queue.get();
     queue.awaitWaiting(1, 0, 0);
     CompletableFuture<Item> second = queue.get();
@@ -401,7 +402,7 @@ abstract class AsyncioQueueContract {
 
   @Test
   void shutdownWakesPuttersWithARefusal() throws Exception {
-    queue.create(1, Order.FIFO);
+    queue.create(1, QueueOrder.FIFO);
     putAll("1");
     CompletableFuture<Void> first = queue.put("2");
     queue.awaitWaiting(0, 1, 0);

@@ -42,7 +42,7 @@ class BatchWorkerTest {
   }
 
   /** A worker with one thread that records the letters of each call. */
-  private WorkerBuilder worker(int size, Duration wait, BatchHandler<String> handler) {
+  private WorkerBuilder<String> worker(int size, Duration wait, BatchHandler<String> handler) {
     BatchHandler<String> recording =
         batch -> {
           calls.add(String.join("", batch.payloads()));
@@ -63,7 +63,8 @@ class BatchWorkerTest {
   void aBatchStartsWhenItIsFull() throws Exception {
     put("abcd");
     try (Worker worker = worker(3, UNTIL_FULL, batch -> {}).start()) {
-      Await.until("the second batch to fill", () -> info().done() == 3 && info().leased() == 1);
+      Await.until(
+          "the second batch to fill", () -> info().totalDone() == 3 && info().leased() == 1);
       put("e");
       put("f");
       queue.join();
@@ -110,7 +111,7 @@ class BatchWorkerTest {
         };
     try (Worker worker =
         worker(5, UNTIL_FULL, handler)
-            .onDead(Codec.string(), (job, error) -> dead.add(job.payload() + error.getMessage()))
+            .onDead((job, error) -> dead.add(job.payload() + error.getMessage()))
             .start()) {
       seen.get();
     }
@@ -119,7 +120,8 @@ class BatchWorkerTest {
         .map(id -> queue.admin().job(id).orElseThrow())
         .map(job -> job.state() + " " + job.deliveries())
         .containsExactly("DONE 1", "DONE 1", "DELAYED 1", "DEAD 1", "DELAYED 0");
-    assertThat(queue.result(ids.get(1), HOUR)).contains(Codec.string().encode("result"));
+    assertThat(queue.result(ids.get(1), Codec.bytes(), HOUR).orElseThrow())
+        .isEqualTo(Codec.string().encode("result"));
     assertThat(dead).containsExactly("dinvalid");
     Batch<String> ended = seen.get();
     assertThatIllegalStateException()
@@ -129,7 +131,7 @@ class BatchWorkerTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aBatchThatThrowsIsHalvedUntilOnlyTheBadJobFails(boolean doNotRetry) throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     put("abcdeXgh");
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
     BatchHandler<String> handler =
@@ -144,18 +146,18 @@ class BatchWorkerTest {
     }
 
     assertThat(calls).containsExactly("abcdeXgh", "abcd", "eXgh", "eX", "e", "X", "gh");
-    assertThat(info().done()).isEqualTo(7);
+    assertThat(info().totalDone()).isEqualTo(7);
     assertThat(info().dead()).isOne();
     assertThat(meters.get("miniredis.worker.jobs").timers())
         .map(timer -> timer.getId().getTag("outcome") + " " + timer.count())
-        .containsExactlyInAnyOrder("succeeded 7", "failed 1");
+        .containsExactlyInAnyOrder("done 7", "failed 1");
     assertThat(meters.get("miniredis.worker.batches").summary().count()).isEqualTo(7);
     assertThat(meters.get("miniredis.worker.running").gauge().value()).isZero();
   }
 
   @Test
   void jobsWithoutALeaseNeverRunTwiceAndAreNotLostAtAStop() throws Exception {
-    queue.create(QueueOptions.defaults().lease(Duration.ZERO));
+    queue.create(QueueOptions.defaults().withLease(Duration.ZERO));
     put("abc");
     BatchHandler<String> handler =
         batch -> {
@@ -198,7 +200,7 @@ class BatchWorkerTest {
             .start()) {
       assertThat(seen.get()).containsExactly(1, 3);
     }
-    assertThat(info().done()).isEqualTo(2);
+    assertThat(info().totalDone()).isEqualTo(2);
     assertThat(queue.admin().job(ids.get(1)).orElseThrow().error().orElseThrow())
         .contains("cannot decode job");
   }
@@ -215,7 +217,7 @@ class BatchWorkerTest {
     }
     assertThat(calls).containsExactly("abc");
     assertThat(info().resumesIn()).contains(HOUR);
-    assertThat(info().failed()).isZero();
+    assertThat(info().totalFailed()).isZero();
   }
 
   @Test
@@ -249,7 +251,7 @@ class BatchWorkerTest {
     proceed.countDown();
 
     assertThat(inTime.get()).isTrue();
-    assertThat(info().done()).isEqualTo(2);
+    assertThat(info().totalDone()).isEqualTo(2);
     assertThat(queue.get().deliveries()).isOne();
   }
 
@@ -262,14 +264,14 @@ class BatchWorkerTest {
     assertThat(worker.stop(Duration.ZERO)).isFalse();
 
     Await.until("the release", () -> info().ready() == 2);
-    assertThat(info().failed()).isZero();
+    assertThat(info().totalFailed()).isZero();
     assertThat(calls).containsExactly("ab");
   }
 
   @Test
   void aHandlerIsInterruptedOnlyWhenAllOfItsJobsAreCancelledOrOutOfTime() throws Exception {
     String cancelled = queue.put("a");
-    queue.put("b", PutOptions.defaults().timeLimit(Duration.ofSeconds(1)));
+    queue.put("b", PutOptions.defaults().withTimeLimit(Duration.ofSeconds(1)));
     String last = queue.put("c");
     CountDownLatch interrupted = new CountDownLatch(1);
     CountDownLatch lost = new CountDownLatch(1);
@@ -284,7 +286,7 @@ class BatchWorkerTest {
     WorkerListener listener =
         new WorkerListener() {
           @Override
-          public void leaseLost(String name, String id) {
+          public void leaseLost(Job<byte[]> job) {
             lost.countDown();
           }
         };
@@ -293,7 +295,7 @@ class BatchWorkerTest {
       queue.cancel(cancelled);
       server.clock.advance(Duration.ofSeconds(1));
       lost.await();
-      Await.until("the time limit", () -> info().failed() == 1);
+      Await.until("the time limit", () -> info().totalFailed() == 1);
       assertThat(interrupted.getCount()).isOne();
 
       queue.cancel(last);
@@ -304,7 +306,7 @@ class BatchWorkerTest {
 
   @Test
   void afterATimeLimitTheJobsOfABatchRunAlone() throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(2).backoff(Duration.ZERO));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(2).withBackoff(Duration.ZERO));
     put("ab");
     AtomicBoolean first = new AtomicBoolean(true);
     BatchHandler<String> handler =
@@ -318,7 +320,8 @@ class BatchWorkerTest {
   @Test
   void anOrderedGroupHasOneJobInABatch() throws Exception {
     for (String letter : List.of("a", "b", "A", "B")) {
-      queue.put(letter, PutOptions.defaults().group(letter.compareTo("a") < 0 ? "upper" : "lower"));
+      queue.put(
+          letter, PutOptions.defaults().withGroup(letter.compareTo("a") < 0 ? "upper" : "lower"));
     }
     try (Worker worker = worker(2, UNTIL_FULL, batch -> {}).concurrency(2).start()) {
       queue.join();
@@ -328,14 +331,14 @@ class BatchWorkerTest {
 
   @Test
   void oneJobOfABatchPausesOnlyItsOwnGroup() throws Exception {
-    queue.put("a", PutOptions.defaults().group("limited"));
-    queue.put("b", PutOptions.defaults().group("other"));
+    queue.put("a", PutOptions.defaults().withGroup("limited"));
+    queue.put("b", PutOptions.defaults().withGroup("other"));
     BatchHandler<String> handler =
         batch -> batch.fail(batch.jobs().get(0), RetryLaterException.pauseGroup(HOUR));
     try (Worker worker = worker(2, UNTIL_FULL, handler).start()) {
       Await.until("the call", () -> !calls.isEmpty());
     }
-    assertThat(info().done()).isOne();
+    assertThat(info().totalDone()).isOne();
     assertThat(server.call("Q.INFO", "q", "GROUP", "limited").toString()).contains("resumes-in");
     assertThat(server.call("Q.INFO", "q", "GROUP", "other").toString())
         .doesNotContain("resumes-in");
@@ -347,7 +350,7 @@ class BatchWorkerTest {
     for (String letter : List.of("a", "b", "X", "c")) {
       PutOptions options = PutOptions.defaults();
       queue.put(
-          letter, letter.equals("X") ? options : options.header("tenant", tenants.get(letter)));
+          letter, letter.equals("X") ? options : options.withHeader("tenant", tenants.get(letter)));
     }
     JobInterceptor restoreTenant =
         (job, chain) -> {
@@ -364,7 +367,7 @@ class BatchWorkerTest {
   @Test
   void anInterceptorOfSingleJobsNeverRunsAroundSeveral() throws Exception {
     put("ab");
-    WorkerBuilder earlier = worker(2, UNTIL_FULL, batch -> {});
+    WorkerBuilder<String> earlier = worker(2, UNTIL_FULL, batch -> {});
     queues.interceptJobs((job, chain) -> chain.proceed());
 
     assertThatIllegalStateException()

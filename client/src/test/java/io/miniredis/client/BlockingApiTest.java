@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Background;
 import io.miniredis.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +30,8 @@ class BlockingApiTest extends AsyncioQueueContract {
     }
 
     @Override
-    public void create(int maxSize, Order order) {
-      queue.create(QueueOptions.defaults().maxSize(maxSize).order(order));
+    public void create(int maxSize, QueueOrder order) {
+      queue.create(QueueOptions.defaults().withMaxSize(maxSize).withOrder(order));
     }
 
     @Override
@@ -53,7 +54,7 @@ class BlockingApiTest extends AsyncioQueueContract {
 
     @Override
     public void putNowait(String payload, long priority) {
-      queue.putNowait(payload, PutOptions.defaults().priority(priority));
+      queue.putNowait(payload, PutOptions.defaults().withPriority(priority));
     }
 
     @Override

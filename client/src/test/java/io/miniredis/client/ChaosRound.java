@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.client.internal.Background;
 import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class ChaosRound {
   private void create() {
     List<Object> words =
         new ArrayList<>(List.of("Q.CREATE", name, "DEDUP", Duration.ofDays(2).toMillis()));
-    words.addAll(List.of("ORDER", Order.values()[random.nextInt(3)]));
+    words.addAll(List.of("ORDER", QueueOrder.values()[random.nextInt(3)]));
     words.addAll(List.of("MAXSIZE", random.nextBoolean() ? 0 : 1 + random.nextInt(20)));
     if (maxDeliveries > 0) {
       words.addAll(List.of("MAXDELIVERIES", maxDeliveries));
@@ -144,10 +145,10 @@ final class ChaosRound {
   private void put(Queue<String> queue, String payload, Random mine) throws InterruptedException {
     PutOptions options =
         mine.nextInt(4) == 0
-            ? PutOptions.defaults().delay(Duration.ofMillis(mine.nextInt(3000)))
+            ? PutOptions.defaults().withDelay(Duration.ofMillis(mine.nextInt(3000)))
             : PutOptions.defaults();
     if (mine.nextInt(4) == 0) {
-      options = options.group("tenant-" + mine.nextInt(50));
+      options = options.withGroup("tenant-" + mine.nextInt(50));
     }
     switch (mine.nextInt(4)) {
       case 0 -> {
@@ -156,7 +157,7 @@ final class ChaosRound {
         acknowledged.addAll(batch);
         return;
       }
-      case 1 -> putUntilAcknowledged(queue, payload, options.id(payload));
+      case 1 -> putUntilAcknowledged(queue, payload, options.withId(payload));
       case 2 -> queue.put(payload, options, Duration.ofMillis(mine.nextInt(10)));
       default -> queue.put(payload, options);
     }
@@ -170,7 +171,7 @@ final class ChaosRound {
       try {
         queue.put(payload, options);
         return;
-      } catch (QueueConnectionException | QueueTimeoutException lost) {
+      } catch (QueueConnectionException lost) {
         queue.size(); // waits for the connection
       }
     }
@@ -203,15 +204,15 @@ final class ChaosRound {
             .listener(
                 new WorkerListener() {
                   @Override
-                  public void released(String queue, String id) {
-                    releasedWhileRunning.add(id);
+                  public void released(Job<byte[]> job) {
+                    releasedWhileRunning.add(job.id());
                   }
                 })
             .start());
   }
 
   private void handle(Queue<String> queue, Job<String> job, Random mine) throws Exception {
-    deliveryNumbers.add(job.delivery());
+    deliveryNumbers.add(job.deliveryId());
     int what;
     synchronized (mine) {
       what = mine.nextInt(10);

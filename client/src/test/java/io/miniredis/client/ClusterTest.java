@@ -66,15 +66,24 @@ class ClusterTest {
   void aParentAndItsChildrenMoveWithTheirSlotAndCannotLeaveIt() throws Exception {
     Queue<String> parts = queues.queue(NAME + ":parts", Codec.string());
     ResultHandler<String, String> handler =
-        job -> emails.steps(job).gather("x", job.payload(), List.of("a"), String.class).get(0);
-    try (Worker worker = Worker.builder(emails, handler, Codec.string()).start()) {
+        job ->
+            job.steps()
+                .gather(
+                    "x", queues.queue(job.payload(), Codec.string()), List.of("a"), Codec.string())
+                .get(0);
+    try (Worker worker = Worker.builder(emails, Codec.string(), handler).start()) {
       String id = emails.put(parts.name());
       Job<String> child = parts.get();
       cluster.moveSlots(SLOT, SLOT, otherMaster());
-      parts.taskDone(child, new byte[] {'A'});
-      assertThat(emails.result(id, Duration.ofMinutes(1))).contains(new byte[] {'A'});
+      parts.taskDone(child, new byte[] {'A'}, Codec.bytes());
+      assertThat(emails.result(id, Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
+          .isEqualTo(new byte[] {'A'});
 
-      assertThatThrownBy(() -> emails.result(emails.put("parts"), Duration.ofMinutes(1)))
+      assertThatThrownBy(
+              () ->
+                  emails
+                      .result(emails.put("parts"), Codec.bytes(), Duration.ofMinutes(1))
+                      .orElseThrow())
           .hasMessageContaining("give both queues the same hash tag");
     }
   }
@@ -124,12 +133,12 @@ class ClusterTest {
 
   @Test
   void aDeadLetterQueueNeedsTheHashTagOfItsQueue() throws Exception {
-    assertThatThrownBy(() -> emails.create(QueueOptions.defaults().deadLetter("emails-dead")))
+    assertThatThrownBy(() -> emails.create(QueueOptions.defaults().withDeadLetter("emails-dead")))
         .hasMessageStartingWith("CROSSSLOT");
 
-    emails.create(QueueOptions.defaults().deadLetter("{emails}-dead"));
+    emails.create(QueueOptions.defaults().withDeadLetter("{emails}-dead"));
     emails.put("x");
-    emails.fail(emails.get(), FailOptions.defaults().deadNow());
+    emails.fail(emails.get(), FailOptions.defaults().withoutRetry());
 
     Queue<String> dead = queues.queue("{emails}-dead", Codec.string());
     assertThat(dead.get(Duration.ofSeconds(60)).payload()).isEqualTo("x");

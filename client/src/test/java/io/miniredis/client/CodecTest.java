@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
@@ -44,8 +43,7 @@ class CodecTest {
 
   @Test
   void typesWithArgumentsDoToo() throws Exception {
-    JsonCodec<List<Email>> codec =
-        JsonCodec.of(new ObjectMapper(), new TypeReference<List<Email>>() {});
+    JsonCodec<List<Email>> codec = new JsonCodec<List<Email>>() {};
     List<Email> emails = List.of(new Email("you", 1), new Email("me", 2));
     assertThat(codec.decode(codec.encode(emails))).isEqualTo(emails);
   }
@@ -70,7 +68,8 @@ class CodecTest {
                 DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                 DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     byte[] other = "{\"to\":\"you\",\"copy\":1}".getBytes(StandardCharsets.UTF_8);
-    assertThat(JsonCodec.of(strict, Email.class).decode(other)).isEqualTo(new Email("you", 0));
+    assertThat(JsonCodec.of(Email.class).withMapper(strict).decode(other))
+        .isEqualTo(new Email("you", 0));
   }
 
   record Event(Instant at, ZonedDateTime local, ZoneId zone, Map<LocalDate, Duration> spent) {}
@@ -88,5 +87,17 @@ class CodecTest {
     assertThat(codec.decode(codec.encode(event))).isEqualTo(event);
     assertThatThrownBy(() -> codec.decode("{\"at\":\"noon\"}".getBytes(StandardCharsets.UTF_8)))
         .hasMessageContainingAll("noon", "Instant", "\"at\"");
+  }
+
+  @Test
+  <V> void aTypeThatIsErasedIsRefused() {
+    assertThatThrownBy(() -> new JsonCodec<List<? extends V[]>>() {})
+        .hasMessageContaining("without variables");
+  }
+
+  @Test
+  void aMapperMustBeOneOfJackson() {
+    assertThatThrownBy(() -> JsonCodec.of(Email.class).withMapper(""))
+        .hasMessageContaining("ObjectMapper of Jackson 2 or 3, was java.lang.String");
   }
 }

@@ -66,8 +66,8 @@ final class FlowBacklog {
       reports.putAll(IntStream.range(0, flows).mapToObj(i -> "report " + i).toList());
       long start = System.nanoTime();
       try (Worker third = Worker.builder(plain, job -> {}).start();
-          Worker second = Worker.builder(pages, this::page, Codec.string()).start();
-          Worker first = Worker.builder(reports, job -> report(job, reports.steps(job))).start()) {
+          Worker second = Worker.builder(pages, Codec.string(), this::page).start();
+          Worker first = Worker.builder(reports, job -> report(job, pages)).start()) {
         watch(reports, plain, fault);
       }
       System.out.println(
@@ -82,9 +82,11 @@ final class FlowBacklog {
               mostInProgress.get(),
               repeatedSteps.get(),
               childRuns.get(),
-              plain.admin().info().done()));
+              plain.admin().info().totalDone()));
       QueueInfo info = reports.admin().info();
-      check(info.done() == flows, "not all flows are done: " + info + ", " + pages.admin().info());
+      check(
+          info.totalDone() == flows,
+          "not all flows are done: " + info + ", " + pages.admin().info());
     }
     check(begunAtFirstEnd.get() < flows / 10, "a tenth had begun before the first flow ended");
     check(
@@ -118,12 +120,13 @@ final class FlowBacklog {
     check(plain.join(MAX_STALL), "the plain queue was not drained");
   }
 
-  private void report(Job<String> job, Steps steps) {
+  private void report(Job<String> job, Queue<String> pageQueue) {
+    Steps steps = job.steps();
     begun.add(job.id());
     mostInProgress.accumulateAndGet(begun.size() - ended.size(), Math::max);
     step(job, steps, "charge");
     List<String> pages = IntStream.range(0, children).mapToObj(i -> job.id() + "/" + i).toList();
-    List<String> results = steps.gather("render", "pages", pages, String.class);
+    List<String> results = steps.gather("render", pageQueue, pages, Codec.string());
     check(results.equals(pages.stream().map(this::result).toList()), "a flow had wrong results");
     step(job, steps, "merge");
     ended.add(job.id());

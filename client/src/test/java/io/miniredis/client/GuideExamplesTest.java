@@ -25,7 +25,7 @@ class GuideExamplesTest {
       String uri = server.uri();
       try (MiniRedisQueues queues = MiniRedisQueues.connect(uri)) { // redis://localhost
         Queue<String> emails = queues.queue("emails", Codec.string());
-        emails.createOrAlter(QueueOptions.defaults().maxSize(1000).maxDeliveries(5));
+        emails.createOrAlter(QueueOptions.defaults().withMaxSize(1000).withMaxDeliveries(5));
         emails.put("to: you"); // waits while the queue is full
         Job<String> job = emails.get(); // waits while it is empty
         emails.taskDone(job);
@@ -54,8 +54,8 @@ class GuideExamplesTest {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {
       Queue<String> emails = queues.queue("emails", Codec.string());
-      emails.createOrAlter(QueueOptions.defaults().groupLeased(3));
-      emails.put("to: you", PutOptions.defaults().group("acme"));
+      emails.createOrAlter(QueueOptions.defaults().withGroupLeased(3));
+      emails.put("to: you", PutOptions.defaults().withGroup("acme"));
       GroupInfo acme = emails.admin().group("acme"); // its counts, and why it waits
       emails.admin().pauseGroup("acme", Duration.ofMinutes(1));
       emails.admin().purgeGroup("acme");
@@ -114,8 +114,10 @@ class GuideExamplesTest {
       Queue<String> emails = queues.queue("emails", Codec.string());
 
       emails.declare(
-          QueueDefinition.<String>of(QueueOptions.defaults().maxDeliveries(8))
-              .repeatByCron("digest", "0 0 7 * * MON-FRI", "to: all", RepeatOptions.defaults()));
+          queue -> {
+            queue.options(QueueOptions.defaults().withMaxDeliveries(8));
+            queue.repeatByCron("digest", "0 0 7 * * MON-FRI", "to: all", RepeatOptions.defaults());
+          });
 
       Await.until("the schedule", () -> emails.admin().repeats().size() == 1);
     }
@@ -126,7 +128,8 @@ class GuideExamplesTest {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {
       Queue<String> emails = queues.queue("emails", Codec.string());
-      emails.createOrAlter(QueueOptions.defaults().maxDeliveries(8).deadLetter("emails-dead"));
+      emails.createOrAlter(
+          QueueOptions.defaults().withMaxDeliveries(8).withDeadLetter("emails-dead"));
       QueueAdmin<String> admin = emails.admin();
       admin.repeatByCron("digest", "0 0 7 * * MON-FRI", "to: all"); // in UTC; the server puts it
       long waiting = admin.info().ready();

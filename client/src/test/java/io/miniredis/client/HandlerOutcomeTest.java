@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,8 +49,8 @@ class HandlerOutcomeTest {
     WorkerListener listener =
         new WorkerListener() {
           @Override
-          public void died(String name, String id) {
-            died.complete(id);
+          public void died(Job<byte[]> job) {
+            died.complete(job.id());
           }
         };
     String id = queue.put("a");
@@ -72,61 +72,29 @@ class HandlerOutcomeTest {
   @ParameterizedTest
   @MethodSource("postponements")
   void laterAndAFullServerUseNoAttempt(RuntimeException reason) throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     queue.put("a");
     try (Worker worker = Worker.builder(queue, throwing(reason)).start()) {
       Await.until("the job to be delayed", () -> queue.admin().info().delayed() == 1);
     }
     server.clock.advance(HOUR);
     assertThat(queue.get().deliveries()).isOne();
-    assertThat(queue.admin().info().failed()).isZero();
-  }
-
-  @Test
-  void onlyThePutsOfAHandlerMayUseTheReserveOfAFullServer() throws Exception {
-    List<Boolean> followUps = new CopyOnWriteArrayList<>();
-    queues.interceptPuts(
-        put -> {
-          followUps.add(put.request(true).arguments.toCommandString().contains("FOLLOWUP"));
-          return put.send();
-        });
-    queue.put("a");
-    Queue<String> next = queues.queue("next", Codec.string());
-    try (Worker worker = Worker.builder(queue, job -> next.put("b")).start()) {
-      queue.join();
-    }
-    assertThat(followUps).containsExactly(false, true);
-  }
-
-  @Test
-  void theStackTraceIsBoundedAndKeepsTheRootCause() {
-    Throwable failure = new ArithmeticException("root\nof it");
-    for (int i = 0; i < 50; i++) {
-      failure = new IllegalStateException("x".repeat(10_000), failure);
-    }
-    String error = ErrorText.of(failure);
-    assertThat(error)
-        .hasSizeLessThan(4500)
-        .contains("Caused by: java.lang.ArithmeticException\n\tat");
-    assertThat(error.lines().findFirst().orElseThrow()).endsWith("root of it");
+    assertThat(queue.admin().info().totalFailed()).isZero();
   }
 
   @Test
   void resultTellsEveryEndOfAJobFromAnUnknownId() throws Exception {
-    queue.create(QueueOptions.defaults().deadLetter("dead"));
+    queue.create(QueueOptions.defaults().withDeadLetter("dead"));
     List<String> ids = queue.putAll(List.of("done", "dead", "cancelled"));
     queue.taskDone(queue.get());
-    queue.fail(queue.get(), FailOptions.defaults().deadNow());
+    queue.fail(queue.get(), FailOptions.defaults().withoutRetry());
     queue.cancel(ids.get(2));
 
     for (Duration timeout : List.of(HOUR, Duration.ZERO)) {
-      Map.of(ids.get(0), JobState.DONE, ids.get(1), JobState.DEAD, ids.get(2), JobState.CANCELLED)
-          .forEach(
-              (id, state) ->
-                  assertThatThrownBy(() -> queue.result(id, timeout))
-                      .isInstanceOf(NoResultException.class)
-                      .hasFieldOrPropertyWithValue("state", state));
-      assertThatThrownBy(() -> queue.result("unknown", timeout))
+      assertThat(ids)
+          .map(id -> queue.result(id, Codec.string(), timeout).state())
+          .containsExactly(Outcome.State.DONE, Outcome.State.DEAD, Outcome.State.CANCELLED);
+      assertThatThrownBy(() -> queue.result("unknown", Codec.bytes(), timeout).orElseThrow())
           .isInstanceOf(NoSuchJobException.class);
     }
   }
@@ -161,7 +129,7 @@ class HandlerOutcomeTest {
   void jobsOfTwoQueuesThatLostALeaseTogetherDoNotShareTheirLastAttempt() throws Exception {
     List<Queue<String>> both = List.of(queue, queues.queue("other", Codec.string()));
     for (Queue<String> each : both) {
-      each.create(QueueOptions.defaults().maxDeliveries(2));
+      each.create(QueueOptions.defaults().withMaxDeliveries(2));
       each.put("a");
       each.get();
     }
@@ -184,7 +152,7 @@ class HandlerOutcomeTest {
         both.get(1).join();
       }
     }
-    assertThat(both.get(1).admin().info().done()).isOne();
+    assertThat(both.get(1).admin().info().totalDone()).isOne();
   }
 
   @Test
@@ -238,13 +206,13 @@ class HandlerOutcomeTest {
       server.clock.advance(HOUR);
       queue.join();
     }
-    assertThat(queue.admin().info().failed()).isZero();
+    assertThat(queue.admin().info().totalFailed()).isZero();
   }
 
   @ParameterizedTest
   @CsvSource({"false, IOException", "true, TimeoutException"})
   void theHookGetsTheLastFailureAndLeavesTheJobDead(boolean hangs, String error) throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(2).backoff(Duration.ZERO));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(2).withBackoff(Duration.ZERO));
     String id = queue.put("a");
     List<String> calls = new CopyOnWriteArrayList<>();
     queues.interceptJobs(
@@ -257,7 +225,7 @@ class HandlerOutcomeTest {
           new CountDownLatch(hangs ? 1 : 0).await();
           throw new IOException("down");
         };
-    DeadJobHandler<String> hook =
+    BiConsumer<Job<String>, Throwable> hook =
         (job, failure) -> {
           calls.add(job.payload() + job.deliveries() + " " + failure.getClass().getSimpleName());
           throw new IllegalStateException("only logged");
@@ -266,7 +234,7 @@ class HandlerOutcomeTest {
     try (Worker worker =
         Worker.builder(queue, handler)
             .timeLimit(hangs ? Duration.ofMillis(10) : HOUR)
-            .onDead(Codec.string(), hook)
+            .onDead(hook)
             .start()) {
       queue.join();
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.client.internal.Framework;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ class InterceptorTest {
   private PutInterceptor header(String name) {
     return put -> {
       calls.add(name);
-      return put.withOptions(put.options().header(name, "yes")).send();
+      return put.withOptions(put.options().withHeader(name, "yes")).send();
     };
   }
 
@@ -43,16 +44,11 @@ class InterceptorTest {
     PutInterceptor first = header("first");
     queues.interceptPuts(first);
     queues.interceptPuts(
-        new PutInterceptor() {
+        new Framework() {
           @Override
           public CompletableFuture<List<String>> intercept(Put put) {
-            deferred.add(put.withIds());
+            deferred.add(Framework.withIds(put));
             return CompletableFuture.completedFuture(deferred.get(0).ids());
-          }
-
-          @Override
-          public boolean defersPuts() {
-            return true;
           }
         });
     queues.interceptPuts(header("second"));
@@ -82,7 +78,7 @@ class InterceptorTest {
   @Test
   void aPairOfInterceptorsCarriesTheCallersTenantToTheHandler() throws Exception {
     queues.interceptPuts(
-        put -> put.withOptions(put.options().header("tenant", TENANT.get())).send());
+        put -> put.withOptions(put.options().withHeader("tenant", TENANT.get())).send());
     queues.interceptJobs(
         (job, chain) -> {
           TENANT.set(job.headers().get("tenant"));
@@ -111,11 +107,12 @@ class InterceptorTest {
             calls.add("end of " + name);
           });
     }
-    String id = queue.put("a", PutOptions.defaults().header("tenant", "acme")).orElseThrow();
+    String id = queue.put("a", PutOptions.defaults().withHeader("tenant", "acme"));
 
     try (Worker worker =
-        Worker.builder(queue, job -> job.payload() + "!", Codec.string()).start()) {
-      assertThat(queue.result(id, Duration.ofMinutes(1))).contains("a!".getBytes(UTF_8));
+        Worker.builder(queue, Codec.string(), job -> job.payload() + "!").start()) {
+      assertThat(queue.result(id, Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
+          .isEqualTo("a!".getBytes(UTF_8));
     }
     assertThat(calls).containsExactly("outer acme", "inner acme", "end of inner", "end of outer");
   }

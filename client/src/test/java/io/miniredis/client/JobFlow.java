@@ -24,7 +24,7 @@ final class JobFlow implements AutoCloseable {
     this.queue = queue;
     // A job whose delivery is lost with its connection returns after the lease.
     Duration lease = Duration.ofSeconds(1);
-    queue.create(QueueOptions.defaults().lease(lease));
+    queue.create(QueueOptions.defaults().withLease(lease));
     worker = Worker.builder(queue, this::handle).lease(lease).start();
     producer = CompletableFuture.runAsync(this::produce, task -> new Thread(task).start());
     continuesAfter(() -> {});
@@ -37,7 +37,7 @@ final class JobFlow implements AutoCloseable {
   /** Every put must succeed, with or without an id. */
   private void produce() {
     for (int i = 0; !stopped; i++) {
-      queue.putNowait("named-" + i, PutOptions.defaults().id("id-" + i));
+      queue.putNowait("named-" + i, PutOptions.defaults().withId("id-" + i));
       acknowledged.add("named-" + i);
       queue.putNowait("plain-" + i);
       acknowledged.add("plain-" + i);
@@ -57,7 +57,7 @@ final class JobFlow implements AutoCloseable {
     queue.join();
     assertThat(idsByPayload.keySet().containsAll(acknowledged)).as("all jobs ran").isTrue();
     assertThat(idsByPayload.values()).allMatch(ids -> ids.size() == 1);
-    assertThat(queue.admin().info().put()).isEqualTo(idsByPayload.size());
+    assertThat(queue.admin().info().totalPut()).isEqualTo(idsByPayload.size());
   }
 
   @Override

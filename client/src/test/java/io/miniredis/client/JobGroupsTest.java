@@ -41,13 +41,13 @@ class JobGroupsTest {
   }
 
   private static PutOptions in(String group) {
-    return PutOptions.defaults().group(group);
+    return PutOptions.defaults().withGroup(group);
   }
 
   @Test
   void aLoneTenantUsesAllWorkersAndDoesNotHoldUpThoseThatArriveLater() throws Exception {
     int workers = 20;
-    queue.create(QueueOptions.defaults().groupLeased(0));
+    queue.create(QueueOptions.defaults().withGroupLeased(0));
     for (int i = 0; i < 10; i++) {
       queue.putAll(Collections.nCopies(10_000, "big"), in("big"));
     }
@@ -73,7 +73,7 @@ class JobGroupsTest {
       othersDone.await();
     }
     List<String> inOrder =
-        delivered.stream().sorted(Comparator.comparing(Job::delivery)).map(Job::payload).toList();
+        delivered.stream().sorted(Comparator.comparing(Job::deliveryId)).map(Job::payload).toList();
     int deliveries = inOrder.lastIndexOf("small") + 1 - workers;
     System.out.println("50 small tenants finished within " + deliveries + " deliveries");
     assertThat(deliveries).isBetween(500, 700);
@@ -89,9 +89,9 @@ class JobGroupsTest {
       Queue<String> calls = replicated.queue("calls", Codec.string());
       calls.create(
           QueueOptions.defaults()
-              .groupLeased(3)
-              .lease(Duration.ofSeconds(1))
-              .backoff(Duration.ZERO));
+              .withGroupLeased(3)
+              .withLease(Duration.ofSeconds(1))
+              .withBackoff(Duration.ZERO));
       calls.putAll(Collections.nCopies(jobs / 2, ""), in("a"));
       calls.putAll(Collections.nCopies(jobs / 2, ""), in("b"));
       Handler<String> handler =
@@ -106,11 +106,11 @@ class JobGroupsTest {
         Await.until("both are full", () -> leased(calls).equals(Map.of("a", 3L, "b", 3L)));
         group.failover();
         failedOver.countDown();
-        Await.until("a part is done", () -> calls.admin().info().done() >= jobs / 6);
+        Await.until("a part is done", () -> calls.admin().info().totalDone() >= jobs / 6);
         group.failover();
         calls.join();
       }
-      assertThat(calls.admin().info().done()).isEqualTo(jobs);
+      assertThat(calls.admin().info().totalDone()).isEqualTo(jobs);
     }
     assertThat(Collections.max(leasedOfAKey)).isEqualTo(3);
   }
@@ -123,18 +123,16 @@ class JobGroupsTest {
 
   @Test
   void aDeadJobHoldsAStrictGroupAfterItsHookUntilItIsRetried() throws Exception {
-    queue.create(QueueOptions.defaults().groupDead(GroupDead.HOLD).deadLetter("letters"));
-    String created = queue.put("created", in("order").maxDeliveries(1)).orElseThrow();
-    String paid = queue.put("paid", in("order")).orElseThrow();
+    queue.create(QueueOptions.defaults().withGroupDead(GroupDead.HOLD).withDeadLetter("letters"));
+    String created = queue.put("created", in("order").withMaxDeliveries(1));
+    String paid = queue.put("paid", in("order"));
     CompletableFuture<Optional<String>> hook = new CompletableFuture<>();
     Handler<String> failing =
         job -> {
           throw new IllegalStateException("no such customer");
         };
     try (Worker worker =
-        Worker.builder(queue, failing)
-            .onDead(Codec.string(), (job, error) -> hook.complete(job.group()))
-            .start()) {
+        Worker.builder(queue, failing).onDead((job, error) -> hook.complete(job.group())).start()) {
       assertThat(hook.get()).contains("order");
     }
     assertThat(admin.info().groupsHeld()).isOne();
@@ -149,7 +147,7 @@ class JobGroupsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
   void aHandlerPausesItsGroupAndTheOthersGoOn(int limit) throws Exception {
-    queue.create(QueueOptions.defaults().groupLeased(limit).maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withGroupLeased(limit).withMaxDeliveries(1));
     queue.putAll(List.of("a1", "a2", "a3"), in("a"));
     Collection<String> called = new ConcurrentLinkedQueue<>();
     Handler<String> handler =
@@ -164,7 +162,7 @@ class JobGroupsTest {
       called.clear();
       queue.put("b1", in("b"));
       queue.put("plain");
-      Await.until("the others", () -> admin.info().done() == 2);
+      Await.until("the others", () -> admin.info().totalDone() == 2);
     }
     assertThat(called).containsSubsequence("b1", "plain").doesNotContain("a3");
     assertThat(admin.group("a").resumesIn()).contains(HOUR);

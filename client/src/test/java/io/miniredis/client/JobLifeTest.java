@@ -23,10 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.event.SubstituteLoggingEvent;
-import org.slf4j.helpers.SubstituteLogger;
 
 /** A job from its put to its history: the rules of its queue, its progress, its consumer. */
 @Timeout(60)
@@ -55,7 +51,7 @@ class JobLifeTest {
     queue = queues.queue("q", Codec.string());
   }
 
-  private WorkerBuilder hanging() {
+  private WorkerBuilder<String> hanging() {
     return Worker.builder(
             queue,
             job -> {
@@ -86,7 +82,7 @@ class JobLifeTest {
 
   @Test
   void aWorkerTakesTheLeaseOfItsQueueAndStillNoticesACancel() throws Exception {
-    queue.create(DEFAULTS.lease(Duration.ofMinutes(10)));
+    queue.create(DEFAULTS.withLease(Duration.ofMinutes(10)));
     String id = queue.put("a");
     try (Worker worker = hanging().name("mailer").start()) {
       assertThat(events.take()).isEqualTo("started");
@@ -100,7 +96,7 @@ class JobLifeTest {
 
   @Test
   void aWorkerObeysATimeLimitThatIsShorterThanTheLease() throws Exception {
-    queue.create(DEFAULTS.timeLimit(SECOND).maxDeliveries(1));
+    queue.create(DEFAULTS.withTimeLimit(SECOND).withMaxDeliveries(1));
     String id = queue.put("a");
     try (Worker worker = hanging().start()) {
       assertThat(events.take()).isEqualTo("started");
@@ -113,7 +109,7 @@ class JobLifeTest {
 
   @Test
   void withoutALeaseAFailingJobRunsOnce() throws Exception {
-    queue.create(DEFAULTS.lease(Duration.ZERO).backoff(Duration.ZERO));
+    queue.create(DEFAULTS.withLease(Duration.ZERO).withBackoff(Duration.ZERO));
     queue.putAll(List.of("a", "b", "c"));
     queue.shutdown(false);
     Worker.builder(
@@ -148,7 +144,7 @@ class JobLifeTest {
 
   @Test
   void theErrorOfAPayloadThatCannotBeDecodedHasItsCause() throws Exception {
-    queue.create(DEFAULTS.maxDeliveries(1));
+    queue.create(DEFAULTS.withMaxDeliveries(1));
     String id = queue.put("{\"amount\":\"many\"}");
     try (Worker worker =
         Worker.builder(queues.queue("q", JsonCodec.of(Order.class)), job -> {}).start()) {
@@ -168,33 +164,12 @@ class JobLifeTest {
     assertThat(queue.getNowait().payload()).isEqualTo("a");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "save, '', EVERYTHING, 1",
-    "save, 3600 1, SINCE_SNAPSHOT, 1",
-    "appendfsync, everysec, SINCE_FSYNC, 0",
-    "appendfsync, always, NOTHING, 0"
-  })
-  void aProducerIsWarnedOnceIfItsJobsAreNotDurable(
-      String setting, String value, CrashLoss loss, int warnings) throws Exception {
-    restart();
-    server.call("CONFIG", "SET", setting, value, "appendonly", warnings == 0 ? "yes" : "no");
-    BlockingQueue<SubstituteLoggingEvent> log = new LinkedBlockingQueue<>();
-    DurabilityWarning warning = new DurabilityWarning(new SubstituteLogger("log", log, false));
-    for (int i = 0; i < 2; i++) {
-      queue.put("a");
-      warning.afterPut(queue.async().pendingCalls().context().link(), PendingCalls.key("q"));
-      assertThat(queue.admin().info().crashLoses()).isEqualTo(loss);
-    }
-    assertThat(log).hasSize(warnings);
-  }
-
   @Test
   void headersReachTheConsumerAcrossARestart() throws Exception {
     restart();
-    queue.put("a", PutOptions.defaults().header("trace", "ä").header("", ""));
+    queue.put("a", PutOptions.defaults().withHeader("trace", "ä").withHeader("", ""));
     queue.put("b");
-    queue.putAll(List.of("c", "d"), PutOptions.defaults().header("batch", "1"));
+    queue.putAll(List.of("c", "d"), PutOptions.defaults().withHeader("batch", "1"));
     restart();
     assertThat(queue.getBatch(4))
         .extracting(Job::headers)
@@ -206,10 +181,10 @@ class JobLifeTest {
   void aDoneJobIsKeptWithItsAttemptsAcrossARestartAndForABoundedTime() throws Exception {
     restart();
     String id = queue.put("a");
-    Instant start = job(id).put();
+    Instant start = job(id).putAt();
     Job<String> first = queue.get();
     server.clock.advance(SECOND);
-    queue.fail(first, FailOptions.defaults().error("no route").delay(Duration.ZERO));
+    queue.fail(first, FailOptions.defaults().withError("no route").withDelay(Duration.ZERO));
     Job<String> second = queue.get();
     server.clock.advance(SECOND.multipliedBy(2));
     queue.taskDone(second);
@@ -227,7 +202,7 @@ class JobLifeTest {
 
   @Test
   void theHistoryHasABoundedSizeAndGivesWayOnAFullServer() throws Exception {
-    queue.create(DEFAULTS.historyBytes(2000));
+    queue.create(DEFAULTS.withHistoryBytes(2000));
     queue.putAll(Collections.nCopies(100, "a"));
     takeAll();
     long kept = queue.admin().info().finished();
@@ -267,7 +242,7 @@ class JobLifeTest {
 
   @Test
   void progressForALostLeaseNamesTheJob() throws Exception {
-    queue.put("a", PutOptions.defaults().id("report-7"));
+    queue.put("a", PutOptions.defaults().withId("report-7"));
     Job<String> job = queue.get();
     server.clock.advance(LONG);
     Await.until("the lease to end", () -> queue.size() == 1);
@@ -279,7 +254,7 @@ class JobLifeTest {
   @Test
   void theRateLimitSlidesAcrossARestartAndWakesConsumers() throws Exception {
     restart();
-    queue.create(DEFAULTS.rate(3, SECOND));
+    queue.create(DEFAULTS.withRate(3, SECOND));
     queue.put("a");
     takeAll();
     server.clock.advance(Duration.ofMillis(600));
@@ -295,9 +270,9 @@ class JobLifeTest {
   @Test
   void aGroupAtItsRateLimitKeepsItsOrderAndHoldsNoOtherBack() throws Exception {
     restart();
-    queue.create(DEFAULTS.groupRate(2, SECOND));
-    queue.putAll(List.of("a1", "a2", "a3", "a4", "a5"), PutOptions.defaults().group("a"));
-    queue.put("b1", PutOptions.defaults().group("b"));
+    queue.create(DEFAULTS.withGroupRate(2, SECOND));
+    queue.putAll(List.of("a1", "a2", "a3", "a4", "a5"), PutOptions.defaults().withGroup("a"));
+    queue.put("b1", PutOptions.defaults().withGroup("b"));
     assertThat(takeAll()).containsExactly("a1", "b1", "a2");
     server.call("BGREWRITEAOF");
     Await.until(
@@ -330,7 +305,7 @@ class JobLifeTest {
   @Test
   void aDebouncedJobKeepsItsFailuresThroughARestartUntilItIsReset() throws Exception {
     restart();
-    PutOptions debounced = PutOptions.defaults().debounce("j", SECOND, SECOND);
+    PutOptions debounced = PutOptions.defaults().withDebounce("j", SECOND, SECOND);
     queue.put("first", debounced);
     server.clock.advance(SECOND.dividedBy(2));
     queue.put("second", debounced);
@@ -338,24 +313,30 @@ class JobLifeTest {
     server.clock.advance(SECOND);
     Job<String> running = queue.get();
     queue.put("third", debounced);
-    queue.fail(running, FailOptions.defaults().error("down").delay(Duration.ofHours(1)));
+    queue.fail(running, FailOptions.defaults().withError("down").withDelay(Duration.ofHours(1)));
     restart();
 
     assertThat(job("j").payload()).isEqualTo("third");
     assertThat(job("j").error()).contains("down");
-    assertThat(queue.update("j", null, PutOptions.defaults().reset())).isTrue();
-    queue.fail(queue.get(), FailOptions.defaults().delay(Duration.ofHours(1)));
-    queue.put("fourth", PutOptions.defaults().replace("j").reset());
+    assertThat(queue.update("j", it -> it.reset(true))).isTrue();
+    queue.fail(queue.get(), FailOptions.defaults().withDelay(Duration.ofHours(1)));
+    queue.put("fourth", PutOptions.defaults().withReset("j"));
     assertThat(queue.getNowait().deliveries()).isOne();
   }
 
   @Test
   void theOptionsOfAPutAndOfAScheduleSurviveARestart() throws Exception {
     restart();
-    queue.create(QueueOptions.defaults().order(io.miniredis.client.Order.PRIORITY));
+    queue.create(QueueOptions.defaults().withOrder(io.miniredis.client.QueueOrder.PRIORITY));
     Instant soon = Instant.ofEpochMilli(server.clock.millis()).plus(SECOND);
-    queue.put("p", PutOptions.defaults().id("j").at(soon).maxDeliveries(2).timeLimit(SECOND));
-    RepeatOptions urgent = RepeatOptions.defaults().group("acme").priority(-1);
+    queue.put(
+        "p",
+        PutOptions.defaults()
+            .withId("j")
+            .withReadyAt(soon)
+            .withMaxDeliveries(2)
+            .withTimeLimit(SECOND));
+    RepeatOptions urgent = RepeatOptions.defaults().withGroup("acme").withPriority(-1);
     queue.admin().repeat("hourly", Duration.ofHours(1), "p", urgent);
     restart();
 

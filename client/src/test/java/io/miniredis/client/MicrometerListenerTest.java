@@ -27,6 +27,9 @@ class MicrometerListenerTest {
                     if (job.payload().equals("bad") && job.deliveries() == 1) {
                       throw new IllegalStateException();
                     }
+                    if (job.id().equals("1")) {
+                      job.steps().sleep("nap", Duration.ZERO);
+                    }
                   })
               .retry(RetryPolicy.after(Duration.ZERO))
               .listener(new MicrometerListener(registry, "w"))
@@ -37,14 +40,16 @@ class MicrometerListenerTest {
     assertThat(
             registry
                 .get("miniredis.worker.jobs")
-                .tags("worker", "w", "queue", "q", "outcome", "succeeded")
+                .tags("worker", "w", "queue", "q", "outcome", "done")
                 .timer()
                 .count())
         .isEqualTo(3);
     assertThat(registry.get("miniredis.worker.jobs").tag("outcome", "failed").timer().count())
         .isEqualTo(1);
     assertThat(registry.get("miniredis.worker.running").gauge().value()).isZero();
-    assertThat(registry.get("miniredis.worker.fetched").summary().totalAmount()).isEqualTo(4);
+    assertThat(registry.get("miniredis.worker.fetched").summary().totalAmount()).isEqualTo(5);
+    assertThat(registry.get("miniredis.worker.jobs").tag("outcome", "suspended").timer().count())
+        .isOne();
   }
 
   /**

@@ -26,7 +26,7 @@ class ModulePathTest {
 
         class Main {
           public static void main(String[] args) throws Exception {
-            try (var queues = MiniRedisQueues.connect(io.lettuce.core.RedisURI.create(args[0]))) {
+            try (var queues = MiniRedisQueues.connect(args[0])) {
               Queue<String> emails = queues.queue("emails", Codec.string());
               emails.put("to: you");
               System.out.println(emails.get().payload());

@@ -2,10 +2,18 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.MiniRedis;
+import java.io.File;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,11 +37,11 @@ class PublicApiTest {
 
   @Test
   void optionsAreValues() {
-    assertThat(PutOptions.defaults().id("a").header("b", "c"))
-        .isEqualTo(PutOptions.defaults().header("b", "c").id("a"))
-        .isNotEqualTo(PutOptions.defaults().replace("a").header("b", "c"));
-    assertThat(FailOptions.defaults().delay(HOUR))
-        .isEqualTo(FailOptions.defaults().delay(HOUR))
+    assertThat(PutOptions.defaults().withId("a").withHeader("b", "c"))
+        .isEqualTo(PutOptions.defaults().withHeader("b", "c").withId("a"))
+        .isNotEqualTo(PutOptions.defaults().withReplace("a").withHeader("b", "c"));
+    assertThat(FailOptions.defaults().withDelay(HOUR))
+        .isEqualTo(FailOptions.defaults().withDelay(HOUR))
         .isNotEqualTo(FailOptions.defaults())
         .hasToString("FailOptions[delay=PT1H, error=null, dead=false]");
   }
@@ -46,7 +54,7 @@ class PublicApiTest {
 
     assertThat(first.admin().job(id)).isEqualTo(again.job(id)).hasSameHashCodeAs(again.job(id));
     assertThat(first.admin().repeats()).isEqualTo(again.repeats());
-    assertThat(again.job(id) + " " + again.repeats()).contains("bytes=3").doesNotContain("@");
+    assertThat(again.job(id) + " " + again.repeats()).contains("payload=3").doesNotContain("@");
     assertThat(new Job<>("q", id, new byte[] {1}, 1, 1))
         .isEqualTo(new Job<>("q", id, new byte[] {1}, 1, 1))
         .isNotEqualTo(new Job<>("q", id, new byte[] {2}, 1, 1));
@@ -83,7 +91,7 @@ class PublicApiTest {
 
   @Test
   void anIntervalTakesNoTimeZone() {
-    RepeatOptions berlin = RepeatOptions.defaults().zone(ZoneId.of("Europe/Berlin"));
+    RepeatOptions berlin = RepeatOptions.defaults().withZone(ZoneId.of("Europe/Berlin"));
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> first.admin().repeat("hourly", HOUR, "abc", berlin))
@@ -91,12 +99,9 @@ class PublicApiTest {
   }
 
   @Test
-  void anUpdateTakesOnlyWhatItCanChange() {
+  void anUpdateMustChangeSomething() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> first.update("1", "abc", PutOptions.defaults().id("other")))
-        .withMessageContaining("can only have a delay, a priority and reset");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> first.update("1", null, PutOptions.defaults()))
+        .isThrownBy(() -> first.update("1", job -> {}))
         .withMessageContaining("changes nothing");
   }
 
@@ -108,6 +113,69 @@ class PublicApiTest {
     assertThat(first.async().put("abc", PutOptions.defaults(), Duration.ofMillis(1)))
         .failsWithin(Duration.ofSeconds(30))
         .withThrowableThat()
-        .withCauseInstanceOf(QueueTimeoutException.class);
+        .withCauseInstanceOf(QueueConnectionException.class);
+  }
+
+  @Test
+  void aQueueNeedsNoOptions() {
+    first.createOrAlter(QueueOptions.defaults());
+    first.createOrAlter(QueueOptions.defaults());
+    assertThat(first.admin().info().ready()).isZero();
+  }
+
+  @Test
+  void theBuilderTakesCredentials() {
+    server.call("ACL", "SETUSER", "ann", "on", ">a/b@c", "~first", "+@all");
+    MiniRedisQueues.Builder builder = MiniRedisQueues.builder(server.uri());
+    try (MiniRedisQueues ann = builder.credentials("ann", "a/b@c").build()) {
+      assertThatThrownBy(builder.credentials("ann", "wrong")::build)
+          .hasMessageContaining("WRONGPASS");
+      assertThat(ann.queue("first", Codec.string()).size()).isZero();
+      assertThatThrownBy(ann.queue("second", Codec.string())::size).hasMessageContaining("NOPERM");
+    }
+  }
+
+  @Test
+  void theBuilderRefusesWhatItsUriWouldIgnore() {
+    MiniRedisQueues.Builder builder = MiniRedisQueues.builder(server.uri());
+    assertThatThrownBy(() -> builder.trustManager(TrustManagerFactory.getInstance("PKIX")))
+        .hasMessageContaining("rediss://");
+    assertThatThrownBy(() -> builder.sentinelCredentials(null, "a"))
+        .hasMessageContaining("redis-sentinel://");
+  }
+
+  @Test
+  void noSignatureNamesAnInternalClassOrLettuceOrJackson() throws Exception {
+    List<Class<?>> types = new ArrayList<>();
+    for (String file : new File("src/main/java/io/miniredis/client").list()) {
+      if (file.matches("\\w+\\.java")) {
+        Class<?> type = Class.forName("io.miniredis.client." + file.replace(".java", ""));
+        if (Modifier.isPublic(type.getModifiers())) {
+          types.add(type);
+          types.addAll(List.of(type.getClasses()));
+        }
+      }
+    }
+    assertThat(
+            types.stream()
+                .flatMap(
+                    type ->
+                        Stream.<Executable>concat(
+                            Stream.of(type.getMethods()), Stream.of(type.getConstructors())))
+                .map(Executable::toGenericString))
+        .isNotEmpty()
+        .noneMatch(signature -> signature.matches(".*(internal|lettuce|jackson).*"));
+  }
+
+  @Test
+  @Tag("slow")
+  void theBuilderTakesTrustedCertificates() {
+    try (MiniRedis secure = MiniRedis.builder().tls().start();
+        MiniRedisQueues client =
+            MiniRedisQueues.builder(secure.tlsUri())
+                .trustManager(secure.trustManagerFactory())
+                .build()) {
+      assertThat(client.queue("q", Codec.string()).size()).isZero();
+    }
   }
 }

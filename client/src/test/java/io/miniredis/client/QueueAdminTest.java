@@ -41,21 +41,21 @@ class QueueAdminTest {
   void everyOptionIsSetAndRead() {
     QueueOptions options =
         QueueOptions.defaults()
-            .maxSize(7)
-            .order(Order.LIFO)
-            .lease(Duration.ofSeconds(5))
-            .maxDeliveries(3)
-            .deadLetter("dead")
-            .dedup(Duration.ofMinutes(1))
-            .backoff(Duration.ofMillis(100), 1.5, Duration.ofSeconds(9))
-            .results(Duration.ofMinutes(2))
-            .historyBytes(2000)
-            .jitter(7)
-            .timeLimit(Duration.ofMinutes(3))
-            .maxLeased(4)
-            .deadAge(Duration.ofMinutes(4))
-            .maxDead(5)
-            .idle(Duration.ofMinutes(6));
+            .withMaxSize(7)
+            .withOrder(QueueOrder.LIFO)
+            .withLease(Duration.ofSeconds(5))
+            .withMaxDeliveries(3)
+            .withDeadLetter("dead")
+            .withDedup(Duration.ofMinutes(1))
+            .withBackoff(Duration.ofMillis(100), 1.5, Duration.ofSeconds(9))
+            .withResults(Duration.ofMinutes(2))
+            .withHistoryBytes(2000)
+            .withJitter(7)
+            .withTimeLimit(Duration.ofMinutes(3))
+            .withMaxLeased(4)
+            .withDeadAge(Duration.ofMinutes(4))
+            .withMaxDead(5)
+            .withIdle(Duration.ofMinutes(6));
     queue.create(options);
     assertSameOptions(admin.info().options(), options);
   }
@@ -89,12 +89,12 @@ class QueueAdminTest {
 
   @Test
   void aDeploymentCreatesTheQueueOrChangesItsOptions() {
-    queue.createOrAlter(QueueOptions.defaults().maxDeliveries(5));
-    queue.createOrAlter(QueueOptions.defaults().maxDeliveries(8).maxSize(100));
+    queue.createOrAlter(QueueOptions.defaults().withMaxDeliveries(5));
+    queue.createOrAlter(QueueOptions.defaults().withMaxDeliveries(8).withMaxSize(100));
     assertThat(admin.info().options())
         .returns(8, QueueOptions::maxDeliveries)
         .returns(100L, QueueOptions::maxSize);
-    assertThatThrownBy(() -> queue.create(QueueOptions.defaults().maxDeliveries(5)))
+    assertThatThrownBy(() -> queue.create(QueueOptions.defaults().withMaxDeliveries(5)))
         .isInstanceOf(QueueCommandException.class)
         .hasMessageContaining("MAXDELIVERIES 8, not 5");
   }
@@ -102,7 +102,7 @@ class QueueAdminTest {
   @Test
   void infoHasCountsAndTotals() throws Exception {
     queue.putAll(List.of("a", "b"));
-    queue.put("c", PutOptions.defaults().delay(Duration.ofMinutes(1)));
+    queue.put("c", PutOptions.defaults().withDelay(Duration.ofMinutes(1)));
     queue.get();
     server.clock.advance(Duration.ofMillis(250));
     QueueInfo info = admin.info();
@@ -113,9 +113,9 @@ class QueueAdminTest {
             QueueInfo::leased,
             QueueInfo::dead,
             QueueInfo::unfinished,
-            QueueInfo::put,
-            QueueInfo::delivered,
-            QueueInfo::done)
+            QueueInfo::totalPut,
+            QueueInfo::totalDelivered,
+            QueueInfo::totalDone)
         .containsExactly(1L, 1L, 1L, 0L, 3L, 3L, 1L, 0L);
     assertThat(info.nextAge()).contains(Duration.ofMillis(250));
     assertThat(info.paused()).isFalse();
@@ -132,7 +132,7 @@ class QueueAdminTest {
   void peekAndJobShowAllFieldsAndRemoveNothing() throws Exception {
     String id = queue.put("a");
     queue.put("b");
-    queue.fail(queue.get(), FailOptions.defaults().deadNow().error("no good"));
+    queue.fail(queue.get(), FailOptions.defaults().withoutRetry().withError("no good"));
     JobInfo<String> dead = admin.job(id).orElseThrow();
     assertThat(dead)
         .extracting(
@@ -141,7 +141,7 @@ class QueueAdminTest {
             JobInfo::payload,
             JobInfo::deliveries,
             JobInfo::priority,
-            JobInfo::put,
+            JobInfo::putAt,
             JobInfo::dueIn,
             JobInfo::error)
         .containsExactly(
@@ -163,7 +163,7 @@ class QueueAdminTest {
   void aJobThatCannotBeReadIsListedAmongTheOthers() throws Exception {
     queue.putAll(List.of("1", "no number", "3"));
     for (Job<String> job : queue.getBatch(3)) {
-      queue.fail(job, FailOptions.defaults().deadNow());
+      queue.fail(job, FailOptions.defaults().withoutRetry());
     }
     Codec<Integer> numbers =
         new Codec<>() {
@@ -200,7 +200,7 @@ class QueueAdminTest {
   void deadJobsCanBeRetried() throws Exception {
     queue.putAll(List.of("a", "b", "c"));
     for (Job<String> job : queue.getBatch(3)) {
-      queue.fail(job, FailOptions.defaults().deadNow());
+      queue.fail(job, FailOptions.defaults().withoutRetry());
     }
     assertThat(admin.retry(admin.peek(JobState.DEAD, 1, 1).get(0).id())).isTrue();
     assertThat(queue.get()).extracting(Job::payload, Job::deliveries).containsExactly("b", 1);
@@ -220,36 +220,40 @@ class QueueAdminTest {
   }
 
   @Test
-  void theResultOfADeadJobIsAnError() throws Exception {
+  void theOutcomeOfADeadJobHasItsError() throws Exception {
     String id = queue.put("a");
-    CompletableFuture<Optional<byte[]>> result = queue.async().result(id, Duration.ofSeconds(20));
+    CompletableFuture<Outcome<byte[]>> result =
+        queue.async().result(id, Codec.bytes(), Duration.ofSeconds(20));
     server.awaitWaiting(1);
-    queue.fail(queue.get(), FailOptions.defaults().deadNow().error("no good"));
-    assertThatThrownBy(() -> result.get(10, TimeUnit.SECONDS))
-        .hasFieldOrPropertyWithValue("cause.state", JobState.DEAD)
-        .hasMessageContaining("no good");
+    queue.fail(queue.get(), FailOptions.defaults().withoutRetry().withError("no good"));
+    assertThat(result.get().state()).isEqualTo(Outcome.State.DEAD);
+    assertThat(result.get().error()).contains("no good");
   }
 
   @Test
   void aResultCanBeAwaitedBeforeAndAfterItsJobIsDone() throws Exception {
     String id = queue.put("a");
-    CompletableFuture<Optional<byte[]>> early = queue.async().result(id, Duration.ofSeconds(20));
+    CompletableFuture<Outcome<byte[]>> early =
+        queue.async().result(id, Codec.bytes(), Duration.ofSeconds(20));
     server.awaitWaiting(1);
-    queue.taskDone(queue.get(), new byte[] {7});
-    assertThat(early.get(10, TimeUnit.SECONDS)).hasValue(new byte[] {7});
-    assertThat(queue.result(id, Duration.ofSeconds(20))).hasValue(new byte[] {7});
-    assertThat(queue.result(queue.put("b"), Duration.ofMillis(1))).isEmpty();
+    queue.taskDone(queue.get(), new byte[] {7}, Codec.bytes());
+    assertThat(early.get(10, TimeUnit.SECONDS).orElseThrow()).isEqualTo(new byte[] {7});
+    assertThat(queue.result(id, Codec.bytes(), Duration.ofSeconds(20)).orElseThrow())
+        .isEqualTo(new byte[] {7});
+    assertThat(queue.result(queue.put("b"), Codec.bytes(), Duration.ofMillis(1)).state())
+        .isEqualTo(Outcome.State.TIMEOUT);
     server.awaitWaiting(0);
   }
 
   @Test
   void anUnknownJobIsNoJobThatIsNotDoneYet() throws Exception {
     String id = queue.put("a");
-    assertThat(queue.result(id, Duration.ofMillis(1))).isEmpty();
+    assertThat(queue.result(id, Codec.bytes(), Duration.ofMillis(1)).state())
+        .isEqualTo(Outcome.State.TIMEOUT);
     queue.taskDone(queue.get());
-    assertThatThrownBy(() -> queue.result(id, Duration.ofSeconds(20)))
-        .hasFieldOrPropertyWithValue("state", JobState.DONE);
-    assertThatThrownBy(() -> queue.result("unknown", Duration.ofSeconds(20)))
+    assertThat(queue.result(id, Codec.bytes(), Duration.ofSeconds(20)).orElseThrow()).isNull();
+    assertThatThrownBy(
+            () -> queue.result("unknown", Codec.bytes(), Duration.ofSeconds(20)).orElseThrow())
         .isInstanceOf(NoSuchJobException.class);
   }
 
@@ -299,7 +303,7 @@ class QueueAdminTest {
   @Test
   void cronFollowsATimeZoneAndRunsMissedTimesOnRequest() {
     RepeatOptions berlin =
-        RepeatOptions.defaults().zone(ZoneId.of("Europe/Berlin")).runMissed(true);
+        RepeatOptions.defaults().withZone(ZoneId.of("Europe/Berlin")).withRunMissed(true);
     admin.repeatByCron("nightly", "0 4 * * *", "all", berlin);
     RepeatInfo<String> repeat = admin.repeats().get(0);
     assertThat(repeat.options()).isEqualTo(berlin);
@@ -308,9 +312,9 @@ class QueueAdminTest {
 
   @Test
   void aDeadLetterShowsItsOriginAndGoesBack() throws Exception {
-    queue.create(QueueOptions.defaults().deadLetter("dead"));
-    queue.put("a", PutOptions.defaults().id("order-7").group("g"));
-    queue.fail(queue.get(), FailOptions.defaults().deadNow());
+    queue.create(QueueOptions.defaults().withDeadLetter("dead"));
+    queue.put("a", PutOptions.defaults().withId("order-7").withGroup("g"));
+    queue.fail(queue.get(), FailOptions.defaults().withoutRetry());
     QueueAdmin<String> letters = queues.queue("dead", Codec.string()).admin();
     JobInfo<String> letter = letters.peek(JobState.READY, 0, 1).get(0);
     assertThat(letter.origin()).contains("q");

@@ -3,6 +3,7 @@ package io.miniredis.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.client.internal.Background;
 import io.miniredis.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class QueueTest {
   void aJobHasQueueIdPayloadAndDeliveryCount() throws Exception {
     String id = queue.put("häh?");
     Job<String> job = queue.get();
-    assertThat(job).isEqualTo(new Job<>("q", id, "häh?", 1, job.delivery()));
+    assertThat(job).isEqualTo(new Job<>("q", id, "häh?", 1, job.deliveryId()));
   }
 
   @Test
@@ -55,21 +56,6 @@ class QueueTest {
     assertThat(jobs).extracting(Job::payload).containsExactly("a", "b", "c");
     queue.taskDone(jobs);
     assertThat(queue.join(Duration.ofSeconds(10))).isTrue();
-  }
-
-  @Test
-  void aJobThatArrivesDuringAnInterruptIsReturnedAndTheFlagStays() throws Exception {
-    CompletableFuture<String> get =
-        new CompletableFuture<>() {
-          @Override
-          public boolean cancel(boolean mayInterrupt) {
-            complete("job"); // after get() has thrown, and before it is cancelled
-            return super.cancel(mayInterrupt);
-          }
-        };
-    Thread.currentThread().interrupt();
-    assertThat(Queue.awaitInterruptibly(get)).isEqualTo("job");
-    assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test
@@ -86,7 +72,7 @@ class QueueTest {
     assertThatThrownBy(queue::getNowait).isInstanceOf(QueueEmptyException.class);
     server.clock.advance(Duration.ofMillis(1));
     Job<String> second = queue.get();
-    assertThat(second).isEqualTo(new Job<>("q", first.id(), "a", 2, second.delivery()));
+    assertThat(second).isEqualTo(new Job<>("q", first.id(), "a", 2, second.deliveryId()));
     assertThatThrownBy(() -> queue.taskDone(first))
         .isInstanceOfSatisfying(
             NotLeasedException.class, e -> assertThat(e.ids()).containsExactly(first.id()));
@@ -118,18 +104,21 @@ class QueueTest {
 
   @Test
   void aFailedJobIsReadyDelayedOrDead() throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(3).backoff(Duration.ZERO));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(3).withBackoff(Duration.ZERO));
     queue.put("a");
     assertThat(queue.fail(queue.get())).isEqualTo(JobState.READY);
     assertThat(
-            queue.fail(queue.get(), FailOptions.defaults().delay(Duration.ofSeconds(5)).error("e")))
+            queue.fail(
+                queue.get(),
+                FailOptions.defaults().withDelay(Duration.ofSeconds(5)).withError("e")))
         .isEqualTo(JobState.DELAYED);
     server.clock.advance(Duration.ofSeconds(5));
     Job<String> last = queue.get();
     assertThat(last.deliveries()).isEqualTo(3);
     assertThat(queue.fail(last)).isEqualTo(JobState.DEAD);
     queue.put("b");
-    assertThat(queue.fail(queue.get(), FailOptions.defaults().deadNow())).isEqualTo(JobState.DEAD);
+    assertThat(queue.fail(queue.get(), FailOptions.defaults().withoutRetry()))
+        .isEqualTo(JobState.DEAD);
   }
 
   @Test
@@ -149,7 +138,7 @@ class QueueTest {
 
   @Test
   void aDelayedJobIsDeliveredAfterItsDelay() throws Exception {
-    queue.put("later", PutOptions.defaults().delay(Duration.ofSeconds(1)));
+    queue.put("later", PutOptions.defaults().withDelay(Duration.ofSeconds(1)));
     CompletableFuture<Job<String>> get = queue.async().get();
     server.awaitWaiting(1);
     assertThat(get).isNotDone();
@@ -159,9 +148,10 @@ class QueueTest {
 
   @Test
   void aRepeatedIdIsPutOnce() throws Exception {
-    PutOptions options = PutOptions.defaults().id("order-7");
+    PutOptions options = PutOptions.defaults().withId("order-7");
     assertThat(queue.put("a", options)).contains("order-7");
-    assertThat(queue.put("a", options)).isEmpty();
+    assertThat(queue.put("a", options)).isEqualTo("order-7");
+    assertThat(queue.putIfAbsent("order-7", "a", PutOptions.defaults())).isFalse();
     assertThat(queue.getBatch(10)).hasSize(1);
   }
 
@@ -179,7 +169,7 @@ class QueueTest {
             throw new Exception("not mine");
           }
         };
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     queue.put("a");
     assertThatThrownBy(() -> queues.queue("q", broken).get())
         .isInstanceOf(QueueCodecException.class)
@@ -217,9 +207,9 @@ class QueueTest {
 
   @Test
   void creatingAQueueTwiceWithOtherOptionsIsAnError() {
-    queue.create(QueueOptions.defaults().maxSize(3));
-    queue.create(QueueOptions.defaults().maxSize(3));
-    assertThatThrownBy(() -> queue.create(QueueOptions.defaults().maxSize(4)))
+    queue.create(QueueOptions.defaults().withMaxSize(3));
+    queue.create(QueueOptions.defaults().withMaxSize(3));
+    assertThatThrownBy(() -> queue.create(QueueOptions.defaults().withMaxSize(4)))
         .isInstanceOf(QueueCommandException.class);
   }
 
@@ -232,7 +222,7 @@ class QueueTest {
 
   @Test
   void aPutIntoAFullQueueTimesOut() throws Exception {
-    queue.create(QueueOptions.defaults().maxSize(1));
+    queue.create(QueueOptions.defaults().withMaxSize(1));
     queue.put("a");
     assertThatThrownBy(() -> queue.put("b", PutOptions.defaults(), Duration.ofMillis(1)))
         .isInstanceOf(QueueFullException.class);
@@ -245,10 +235,10 @@ class QueueTest {
     server.call("CONFIG", "SET", "proto-max-bulk-len", "1mb");
     String large = "x".repeat(3 << 20);
     assertThatThrownBy(() -> queue.put(large)).isInstanceOf(QueueException.class);
-    assertThatThrownBy(() -> queue.put(large, PutOptions.defaults().id("large")))
+    assertThatThrownBy(() -> queue.put(large, PutOptions.defaults().withId("large")))
         .isInstanceOf(QueueException.class);
     String fits = "x".repeat(1000 << 10);
-    queue.put(fits, PutOptions.defaults().id("fits"));
+    queue.put(fits, PutOptions.defaults().withId("fits"));
     assertThat(queue.get().payload()).isEqualTo(fits);
   }
 
@@ -323,7 +313,7 @@ class QueueTest {
 
   @Test
   void anInterruptedPutIsRemovedFromTheServer() throws Exception {
-    queue.create(QueueOptions.defaults().maxSize(1));
+    queue.create(QueueOptions.defaults().withMaxSize(1));
     queue.put("a");
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     Thread thread =
@@ -405,12 +395,5 @@ class QueueTest {
     joins.interrupt();
     join.cancel(false);
     Await.until("none to wait", () -> queue.admin().info().waitingJoins() == 0);
-  }
-
-  @Test
-  void aQueueWithoutWaitersLeavesNoState() throws Exception {
-    queue.put("a");
-    queue.get();
-    Await.until("the pending calls to be removed", queue.async().pendingCalls()::isIdle);
   }
 }

@@ -27,7 +27,7 @@ interface QueueUnderTest extends AutoCloseable {
   /** A delivered job, with the data for its acknowledgement. */
   record Item(String payload, Object handle) {}
 
-  void create(int maxSize, Order order);
+  void create(int maxSize, QueueOrder order);
 
   CompletableFuture<Void> put(String payload);
 

@@ -28,17 +28,15 @@ class RateLimitFailoverTest {
       Queue<String> queue = queues.queue("q", Codec.string());
       queue.create(
           QueueOptions.defaults()
-              .lease(Duration.ofSeconds(1))
-              .backoff(Duration.ZERO)
-              .rate(25, WINDOW)
-              .groupRate(8, WINDOW));
-      assertThat(queue.admin().info().crashLoses())
-          .as("a group in memory")
-          .isEqualTo(CrashLoss.EVERYTHING);
+              .withLease(Duration.ofSeconds(1))
+              .withBackoff(Duration.ZERO)
+              .withRate(25, WINDOW)
+              .withGroupRate(8, WINDOW));
+      assertThat(queue.admin().info().durable()).as("a group in memory").isFalse();
       for (int i = 0; i < 4; i++) {
         queue.putAll(
             Collections.nCopies(JOBS / 4, "tenant-" + i),
-            PutOptions.defaults().group("tenant-" + i));
+            PutOptions.defaults().withGroup("tenant-" + i));
       }
       try (Worker worker =
           Worker.builder(
@@ -68,7 +66,7 @@ class RateLimitFailoverTest {
 
   /** The number of a delivery contains its millisecond. */
   private static void assertAtMost(int limit, List<Job<String>> jobs) {
-    List<Long> ticks = jobs.stream().map(job -> job.delivery() / 1000).sorted().toList();
+    List<Long> ticks = jobs.stream().map(job -> job.deliveryId() / 1000).sorted().toList();
     for (int i = limit; i < ticks.size(); i++) {
       assertThat(ticks.get(i) - ticks.get(i - limit)).isGreaterThanOrEqualTo(WINDOW.toMillis());
     }

@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Background;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ErrorReply;
 import io.miniredis.testkit.TestClient;
@@ -28,7 +29,7 @@ class RawCommandsTest extends AsyncioQueueContract {
     }
 
     @Override
-    public void create(int maxSize, Order order) {
+    public void create(int maxSize, QueueOrder order) {
       now("Q.CREATE", "q", "MAXSIZE", maxSize, "ORDER", order);
     }
 

@@ -7,7 +7,6 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,7 +87,7 @@ class ReconnectTest {
 
   @Test
   void aWaitingPutWithoutAnIdIsResentAfterAReconnect() throws Exception {
-    queue.create(QueueOptions.defaults().maxSize(1));
+    queue.create(QueueOptions.defaults().withMaxSize(1));
     queue.put("a");
     CompletableFuture<String> put = queue.async().put("b");
     server.awaitWaiting(1);
@@ -100,10 +99,10 @@ class ReconnectTest {
 
   @Test
   void aWaitingPutWithAnIdIsResentAfterAReconnect() throws Exception {
-    queue.create(QueueOptions.defaults().maxSize(1));
+    queue.create(QueueOptions.defaults().withMaxSize(1));
     queue.put("a");
-    CompletableFuture<Optional<String>> put =
-        queue.async().put("b", PutOptions.defaults().id("the only one"));
+    CompletableFuture<String> put =
+        queue.async().put("b", PutOptions.defaults().withId("the only one"));
     server.awaitWaiting(1);
     cutUntilTheServerKnows();
     server.awaitWaiting(1);
@@ -115,7 +114,7 @@ class ReconnectTest {
   void commandsDuringADisconnectionAreSentLater() throws Exception {
     network.target(1);
     network.cut();
-    CompletableFuture<Optional<String>> put = queue.async().put("a", PutOptions.defaults().id("a"));
+    CompletableFuture<String> put = queue.async().put("a", PutOptions.defaults().withId("a"));
     network.target(server.port());
     assertThat(put.get(20, TimeUnit.SECONDS)).contains("a");
     assertThat(queue.getNowait().payload()).isEqualTo("a");
@@ -143,7 +142,7 @@ class ReconnectTest {
     network.cut();
     get.cancel(true);
     network.target(server.port());
-    queue.put("a", PutOptions.defaults().id("a"));
+    queue.put("a", PutOptions.defaults().withId("a"));
     assertThat(server.waiting()).isZero();
     assertThat(queue.getNowait().payload()).isEqualTo("a");
   }

@@ -36,10 +36,10 @@ class RefusedStoreTest {
 
   /** The payload names what the handler stores. */
   private void handle(Job<String> job) {
-    Steps steps = queue.steps(job);
+    Steps steps = job.steps();
     switch (job.payload()) {
       case "step" -> steps.run("x", () -> work.add("step"));
-      case "cursor" -> steps.save("x", work.add("cursor"));
+      case "cursor" -> steps.save("x", work.add("cursor"), JsonCodec.of(Boolean.class));
       case "sleep" -> {
         steps.run("x", () -> work.add("sleep"));
         steps.sleep("y", Duration.ZERO);
@@ -55,10 +55,10 @@ class RefusedStoreTest {
     }
   }
 
-  private WorkerBuilder worker(String what) throws InterruptedException {
+  private WorkerBuilder<String> worker(String what) throws InterruptedException {
     queue.put(what);
     return switch (what) {
-      case "result" -> Worker.builder(queue, job -> "" + work.add(job.payload()), Codec.string());
+      case "result" -> Worker.builder(queue, Codec.string(), job -> "" + work.add(job.payload()));
       case "batch" ->
           Worker.batchBuilder(
               queue,
@@ -100,7 +100,7 @@ class RefusedStoreTest {
 
     assertEnds(what, JobState.DONE);
     assertThat(server.faults().active()).isEmpty();
-    assertThat(queue.admin().info().failed()).isZero();
+    assertThat(queue.admin().info().totalFailed()).isZero();
   }
 
   @ParameterizedTest
@@ -116,7 +116,7 @@ class RefusedStoreTest {
   void aRefusalForGoodMakesTheJobDead(String what, String command) throws Exception {
     server.faults().on(command).error("NOPERM never");
     CompletableFuture<Throwable> hook = new CompletableFuture<>();
-    worker(what).onDead(Codec.string(), (job, failure) -> hook.complete(failure)).start();
+    worker(what).onDead((job, failure) -> hook.complete(failure)).start();
 
     assertEnds(what, JobState.DEAD, "was refused: NOPERM never");
     assertThat(hook.get()).hasMessageContaining("NOPERM never");
@@ -125,7 +125,7 @@ class RefusedStoreTest {
   @Test
   void aResultThatCannotBeEncodedMakesTheJobDead() throws Exception {
     queue.put("a");
-    Worker.builder(queue, job -> List.of(work.add("a"), new Object()), JsonCodec.of(Object.class))
+    Worker.builder(queue, JsonCodec.of(Object.class), job -> List.of(work.add("a"), new Object()))
         .start();
 
     assertEnds("a", JobState.DEAD, "cannot encode the result");
@@ -135,7 +135,7 @@ class RefusedStoreTest {
   @CsvSource({"step,Q.STEP", "result,Q.DONE", "ack,Q.DONE"})
   void theLeaseIsKeptUntilShortlyBeforeTheTimeLimit(String what, String command) throws Exception {
     Duration lease = Duration.ofMillis(500);
-    queue.create(QueueOptions.defaults().lease(lease).timeLimit(lease.multipliedBy(2)));
+    queue.create(QueueOptions.defaults().withLease(lease).withTimeLimit(lease.multipliedBy(2)));
     Fault full = server.faults().on(command).error(OOM);
     worker(what).start();
     awaitRepetition(full);
@@ -183,7 +183,7 @@ class RefusedStoreTest {
   })
   void otherJobsRunMeanwhile(String what, String command, int prefetch) throws Exception {
     Fault full = server.faults().on(command).error(OOM);
-    worker(what).concurrency(1).prefetch(prefetch).onDead(Codec.string(), (job, e) -> {}).start();
+    worker(what).concurrency(1).prefetch(prefetch).onDead((job, e) -> {}).start();
     queue.putAll(List.of(what, what, "other"));
     Await.until("all jobs have run", () -> work.size() == 4);
     full.close();
@@ -197,7 +197,7 @@ class RefusedStoreTest {
     queue.put("a");
     Handler<String> handler =
         job -> {
-          Steps steps = queue.steps(job);
+          Steps steps = job.steps();
           try {
             steps.run("x", () -> work.add("cancelled " + queue.cancel(job.id())));
           } finally {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.client.internal.Framework;
 import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,8 +42,8 @@ class RepeatedPutTest {
         Map.of(
             "put", to -> to.put("a"),
             "nowait", to -> to.putNowait("a"),
-            "id", to -> to.put("a", DEFAULTS.id("mine")).thenApply(Optional::orElseThrow),
-            "replace", to -> to.put("a", DEFAULTS.replace("mine")).thenApply(Optional::orElseThrow),
+            "id", to -> to.put("a", DEFAULTS.withId("mine")),
+            "replace", to -> to.put("a", DEFAULTS.withReplace("mine")),
             "batch", to -> to.putAll(List.of("a")).thenApply(ids -> ids.get(0)));
     for (Map.Entry<String, Form> form : forms.entrySet()) {
       String name = form.getKey();
@@ -61,40 +61,42 @@ class RepeatedPutTest {
         network.target(server.port());
 
         assertThat((Object) put.get()).as(name).isEqualTo(job.id());
-        assertThat(direct.admin().info().put()).as(name).isOne();
+        assertThat(direct.admin().info().totalPut()).as(name).isOne();
       }
     }
   }
 
   @Test
   void aTakenIdIsReportedAlsoAfterALostReply() throws Exception {
-    queue.put("first", DEFAULTS.id("mine"));
+    queue.put("first", DEFAULTS.withId("mine"));
     server.faults().on("Q.PUT").once().cutAfter();
-    assertThat(queue.put("second", DEFAULTS.id("mine"))).isEmpty();
+    assertThat(queue.putIfAbsent("mine", "second", DEFAULTS)).isFalse();
   }
 
   @Test
   void aPutIsRepeatedForABoundedTimeAndSaysThatItMayHaveRun() {
     queue.size(); // connects
     server.faults().on("Q.PUT").cutAfter();
-    assertThatThrownBy(() -> queue.put("a", DEFAULTS.retryFor(Duration.ofMillis(100))))
-        .isInstanceOf(QueueTimeoutException.class)
+    assertThatThrownBy(() -> queue.put("a", DEFAULTS.withRetryFor(Duration.ofMillis(100))))
+        .isInstanceOf(QueueConnectionException.class)
         .hasMessageEndingWith("Q.PUT may or may not have run");
-    assertThatIllegalArgumentException().isThrownBy(() -> DEFAULTS.retryFor(Duration.ofMinutes(2)));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> DEFAULTS.withRetryFor(Duration.ofMinutes(2)));
   }
 
   @Test
   void aPutThatWaitsForRoomGivesUpWithoutAServerAndSoDoThoseAfterIt() throws Exception {
-    queue.create(QueueOptions.defaults().maxSize(1));
+    queue.create(QueueOptions.defaults().withMaxSize(1));
     queue.put("a");
-    CompletableFuture<?> first = queue.async().put("b", DEFAULTS.retryFor(Duration.ofMillis(500)));
+    CompletableFuture<?> first =
+        queue.async().put("b", DEFAULTS.withRetryFor(Duration.ofMillis(500)));
     server.awaitWaiting(1);
     CompletableFuture<?> second = queue.async().put("c");
     server.faults().on("Q.PUT").cutBefore();
     server.faults().cutConnections();
 
-    assertThatThrownBy(first::join).hasCauseInstanceOf(QueueTimeoutException.class);
-    assertThatThrownBy(second::join).hasCauseInstanceOf(QueueTimeoutException.class);
+    assertThatThrownBy(first::join).hasCauseInstanceOf(QueueConnectionException.class);
+    assertThatThrownBy(second::join).hasCauseInstanceOf(QueueConnectionException.class);
   }
 
   @Test
@@ -102,14 +104,14 @@ class RepeatedPutTest {
     List<Put> deferred = new ArrayList<>();
     queues.interceptPuts(
         put -> {
-          Put named = put.withIds().withOptions(put.options().header("tenant", "a"));
+          Put named = Framework.withIds(put).withOptions(put.options().withHeader("tenant", "a"));
           deferred.add(named);
           return CompletableFuture.completedFuture(named.ids());
         });
 
     List<String> ids = new ArrayList<>(queue.putAll(List.of("a", "b")));
     ids.add(queue.putNowait("c"));
-    ids.add(queue.put("d", DEFAULTS.id("mine")).orElseThrow());
+    ids.add(queue.put("d", DEFAULTS.withId("mine")));
     assertThat(queue.size()).isZero();
     for (Put put : deferred) {
       assertThat(put.send().get()).isEqualTo(put.send().get()).isEqualTo(put.ids());
@@ -127,7 +129,7 @@ class RepeatedPutTest {
     queue.put("a");
     server.faults().on("Q.DONE").once().cutAfter();
     queue.taskDone(queue.get());
-    assertThat(queue.admin().info().done()).isOne();
+    assertThat(queue.admin().info().totalDone()).isOne();
   }
 
   @ParameterizedTest
@@ -136,6 +138,6 @@ class RepeatedPutTest {
     queue.put("a");
     server.faults().on("Q.DONE").times(2).error(error);
     queue.taskDone(queue.get());
-    assertThat(queue.admin().info().done()).isOne();
+    assertThat(queue.admin().info().totalDone()).isOne();
   }
 }

@@ -59,7 +59,9 @@ class ReplicationGroupTest {
     RedisURI uri = RedisURI.create(group.sentinelUri());
     try (TcpProxy sentinel = new TcpProxy(1);
         MiniRedisQueues queues =
-            MiniRedisQueues.open("redis-sentinel://127.0.0.1:" + sentinel.port() + "#mymaster")) {
+            MiniRedisQueues.builder("redis-sentinel://127.0.0.1:" + sentinel.port() + "#mymaster")
+                .lazyConnect(true)
+                .build()) {
       CompletableFuture<String> put = queues.queue("emails", Codec.string()).async().put("x");
       sentinel.target(uri.getSentinels().get(0).getPort());
       assertThat(put.get()).isEqualTo("1");
@@ -120,7 +122,7 @@ class ReplicationGroupTest {
       server.faults().on("Q.PUT").error("READONLY for ever");
 
       assertThatThrownBy(() -> queues.queue("emails", Codec.string()).put("x"))
-          .isInstanceOf(QueueTimeoutException.class)
+          .isInstanceOf(QueueConnectionException.class)
           .hasMessage("no node accepted Q.PUT in time: READONLY for ever");
     }
   }

@@ -55,9 +55,9 @@ class RestartTest {
 
   @Test
   void jobsLeasesAndDelaysAreThereAgain() throws Exception {
-    queue.create(QueueOptions.defaults().maxSize(10).maxDeliveries(2));
+    queue.create(QueueOptions.defaults().withMaxSize(10).withMaxDeliveries(2));
     queue.putAll(List.of("a", "b", "c"));
-    queue.put("later", PutOptions.defaults().delay(Duration.ofSeconds(60)));
+    queue.put("later", PutOptions.defaults().withDelay(Duration.ofSeconds(60)));
     Job<String> leased = queue.get();
     Job<String> done = queue.get();
     queue.taskDone(done);
@@ -94,14 +94,14 @@ class RestartTest {
 
   @Test
   void theIdOfADoneJobIsRememberedAfterARestart() throws Exception {
-    queue.create(QueueOptions.defaults().dedup(Duration.ofHours(1)));
-    queue.put("a", PutOptions.defaults().id("once"));
+    queue.create(QueueOptions.defaults().withDedup(Duration.ofHours(1)));
+    queue.put("a", PutOptions.defaults().withId("once"));
     queue.taskDone(queue.get());
     restart();
-    queue.put("a", PutOptions.defaults().id("once"));
+    queue.put("a", PutOptions.defaults().withId("once"));
     assertThat(queue.size()).isZero();
     clock.advance(Duration.ofHours(1));
-    queue.put("a", PutOptions.defaults().id("once"));
+    queue.put("a", PutOptions.defaults().withId("once"));
     assertThat(queue.size()).isEqualTo(1);
   }
 
@@ -137,7 +137,7 @@ class RestartTest {
       for (int round = 0; round < 5; round++) {
         for (int i = 0; i < 50; i++) {
           String payload = round + "/" + i;
-          queue.put(payload, PutOptions.defaults().id(payload));
+          queue.put(payload, PutOptions.defaults().withId(payload));
           put.add(payload);
         }
         restart();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -124,9 +125,8 @@ class SecurityGuideTest {
   @Test
   void aFlowRunsOnAQueueThatItsOwnerHasDeclared() throws Exception {
     server.execute("ACL", "LOG", "RESET");
-    QueueDefinition<String> definition =
-        QueueDefinition.<String>of(QueueOptions.defaults().deadLetter("jobs:dead"))
-            .ownSchedules("");
+    Consumer<QueueDefinition<String>> definition =
+        it -> it.options(QueueOptions.defaults().withDeadLetter("jobs:dead")).ownSchedules("");
     try (MiniRedisQueues app = connect("app");
         MiniRedisQueues parents = connect("steps");
         MiniRedisQueues owner = connect("owner")) {
@@ -140,14 +140,17 @@ class SecurityGuideTest {
               Worker.builder(
                       reports,
                       job -> {
-                        Steps steps = reports.steps(job);
+                        Steps steps = job.steps();
                         steps.run("plan", () -> {});
                         steps.sleep("pause", Duration.ofMillis(1));
-                        steps.gather("render", "jobs:pages", List.of("a", "b"));
+                        steps.gather(
+                            "render",
+                            Children.of(
+                                parents.queue("jobs:pages", Codec.string()), List.of("a", "b")));
                       })
                   .start();
           Worker child = Worker.builder(pages, job -> {}).start()) {
-        Await.patiently("the report is done", () -> reports.admin().info().done() == 1);
+        Await.patiently("the report is done", () -> reports.admin().info().totalDone() == 1);
       }
     }
 

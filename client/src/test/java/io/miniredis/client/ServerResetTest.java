@@ -27,7 +27,7 @@ class ServerResetTest {
 
   @Test
   void aWorkerGoesOnWithTheOptionsOfItsQueue() throws Exception {
-    queue.createOrAlter(QueueOptions.defaults().maxDeliveries(1).deadLetter("dead"));
+    queue.createOrAlter(QueueOptions.defaults().withMaxDeliveries(1).withDeadLetter("dead"));
     try (Worker worker = Worker.builder(queue, ServerResetTest::fail).start()) {
       server.setBaseline(server.snapshot());
       for (int test = 0; test < 3; test++) {

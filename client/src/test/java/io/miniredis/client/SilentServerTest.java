@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -47,7 +46,7 @@ class SilentServerTest {
   @Test
   void everyCallLeavesAFrozenLeaderBehindALoadBalancerAndHealthShowsIt() throws Exception {
     Queue<String> full = queues.queue("full", Codec.string());
-    full.create(QueueOptions.defaults().maxSize(1));
+    full.create(QueueOptions.defaults().withMaxSize(1));
     String id = full.put("a");
     BlockingQueue<String> handled = new LinkedBlockingQueue<>();
     try (Worker worker = Worker.builder(queue, job -> handled.add(job.payload())).start();
@@ -55,7 +54,7 @@ class SilentServerTest {
       CompletableFuture<?> waits =
           CompletableFuture.allOf(
               full.async().put("b"),
-              full.async().result(id, LONG).thenApply(Optional::orElseThrow),
+              full.async().result(id, Codec.bytes(), LONG).thenApply(Outcome::orElseThrow),
               full.async().follow(id, 0));
       server.awaitWaiting(4);
       leader.hold();
@@ -66,9 +65,9 @@ class SilentServerTest {
       queue.put("after");
       assertThat(handled.take()).isEqualTo("after");
       Queue<String> itsQueue = direct.queue("full", Codec.string());
-      itsQueue.taskDone(itsQueue.get(), new byte[] {1});
+      itsQueue.taskDone(itsQueue.get(), new byte[] {1}, Codec.bytes());
       waits.get();
-      assertThat(itsQueue.admin().info().put()).isEqualTo(2);
+      assertThat(itsQueue.admin().info().totalPut()).isEqualTo(2);
       Await.until("the recovery", () -> worker.fetchFailure().isEmpty());
     }
   }
@@ -94,7 +93,7 @@ class SilentServerTest {
 
   @Test
   void theOutcomesOfAWorkerOutlastTheTimeoutOfItsClient() throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     queue.putAll(List.of("good", "bad"));
     CountDownLatch started = new CountDownLatch(2);
     CountDownLatch proceed = new CountDownLatch(1);
@@ -105,7 +104,8 @@ class SilentServerTest {
           assertThat(job.payload()).isEqualTo("good");
         };
     try (TcpProxy network = new TcpProxy(server.port());
-        MiniRedisQueues impatient = MiniRedisQueues.open(network.uri() + "?timeout=1s");
+        MiniRedisQueues impatient =
+            MiniRedisQueues.builder(network.uri() + "?timeout=1s").lazyConnect(true).build();
         Worker worker = Worker.builder(impatient.queue("q", Codec.string()), handler).start()) {
       started.await();
       network.target(1);
@@ -113,14 +113,14 @@ class SilentServerTest {
       proceed.countDown();
       for (int timeouts = 0; timeouts < 2; timeouts++) {
         assertThatThrownBy(impatient.queue("q", Codec.string())::size)
-            .isInstanceOf(QueueTimeoutException.class);
+            .isInstanceOf(QueueConnectionException.class);
       }
       assertThat(worker.fetchFailure()).isPresent();
 
       network.target(server.port());
       assertThat(queue.join(LONG)).isTrue();
     }
-    assertThat(queue.admin().info()).returns(1L, QueueInfo::done).returns(1L, QueueInfo::dead);
+    assertThat(queue.admin().info()).returns(1L, QueueInfo::totalDone).returns(1L, QueueInfo::dead);
   }
 
   @Test

@@ -59,7 +59,7 @@ class SlowHandlerTest {
     return events.poll(20, TimeUnit.SECONDS);
   }
 
-  private WorkerBuilder hanging() {
+  private WorkerBuilder<String> hanging() {
     return Worker.builder(queue, this::hang).concurrency(1).grace(Duration.ZERO);
   }
 
@@ -114,7 +114,7 @@ class SlowHandlerTest {
       queue.admin().pause();
       Await.until("the jobs to be back", () -> queue.size() == 3);
       proceed.countDown();
-      Await.until("the running job to be done", () -> queue.admin().info().done() == 1);
+      Await.until("the running job to be done", () -> queue.admin().info().totalDone() == 1);
       assertThat(events).containsExactly("a 1");
       queue.admin().resume();
       assertThat(queue.join(LONG)).isTrue();
@@ -124,7 +124,7 @@ class SlowHandlerTest {
 
   @Test
   void aHandlerThatHangsIsInterruptedAtItsTimeLimitAndItsJobFails() throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     String id = queue.put("a");
     try (Worker worker = hanging().timeLimit(Duration.ofMillis(50)).start()) {
       assertThat(nextEvent()).isEqualTo("started a");
@@ -137,7 +137,7 @@ class SlowHandlerTest {
 
   @Test
   void aJobFailsAtItsTimeLimitAlsoIfItsHandlerIgnoresTheInterrupt() throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     queue.put("a");
     CountDownLatch proceed = new CountDownLatch(1);
     try (Worker worker =
@@ -161,7 +161,7 @@ class SlowHandlerTest {
 
   @Test
   void anInterruptAtTheTimeLimitDoesNotReachTheNextJob() throws Exception {
-    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     queue.putAll(List.of("slow", "next"));
     try (Worker worker =
         Worker.builder(

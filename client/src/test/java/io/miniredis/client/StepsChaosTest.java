@@ -1,8 +1,8 @@
 package io.miniredis.client;
 
-import static io.miniredis.client.ChildOutcome.State.CANCELLED;
-import static io.miniredis.client.ChildOutcome.State.DONE;
-import static io.miniredis.client.ChildOutcome.State.LOST;
+import static io.miniredis.client.Outcome.State.CANCELLED;
+import static io.miniredis.client.Outcome.State.DONE;
+import static io.miniredis.client.Outcome.State.LOST;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +50,7 @@ class StepsChaosTest {
   private final Set<String> stored = ConcurrentHashMap.newKeySet();
   private final Set<String> completed = ConcurrentHashMap.newKeySet();
   private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
-  private final Set<ChildOutcome.State> outcomes = ConcurrentHashMap.newKeySet();
+  private final Set<Outcome.State> outcomes = ConcurrentHashMap.newKeySet();
   private final List<String> violations = new CopyOnWriteArrayList<>();
 
   @Test
@@ -60,7 +60,7 @@ class StepsChaosTest {
     try (group;
         MiniRedisQueues queues = MiniRedisQueues.connect(uri)) {
       Queue<String> parents = queues.queue("parents", Codec.string());
-      parents.createOrAlter(QueueOptions.defaults().maxDeliveries(0));
+      parents.createOrAlter(QueueOptions.defaults().withMaxDeliveries(0));
       List<String> ids = new ArrayList<>();
       for (int fault = 0; fault < FAULTS; fault++) {
         if (fault % 5 >= 3) {
@@ -84,7 +84,7 @@ class StepsChaosTest {
       assertThat(outcomes).containsExactlyInAnyOrder(DONE, CANCELLED, LOST);
       assertThat(ids).allMatch(id -> completed.contains(id) || cancelled.contains(id));
       assertThat(parents.admin().info().dead()).isZero();
-      assertThat(queues.queue("kept", Codec.string()).admin().info().put())
+      assertThat(queues.queue("kept", Codec.string()).admin().info().totalPut())
           .isLessThanOrEqualTo((long) CHILDREN * (PARENTS - PARENTS / 4));
       System.out.println(
           completed.size() + " parents completed, " + idsOfChildren.size() + " children ran");
@@ -123,26 +123,28 @@ class StepsChaosTest {
   private MiniRedisQueues startProgram() {
     MiniRedisQueues queues = MiniRedisQueues.connect(uri);
     Queue<String> parents = queues.queue("parents", Codec.string());
-    Worker.builder(parents, job -> runParent(job, parents.steps(job))).start();
+    Worker.builder(parents, job -> runParent(job, queues.queue(job.payload(), Codec.string())))
+        .start();
     for (String name : CHILD_QUEUES) {
-      Worker.builder(queues.queue(name, Codec.string()), this::runChild, Codec.string())
+      Worker.builder(queues.queue(name, Codec.string()), Codec.string(), this::runChild)
           .concurrency(20)
           .start();
     }
     return queues;
   }
 
-  private void runParent(Job<String> job, Steps steps) {
+  private void runParent(Job<String> job, Queue<String> target) {
+    Steps steps = job.steps();
     List<String> payloads = IntStream.range(0, CHILDREN).mapToObj(i -> job.id() + "/" + i).toList();
     step(job, steps, "before");
-    List<ChildOutcome<String>> children =
-        steps.gatherSettled("children", job.payload(), payloads, String.class);
+    List<Outcome<String>> children =
+        steps.gatherSettled("children", Children.of(target, payloads, Codec.string()));
     step(job, steps, "after");
     for (int i = 0; i < CHILDREN; i++) {
-      ChildOutcome<String> child = children.get(i);
+      Outcome<String> child = children.get(i);
       outcomes.add(child.state());
       if ((child.isDone() || job.payload().equals("kept"))
-          && !child.result().orElse("").equals(payloads.get(i))) {
+          && !(child.isDone() && payloads.get(i).equals(child.orElseThrow()))) {
         violations.add("child " + payloads.get(i) + " has a wrong outcome: " + child);
       }
     }

@@ -62,14 +62,14 @@ class StepsModelTest {
   @Test
   void suspendingAndResumingChangesNoEffect() throws Exception {
     Random random = new Random(Long.getLong("seed", 1));
-    parents.create(QueueOptions.defaults().backoff(Duration.ZERO).maxDeliveries(3));
+    parents.create(QueueOptions.defaults().withBackoff(Duration.ZERO).withMaxDeliveries(3));
     ResultHandler<String, String> child =
         job -> {
           effects.add("child");
           return job.payload();
         };
     try (Worker children =
-        Worker.builder(queues.queue("children", Codec.string()), child, Codec.string()).start()) {
+        Worker.builder(queues.queue("children", Codec.string()), Codec.string(), child).start()) {
       for (int i = 0; i < 20; i++) {
         List<Statement> program = program(random, 2);
         Straight oracle = new Straight(new ArrayList<>());
@@ -99,12 +99,12 @@ class StepsModelTest {
       ResultHandler<String, String> handler =
           job -> {
             worker.join().stopAsync();
-            return new Resumed(parents.steps(job, type -> codec), id).run(program, "");
+            return new Resumed(job.steps(), id, codec).run(program, "");
           };
-      worker.complete(Worker.builder(parents, handler, Codec.string()).concurrency(1).start());
+      worker.complete(Worker.builder(parents, Codec.string(), handler).concurrency(1).start());
       worker.join().join();
     }
-    return new String(parents.result(id, Duration.ofSeconds(10)).orElseThrow(), UTF_8);
+    return parents.result(id, Codec.string(), Duration.ofSeconds(10)).orElseThrow();
   }
 
   /** The oracle: its waits return at once, and it retries an uncaught failure on the spot. */
@@ -173,21 +173,23 @@ class StepsModelTest {
   private final class Resumed extends Straight {
     private final Steps steps;
     private final String id;
+    private final Codec<String> codec;
 
-    Resumed(Steps steps, String id) {
+    Resumed(Steps steps, String id, Codec<String> codec) {
       super(effects);
+      this.codec = codec;
       this.steps = steps;
       this.id = id;
     }
 
     @Override
     String step(String name, int failures, boolean isCaught) {
-      return steps.run(name, String.class, () -> work(name, failures));
+      return steps.run(name, codec, () -> work(name, failures));
     }
 
     @Override
     List<String> gather(String name, List<String> payloads) {
-      return steps.gather(name, "children", payloads, String.class);
+      return steps.gather(name, queues.queue("children", codec), payloads, codec);
     }
 
     @Override
@@ -196,8 +198,8 @@ class StepsModelTest {
         steps.sleep(name, Duration.ZERO);
         return name;
       }
-      parents.send(id, name, name);
-      return steps.await(name, String.class);
+      parents.send(id, name, name, Codec.string());
+      return steps.await(name, codec);
     }
   }
 }

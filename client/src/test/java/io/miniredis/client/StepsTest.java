@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +57,7 @@ class StepsTest {
 
   @BeforeEach
   void retryAtOnce() {
-    parents.create(QueueOptions.defaults().backoff(Duration.ZERO).maxDeliveries(3));
+    parents.create(QueueOptions.defaults().withBackoff(Duration.ZERO).withMaxDeliveries(3));
   }
 
   @AfterEach
@@ -70,8 +69,8 @@ class StepsTest {
 
   /** Puts a parent, and starts a worker with one thread for it. */
   private String start(Flow flow) throws InterruptedException {
-    ResultHandler<String, String> handler = job -> String.valueOf(flow.run(parents.steps(job)));
-    workers.add(Worker.builder(parents, handler, Codec.string()).concurrency(1).start());
+    ResultHandler<String, String> handler = job -> String.valueOf(flow.run(job.steps()));
+    workers.add(Worker.builder(parents, Codec.string(), handler).concurrency(1).start());
     return parents.put("parent");
   }
 
@@ -85,11 +84,11 @@ class StepsTest {
           }
           return job.payload();
         };
-    workers.add(Worker.builder(children, handler, Codec.string()).start());
+    workers.add(Worker.builder(children, Codec.string(), handler).start());
   }
 
   private String result(String id) throws InterruptedException {
-    return new String(parents.result(id, DAY).orElseThrow(), StandardCharsets.UTF_8);
+    return parents.result(id, Codec.string(), DAY).orElseThrow();
   }
 
   private <T> T call(String name, T value) {
@@ -108,9 +107,12 @@ class StepsTest {
         start(
             steps -> {
               List<Page> pages =
-                  steps.list("list", Page.class, () -> call("list", List.of(new Page(1))));
-              String nothing = steps.run("null", String.class, () -> call("null", null));
-              String empty = steps.run("empty", String.class, () -> call("empty", ""));
+                  steps.run(
+                      "list",
+                      JsonCodec.listOf(Page.class),
+                      () -> call("list", List.of(new Page(1))));
+              String nothing = steps.run("null", Codec.string(), () -> call("null", null));
+              String empty = steps.run("empty", Codec.string(), () -> call("empty", ""));
               steps.run(
                   "send",
                   () -> {
@@ -152,7 +154,7 @@ class StepsTest {
             });
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("declined");
-    assertThat(parents.admin().info().delivered()).isOne();
+    assertThat(parents.admin().info().totalDelivered()).isOne();
     assertThatThrownBy(() -> parents.admin().retry(id)).hasMessageContaining("FROM card");
     assertThat(parents.admin().retryAllFrom("card")).isOne();
     assertThat(result(id)).isEqualTo("null");
@@ -224,7 +226,7 @@ class StepsTest {
               try {
                 return steps.run(
                     "card",
-                    String.class,
+                    Codec.string(),
                     () -> {
                       if (broken.add("card")) {
                         throw new InterruptedException();
@@ -245,11 +247,9 @@ class StepsTest {
     Handler<String> handler =
         job -> {
           for (String name : List.of("a", "b", "c", "d")) {
-            parents.steps(job).run(name, () -> failOnce(name));
+            job.steps().run(name, () -> failOnce(name));
           }
-          parents
-              .steps(job)
-              .run("parse", () -> calls.add("" + Integer.parseInt(call("parse", "x"))));
+          job.steps().run("parse", () -> calls.add("" + Integer.parseInt(call("parse", "x"))));
         };
     RetryPolicy policy = RetryPolicy.ofQueue().atMost(2).deadOn(NumberFormatException.class);
     workers.add(Worker.builder(parents, handler).retry(policy).start());
@@ -269,19 +269,20 @@ class StepsTest {
             steps -> {
               if (deployed.get()) {
                 steps.run("added", () -> calls.add("added"));
-                steps.gather("more", "children", List.of("child"));
+                steps.gather("more", Children.of(children, List.of("child")));
               }
-              return steps.await("approval", Page.class);
+              return steps.await("approval", JsonCodec.of(Page.class));
             });
     awaitSuspended();
     deployed.set(true);
-    parents.send(id, "approval", "yes");
+    parents.send(id, "approval", "yes", Codec.string());
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("cannot decode step approval");
-    assertThat(parents.admin().info().failed()).as("at once").isOne();
-    assertThat(parents.send(id, "approval", new Page(1))).isFalse();
+    assertThat(parents.admin().info().totalFailed()).as("at once").isOne();
+    assertThat(parents.send(id, "approval", new Page(1), JsonCodec.of(Page.class)))
+        .isEqualTo(SendResult.ALREADY_SENT);
     parents.admin().retryFrom(id, "approval");
-    parents.send(id, "approval", new Page(2));
+    parents.send(id, "approval", new Page(2), JsonCodec.of(Page.class));
     assertThat(result(id)).isEqualTo("Page[number=2]");
     assertThat(calls).containsExactly("added", "child");
   }
@@ -290,7 +291,7 @@ class StepsTest {
   @ValueSource(ints = {0, 2})
   void theFirstLinkStillWorksAfterAReminder(int days) throws Exception {
     Handler<String> handler =
-        job -> calls.add("" + approval(parents.steps(job), job.id(), children));
+        job -> calls.add("" + approval(job.steps(), job.id(), children).orElseThrow());
     workers.add(Worker.builder(parents, handler).start());
     String id = parents.put("");
     awaitSuspended();
@@ -300,16 +301,17 @@ class StepsTest {
       assertThat(children.get().payload()).isEqualTo(id);
     }
 
-    assertThat(parents.send(id, "approval", "yes")).isTrue();
+    assertThat(parents.send(id, "approval", "yes", Codec.string())).isEqualTo(SendResult.ACCEPTED);
     parents.join();
-    assertThat(calls).containsExactly("Optional[yes]");
+    assertThat(calls).containsExactly("yes");
     assertThat(children.admin().info().delayed()).isZero();
   }
 
-  private static Optional<String> approval(Steps steps, String id, Queue<String> reminders) {
-    PutOptions tomorrow = PutOptions.defaults().id("remind-" + id).delay(Duration.ofDays(1));
+  private static Outcome<String> approval(Steps steps, String id, Queue<String> reminders) {
+    PutOptions tomorrow =
+        PutOptions.defaults().withId("remind-" + id).withDelay(Duration.ofDays(1));
     steps.run("schedule-reminder", () -> reminders.put(id, tomorrow));
-    Optional<String> answer = steps.await("approval", String.class, Duration.ofDays(3));
+    Outcome<String> answer = steps.await("approval", Codec.string(), Duration.ofDays(3));
     steps.run("cancel-reminder", () -> reminders.cancel("remind-" + id));
     return answer;
   }
@@ -319,14 +321,16 @@ class StepsTest {
     String id =
         start(
             steps -> {
-              for (int row = steps.load("row", Integer.class).orElse(0); row < 4; row++) {
+              for (int row = steps.load("row", JsonCodec.of(Integer.class)).orElse(0);
+                  row < 4;
+                  row++) {
                 calls.add("row " + row);
                 if (calls.size() == 3) {
                   throw new IOException("down");
                 }
-                steps.save("row", row + 1);
+                steps.save("row", row + 1, JsonCodec.of(Integer.class));
               }
-              return steps.load("row", Integer.class);
+              return steps.load("row", JsonCodec.of(Integer.class));
             });
 
     assertThat(result(id)).isEqualTo("Optional[4]");
@@ -341,8 +345,14 @@ class StepsTest {
     String id =
         start(
             steps ->
-                steps.gather("none", "children", List.of(), Page.class).isEmpty()
-                    && steps.gather("all", "children", pages, Page.class).equals(pages));
+                steps.gather("none", children, List.of(), JsonCodec.of(Page.class)).isEmpty()
+                    && steps
+                        .gather(
+                            "all",
+                            queues.queue("children", JsonCodec.of(Page.class)),
+                            pages,
+                            JsonCodec.of(Page.class))
+                        .equals(pages));
 
     assertThat(result(id)).isEqualTo("true");
     assertThat(calls).hasSize(1001);
@@ -355,26 +365,28 @@ class StepsTest {
         job -> {
           int n = job.payload();
           List<Integer> parts = n < 2 ? List.of() : List.of(n - 1, n - 2);
-          List<Integer> sums = numbers.steps(job).gather("sum", "fibonacci", parts, Integer.class);
+          List<Integer> sums =
+              job.steps().gather("sum", numbers, parts, JsonCodec.of(Integer.class));
           return n < 2 ? n : sums.get(0) + sums.get(1);
         };
     workers.add(
-        Worker.builder(numbers, fibonacci, JsonCodec.of(Integer.class)).concurrency(1).start());
+        Worker.builder(numbers, JsonCodec.of(Integer.class), fibonacci).concurrency(1).start());
 
-    assertThat(numbers.result(numbers.put(6), DAY)).contains(new byte[] {'8'});
+    assertThat(numbers.result(numbers.put(6), Codec.bytes(), DAY).orElseThrow())
+        .isEqualTo(new byte[] {'8'});
   }
 
   @Test
   void aFailedChildMakesItsParentDeadAndOnlyItIsRepeated() throws Exception {
     broken.add("b");
     startChildren();
-    String id = start(steps -> steps.gather("x", "children", List.of("a", "b"), String.class));
+    String id = start(steps -> steps.gather("x", children, List.of("a", "b"), Codec.string()));
 
     assertThatThrownBy(() -> result(id))
-        .hasFieldOrPropertyWithValue("state", JobState.DEAD)
+        .hasMessageContaining(" is dead")
         .hasMessageContaining("1 of 2 children failed in step x; in queue children, job 2 is dead")
         .hasMessageEndingWith("broken");
-    assertThat(parents.admin().info().failed()).as("at once").isOne();
+    assertThat(parents.admin().info().totalFailed()).as("at once").isOne();
 
     broken.clear();
     parents.admin().retry(id);
@@ -385,11 +397,13 @@ class StepsTest {
   @Test
   void aSettledGatherReturnsHowEachChildHasEnded() throws Exception {
     List<String> payloads = List.of("a", "b", "c", "d");
-    String id = start(steps -> steps.gatherSettled("x", "children", payloads, String.class));
+    String id =
+        start(steps -> steps.gatherSettled("x", Children.of(children, payloads, Codec.string())));
     awaitSuspended();
 
     children.taskDone(children.get());
-    children.fail(children.get(), FailOptions.defaults().deadNow().error("why\n\tat trace"));
+    children.fail(
+        children.get(), FailOptions.defaults().withoutRetry().withError("why\n\tat trace"));
     children.cancel("3");
     server.execute("DEL", "children");
     server.clock().advance(Duration.ofSeconds(11));
@@ -417,16 +431,16 @@ class StepsTest {
     server.clock().advance(DAY);
 
     assertThat(result(id)).isEqualTo("awake");
-    assertThat(parents.admin().info().failed()).isZero();
+    assertThat(parents.admin().info().totalFailed()).isZero();
   }
 
-  private static Arguments misuse(String error, Flow flow) {
+  private static Arguments misuse(String error, BiFunction<Steps, Queue<String>, Object> flow) {
     return Arguments.of(error, flow);
   }
 
-  private static Object swallow(Steps steps) {
+  private static Object swallow(Steps steps, Queue<String> children) {
     try {
-      steps.gather("x", "children", List.of("a"));
+      steps.gather("x", Children.of(children, List.of("a")));
     } catch (Throwable everything) {
       return "went on";
     }
@@ -434,51 +448,55 @@ class StepsTest {
   }
 
   static Stream<Arguments> misuses() {
-    PutOptions delayed = PutOptions.defaults().delay(DAY);
+
     return Stream.of(
         misuse(
             "two steps have the name x",
-            steps -> steps.run("x", String.class, () -> "") + steps.load("x", String.class)),
-        misuse("must have from 1 to 512 bytes", steps -> steps.load("", String.class)),
-        misuse("has an unpaired surrogate", steps -> steps.load("\ud800", String.class)),
+            (steps, children) ->
+                steps.run("x", Codec.string(), () -> "") + steps.load("x", Codec.string())),
         misuse(
-            "a payload of step x is null",
-            steps -> steps.gather("x", "children", Collections.singleton(null), Void.class)),
+            "must have from 1 to 512 bytes", (steps, children) -> steps.load("", Codec.string())),
+        misuse(
+            "has an unpaired surrogate", (steps, children) -> steps.load("\ud800", Codec.string())),
+        misuse(
+            "step x cannot encode a payload for queue children: it is null",
+            (steps, children) ->
+                steps.gather("x", children, Collections.singleton(null), Codec.bytes())),
         misuse("returned although its job has to wait in step x", StepsTest::swallow),
         misuse(
             "the steps x and y wait at the same time",
-            steps ->
-                CompletableFuture.supplyAsync(() -> swallow(steps)).join()
-                    + steps.await("y", String.class)),
+            (steps, children) ->
+                CompletableFuture.supplyAsync(() -> swallow(steps, children)).join()
+                    + steps.await("y", Codec.string())),
         misuse(
             "step y waits inside the work of another step",
-            steps -> steps.run("x", String.class, () -> steps.await("y", String.class))),
-        misuse("step x was refused", steps -> steps.await("x", String.class, Duration.ZERO)),
+            (steps, children) ->
+                steps.run("x", Codec.string(), () -> steps.await("y", Codec.string()))),
         misuse(
-            "cannot encode a value of step x", steps -> steps.run("x", Object.class, Object::new)),
+            "step x was refused",
+            (steps, children) -> steps.await("x", Codec.string(), Duration.ZERO)),
+        misuse(
+            "cannot encode a value of step x",
+            (steps, children) -> steps.run("x", JsonCodec.of(Object.class), Object::new)),
         misuse(
             "would exceed 16777216 bytes",
-            steps -> steps.run("x", byte[].class, () -> new byte[16 << 20])),
+            (steps, children) -> steps.run("x", Codec.bytes(), () -> new byte[16 << 20])),
         misuse(
             "at most 10000 children",
-            steps -> steps.gather("x", "children", Collections.nCopies(10_001, ""), Void.class)),
-        misuse(
-            "can only have a group, a priority and headers",
-            steps ->
-                steps.gather(
-                    "x",
-                    List.of(Children.of("children", List.of(""), Void.class).options(delayed)))));
+            (steps, children) ->
+                steps.gather("x", children, Collections.nCopies(10_001, ""), Codec.bytes())));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("misuses")
-  void misuseMakesTheJobDeadAtOnce(String error, Flow flow) throws Exception {
-    String id = start(flow);
+  void misuseMakesTheJobDeadAtOnce(String error, BiFunction<Steps, Queue<String>, Object> flow)
+      throws Exception {
+    String id = start(steps -> flow.apply(steps, children));
 
     assertThatThrownBy(() -> result(id))
-        .hasFieldOrPropertyWithValue("state", JobState.DEAD)
+        .hasMessageContaining(" is dead")
         .hasMessageContaining(error);
-    assertThat(parents.admin().info().delivered()).isOne();
+    assertThat(parents.admin().info().totalDelivered()).isOne();
     assertThat(children.size()).isZero();
   }
 
@@ -488,14 +506,14 @@ class StepsTest {
         start(
             steps -> {
               if (calls.isEmpty()) {
-                steps.run("plan", String.class, () -> call("old", "text"));
+                steps.run("plan", Codec.string(), () -> call("old", "text"));
                 throw new IOException("a deployment");
               }
-              return steps.run("plan", Page.class, () -> call("new", new Page(1)));
+              return steps.run("plan", JsonCodec.of(Page.class), () -> call("new", new Page(1)));
             });
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("cannot decode step plan of job 1");
-    assertThat(parents.admin().info().delivered()).isEqualTo(3);
+    assertThat(parents.admin().info().totalDelivered()).isEqualTo(3);
     assertThat(calls).containsExactly("old");
   }
 
@@ -505,7 +523,7 @@ class StepsTest {
         start(
             steps -> {
               try (AutoCloseable resource = () -> steps.run("close", () -> calls.add("close"))) {
-                return steps.gather("x", "children", List.of("a"), String.class);
+                return steps.gather("x", children, List.of("a"), Codec.string());
               } finally {
                 steps.run("cleanup", () -> calls.add("cleanup"));
               }
@@ -530,7 +548,7 @@ class StepsTest {
                   () -> {
                     paying.countDown();
                     Await.latch(mayPay);
-                    steps.save("nested", call("pay", ""));
+                    steps.save("nested", call("pay", ""), Codec.string());
                   };
               CompletableFuture<Void> charge =
                   CompletableFuture.runAsync(() -> steps.run("charge", pay));
@@ -544,7 +562,7 @@ class StepsTest {
     Await.until(
         "the end of the handler",
         () -> Arrays.toString(handler.join().getStackTrace()).contains("StepRunner.finish"));
-    assertThat(parents.admin().info().delivered()).isOne();
+    assertThat(parents.admin().info().totalDelivered()).isOne();
     mayPay.countDown();
 
     assertThat(result(id)).isEqualTo("null");
@@ -554,21 +572,27 @@ class StepsTest {
   @Test
   void aJobWaitsForValuesAndKeepsOneThatComesEarly() throws Exception {
     String id =
-        start(steps -> steps.await("first", Page.class, DAY) + steps.await("second", String.class));
+        start(
+            steps ->
+                steps.await("first", JsonCodec.of(Page.class), DAY).orElseThrow()
+                    + steps.await("second", Codec.string()));
     awaitSuspended();
 
-    assertThat(parents.send(id, "second", "!")).isTrue();
-    assertThat(parents.send(id, "second", "?")).isFalse();
+    assertThat(parents.send(id, "second", "!", Codec.string())).isEqualTo(SendResult.ACCEPTED);
+    assertThat(parents.send(id, "second", "!", Codec.string()))
+        .as("a repetition")
+        .isEqualTo(SendResult.ACCEPTED);
+    assertThat(parents.send(id, "second", "?", Codec.string())).isEqualTo(SendResult.ALREADY_SENT);
     JobInfo<String> waiting = parents.admin().job(id).orElseThrow();
     assertThat(waiting.waitsFor()).contains(WaitReason.VALUE);
     assertThat(waiting.waitsIn()).contains("first");
     assertThat(waiting.sent()).containsExactly("second");
     assertThat(parents.admin().steps(id).get(0).ended()).isEmpty();
-    parents.send(id, "first", new Page(1));
+    parents.send(id, "first", new Page(1), JsonCodec.of(Page.class));
 
-    assertThat(result(id)).isEqualTo("Optional[Page[number=1]]!");
-    assertThatThrownBy(() -> parents.send("unknown", "first", ""))
-        .isInstanceOf(NoSuchJobException.class);
+    assertThat(result(id)).isEqualTo("Page[number=1]!");
+    assertThat(parents.send("unknown", "first", "", Codec.string()))
+        .isEqualTo(SendResult.NO_SUCH_JOB);
     assertThatThrownBy(() -> parents.admin().steps("unknown"))
         .isInstanceOf(NoSuchJobException.class);
   }
@@ -576,17 +600,19 @@ class StepsTest {
   @Test
   void aWaitTimesOutAndStaysInTheHistory() throws Exception {
     String id =
-        start(steps -> steps.await("first", Page.class, DAY) + steps.await("second", String.class));
+        start(
+            steps ->
+                steps.await("first", JsonCodec.of(Page.class), DAY).state()
+                    + steps.await("second", Codec.string()));
     awaitSuspended();
-    server.clock().advance(DAY);
-
-    assertThatThrownBy(() -> parents.send(id, "first", "")).hasMessageStartingWith("TIMEDOUT");
-    parents.send(id, "second", "");
-    assertThat(result(id)).isEqualTo("Optional.empty");
+    server.clock().advance(DAY.plusMillis(1));
+    assertThat(parents.send(id, "first", "", Codec.string())).isEqualTo(SendResult.TOO_LATE);
+    parents.send(id, "second", "", Codec.string());
+    assertThat(result(id)).isEqualTo("TIMEOUT");
     List<StepInfo> steps = parents.admin().steps(id);
     assertThat(steps)
-        .map(step -> step.name() + " " + step.type() + " " + step.outcome())
-        .containsExactly("first await timeout", "second await done");
+        .map(step -> step.name() + " " + step.type() + " " + step.state())
+        .containsExactly("first AWAIT TIMEOUT", "second AWAIT DONE");
     assertThat(
             Duration.between(steps.get(0).started(), steps.get(0).ended().orElseThrow())
                 .plusSeconds(1))
@@ -599,9 +625,12 @@ class StepsTest {
         start(
             steps -> {
               try {
-                return steps.gather("x", "children", List.of("a"), String.class, DAY);
+                return steps
+                    .gatherSettled("x", Children.of(children, List.of("a"), Codec.string()), DAY)
+                    .get(0)
+                    .orElseThrow();
               } catch (ChildFailedException e) {
-                return e.timedOut() + " " + e.step() + " " + e.queue();
+                return e.getMessage().endsWith("timed out") + " " + e.step() + " " + e.queue();
               }
             });
     awaitSuspended();
@@ -622,23 +651,33 @@ class StepsTest {
                 steps
                     .gatherSettled(
                         "x",
-                        List.of(
-                            Children.of("children", List.of("a"), String.class),
-                            Children.of("empty", List.of(), String.class),
-                            Children.of("others", List.of("b", "c"), Page.class)),
+                        Children.<Object>concat(
+                            List.of(
+                                Children.of(children, List.of("a"), Codec.string()),
+                                Children.of(
+                                    queues.queue("empty", Codec.string()),
+                                    List.of(),
+                                    Codec.string()),
+                                Children.of(
+                                    queues.queue("others", Codec.string()),
+                                    List.of("b", "c"),
+                                    JsonCodec.of(Page.class)))),
                         DAY)
                     .stream()
-                    .map(child -> child.queue() + " " + child.state() + " " + child.result())
+                    .map(
+                        child ->
+                            child.queue()
+                                + " "
+                                + child.state()
+                                + (child.isDone() ? " " + child.orElseThrow() : ""))
                     .toList());
     Queue<String> others = queues.queue("others", Codec.string());
-    children.taskDone(children.get(), new byte[] {'A'});
-    others.taskDone(others.get(), JsonCodec.of(Page.class).encode(new Page(2)));
+    children.taskDone(children.get(), new byte[] {'A'}, Codec.bytes());
+    others.taskDone(others.get(), JsonCodec.of(Page.class).encode(new Page(2)), Codec.bytes());
     server.clock().advance(DAY);
 
     assertThat(result(id))
-        .isEqualTo(
-            "[children DONE Optional[A], others DONE Optional[Page[number=2]],"
-                + " others TIMEOUT Optional.empty]");
+        .isEqualTo("[children DONE A, others DONE Page[number=2]," + " others TIMEOUT]");
   }
 
   @Test
@@ -646,23 +685,28 @@ class StepsTest {
     String id = start(steps -> render(steps, List.of("cover"), List.of("sales")));
     for (String name : List.of("charts", "pages")) {
       Queue<String> queue = queues.queue(name, Codec.string());
-      queue.taskDone(queue.get(), JsonCodec.of(Pdf.class).encode(new Pdf(name.length())));
+      queue.taskDone(
+          queue.get(), JsonCodec.of(Pdf.class).encode(new Pdf(name.length())), Codec.bytes());
     }
 
     assertThat(result(id)).isEqualTo("[Pdf[size=5], Pdf[size=6]]");
   }
 
-  private static List<Pdf> render(Steps steps, List<String> pages, List<String> charts) {
-    Children<Pdf> text = Children.of("pages", pages, Pdf.class);
-    Children<Pdf> figures = Children.of("charts", charts, Pdf.class);
-    return steps.gather("render", List.of(text, figures), Duration.ofMinutes(10));
+  private List<Pdf> render(Steps steps, List<String> texts, List<String> figures) {
+    Queue<String> pages = queues.queue("pages", Codec.string());
+    Queue<String> charts = queues.queue("charts", Codec.string());
+    Codec<Pdf> pdf = JsonCodec.of(Pdf.class);
+    Children<Pdf> all =
+        Children.concat(List.of(Children.of(pages, texts, pdf), Children.of(charts, figures, pdf)));
+    List<Outcome<Pdf>> parts = steps.gatherSettled("render", all, Duration.ofMinutes(10));
+    return parts.stream().map(Outcome::orElseThrow).toList();
   }
 
   @Test
   void aGatherSaysThatItWaitsForRoom() throws Exception {
-    children.create(QueueOptions.defaults().maxSize(1));
+    children.create(QueueOptions.defaults().withMaxSize(1));
     children.put("first");
-    String id = start(steps -> steps.gather("x", "children", List.of("a"), String.class));
+    String id = start(steps -> steps.gather("x", children, List.of("a"), Codec.string()));
     awaitSuspended();
 
     JobInfo<String> waiting = parents.admin().job(id).orElseThrow();
@@ -682,7 +726,7 @@ class StepsTest {
             steps -> {
               steps.run("charge", () -> calls.add("charge"));
               try {
-                return steps.gather("x", "children", List.of("a", "b"), String.class);
+                return steps.gather("x", children, List.of("a", "b"), Codec.string());
               } catch (ChildFailedException e) {
                 steps.run("alert", () -> calls.add("alert"));
                 throw new IOException(e);
@@ -712,7 +756,7 @@ class StepsTest {
                       .chars()
                       .mapToObj(Character::toString)
                       .toList();
-              List<String> results = steps.gather("x", "children", payloads, String.class);
+              List<String> results = steps.gather("x", children, payloads, Codec.string());
               steps.sleep("y", Duration.ZERO);
               return String.join("", results);
             });
@@ -725,13 +769,14 @@ class StepsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void interceptorsSeeChildrenOnceAndTheirTenantDoesNotOrderThem(int groupLeased) throws Exception {
-    children.create(QueueOptions.defaults().groupLeased(groupLeased));
+    children.create(QueueOptions.defaults().withGroupLeased(groupLeased));
     queues.interceptPuts(
         put -> {
           calls.add(put.queue() + " " + put.isGather());
-          return put.withOptions(put.options().group("acme").header("to", put.queue())).send();
+          return put.withOptions(put.options().withGroup("acme").withHeader("to", put.queue()))
+              .send();
         });
-    String id = start(steps -> steps.gather("x", "children", List.of("a", "b"), String.class));
+    String id = start(steps -> steps.gather("x", children, List.of("a", "b"), Codec.string()));
     awaitSuspended();
 
     List<Job<String>> both = children.getBatchNowait(2);
@@ -747,7 +792,7 @@ class StepsTest {
   void anInterceptorCannotDropChildren() throws Exception {
     queues.interceptPuts(
         put -> put.isGather() ? CompletableFuture.completedFuture(List.of()) : put.send());
-    String id = start(steps -> steps.gather("x", "children", List.of("a"), String.class));
+    String id = start(steps -> steps.gather("x", children, List.of("a"), Codec.string()));
 
     assertThatThrownBy(() -> result(id))
         .hasMessageContaining("has not sent the children of step x");
@@ -760,9 +805,9 @@ class StepsTest {
         job -> {
           calls.add(job.id());
           if (job.id().equals("1")) {
-            parents.steps(job).await("go", String.class);
+            job.steps().await("go", Codec.string());
           } else if (calls.size() == 2) {
-            parents.send("1", "go", "");
+            parents.send("1", "go", "", Codec.string());
           }
         };
     workers.add(Worker.builder(parents, handler).concurrency(1).prefetch(200).start());
@@ -775,13 +820,13 @@ class StepsTest {
   void stepsNeedAWorkerOfSingleLeasedJobs() throws Exception {
     parents.put("by hand");
     Job<String> job = parents.get();
-    assertThatIllegalStateException().isThrownBy(() -> parents.steps(job));
+    assertThatIllegalStateException().isThrownBy(() -> job.steps());
 
-    children.create(QueueOptions.defaults().lease(Duration.ZERO));
+    children.create(QueueOptions.defaults().withLease(Duration.ZERO));
     Handler<String> handler =
         each -> {
           try {
-            parents.steps(each);
+            each.steps();
           } catch (DoNotRetryException e) {
             calls.add(e.getMessage());
           }
@@ -795,5 +840,42 @@ class StepsTest {
 
     Await.until("both", () -> calls.size() == 2);
     assertThat(calls.toString()).contains("steps need a lease", "batches cannot use steps");
+  }
+
+  @Test
+  void anInterceptorCannotDelayChildren() throws Exception {
+    queues.interceptPuts(
+        put -> (put.isGather() ? put.withOptions(put.options().withDelay(DAY)) : put).send());
+    String id = start(steps -> steps.gather("x", Children.of(children, List.of("a"))));
+    assertThatThrownBy(() -> result(id))
+        .hasMessageContaining("can only have a group, a priority and headers");
+  }
+
+  @Test
+  void childrenGetTheirOptions() throws Exception {
+    children.create(QueueOptions.defaults().withOrder(QueueOrder.PRIORITY));
+    start(
+        steps ->
+            steps.gather(
+                "x",
+                Children.of(children, List.of("a"))
+                    .withGroup("g")
+                    .withPriority(7)
+                    .withHeader("h", "v")));
+    Job<String> child = children.get();
+    assertThat(child.group()).contains("g");
+    assertThat(child.headers()).containsEntry("h", "v");
+    assertThat(children.admin().job(child.id()).orElseThrow().priority()).isEqualTo(7);
+  }
+
+  @Test
+  void aTimeoutThatLeavesTheHandlerIsRetriedFromItsWait() throws Exception {
+    String id = start(steps -> steps.await("x", Codec.string(), DAY).orElseThrow());
+    awaitSuspended();
+    server.clock().advance(DAY);
+    assertThatThrownBy(() -> result(id)).hasMessageContaining("TIMEOUT");
+    assertThat(parents.admin().retryAllFrom("x")).isOne();
+    parents.send(id, "x", "yes", Codec.string());
+    assertThat(result(id)).isEqualTo("yes");
   }
 }

@@ -14,22 +14,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A server in this JVM, whose clock advances only on request, and a client for it. */
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
   private static final Pattern BLOCKED = Pattern.compile("blocked_clients:(\\d+)");
 
-  final ManualTime clock;
+  public final ManualTime clock;
   private final MiniRedis server;
   private final TestClient raw;
 
   /** Creates a server without persistence. */
-  TestServer() {
+  public TestServer() {
     this(new ManualTime(1_700_000_000_000L), MiniRedis.builder().config("save", ""));
   }
 
   /**
    * Creates a server that persists every acknowledged write in a folder, and loads existing data.
    */
-  TestServer(ManualTime clock, Path folder) {
+  public TestServer(ManualTime clock, Path folder) {
     this(
         clock,
         MiniRedis.builder()
@@ -50,27 +50,27 @@ final class TestServer implements AutoCloseable {
     raw = new TestClient(server.port()).timeout(Duration.ZERO);
   }
 
-  int port() {
+  public int port() {
     return server.port();
   }
 
-  String uri() {
+  public String uri() {
     return server.uri();
   }
 
-  MiniRedisQueues connect() {
+  public MiniRedisQueues connect() {
     return MiniRedisQueues.connect(uri());
   }
 
   /** Sends a command on a connection of its own. */
-  Object call(Object... words) {
+  public Object call(Object... words) {
     synchronized (raw) {
       return raw.call(words);
     }
   }
 
   /** Waits until {@code clients} clients are blocked at the server. */
-  void awaitWaiting(int clients) {
+  public void awaitWaiting(int clients) {
     Await.until("clients that wait to be " + clients, () -> waiting() == clients);
   }
 
@@ -79,7 +79,7 @@ final class TestServer implements AutoCloseable {
     return matcher.find() ? Long.parseLong(matcher.group(1)) : fail("INFO without blocked_clients");
   }
 
-  Faults faults() {
+  public Faults faults() {
     return server.faults();
   }
 
@@ -87,7 +87,7 @@ final class TestServer implements AutoCloseable {
     return server.journal();
   }
 
-  void empty() {
+  public void empty() {
     call("FLUSHALL");
   }
 

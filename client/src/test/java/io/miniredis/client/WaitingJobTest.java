@@ -41,25 +41,25 @@ class WaitingJobTest {
   @Test
   void aWaitingJobGetsANewPayloadAndTime() throws Exception {
     String id = queue.put("a");
-    assertThat(queue.update(id, "b", PutOptions.defaults().delay(Duration.ofMinutes(1)))).isTrue();
+    assertThat(queue.update(id, it -> it.payload("b").delay(Duration.ofMinutes(1)))).isTrue();
     assertThat(queue.getBatchNowait(1)).isEmpty();
     server.clock.advance(Duration.ofMinutes(1));
     assertThat(queue.get().payload()).isEqualTo("b");
-    assertThat(queue.update(id, "c", PutOptions.defaults())).as("a running job").isFalse();
+    assertThat(queue.update(id, it -> it.payload("c"))).as("a running job").isFalse();
   }
 
   @Test
   void anUrgentJobOvertakesTheOthers() throws Exception {
-    queue.create(QueueOptions.defaults().order(Order.PRIORITY));
+    queue.create(QueueOptions.defaults().withOrder(QueueOrder.PRIORITY));
     queue.put("a");
     String urgent = queue.put("b");
-    assertThat(queue.update(urgent, null, PutOptions.defaults().priority(-1))).isTrue();
+    assertThat(queue.update(urgent, it -> it.priority(-1))).isTrue();
     assertThat(queue.get().payload()).isEqualTo("b");
   }
 
   @Test
   void theLatestOfSeveralPutsWinsAlsoWhileTheFirstRuns() throws Exception {
-    PutOptions latest = PutOptions.defaults().replace("user-17");
+    PutOptions latest = PutOptions.defaults().withReplace("user-17");
     assertThat(queue.put("a", latest)).contains("user-17");
     assertThat(queue.put("b", latest)).contains("user-17");
     Job<String> running = queue.get();
@@ -71,9 +71,9 @@ class WaitingJobTest {
 
   @Test
   void aJobThatNobodyBeginsInTimeIsDropped() throws Exception {
-    queue.put("your code is 1234", PutOptions.defaults().ttl(Duration.ofMinutes(5)));
+    queue.put("your code is 1234", PutOptions.defaults().withTtl(Duration.ofMinutes(5)));
     server.clock.advance(Duration.ofMinutes(5));
-    Await.until("the job to be dropped", () -> queue.admin().info().stale() == 1);
+    Await.until("the job to be dropped", () -> queue.admin().info().totalStale() == 1);
     assertThat(queue.getBatchNowait(1)).isEmpty();
   }
 }

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
 import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a program without Jackson and Micrometer, which are optional. */
 class WithoutOptionalLibrariesTest {
@@ -31,6 +35,29 @@ class WithoutOptionalLibrariesTest {
           }
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2", "3"})
+  @Tag("slow")
+  void eitherJacksonAloneReadsAndWritesTheSameJson(String absent) {
+    String classPath =
+        Launcher.classPathWithout("jackson-databind-" + absent, "jackson-core-" + absent);
+    assertThat(classPath).doesNotContain("jackson-databind-" + absent);
+    assertThat(Launcher.java("-cp", classPath, Trip.class.getName()).run())
+        .contains("[{" + Trip.KNOWN + ",\"count\":0}]");
+  }
+
+  /** A program that reads a newer version of itself. */
+  record Trip(ZonedDateTime start, Duration length, int count) {
+    static final String KNOWN =
+        "\"start\":\"2026-03-01T10:15:30+01:00[Europe/Berlin]\",\"length\":\"PT1H\"";
+
+    public static void main(String[] arguments) throws Exception {
+      Codec<List<Trip>> codec = JsonCodec.listOf(Trip.class);
+      List<Trip> trips = codec.decode(Codec.string().encode("[{" + KNOWN + ",\"new\":1}]"));
+      System.out.println(Codec.string().decode(codec.encode(trips)));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.miniredis.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.client.internal.Background;
 import io.miniredis.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -77,8 +78,8 @@ class WorkerTest {
     WorkerListener listener =
         new WorkerListener() {
           @Override
-          public void fetched(int jobs) {
-            fetches.add(jobs);
+          public void fetched(List<Job<byte[]>> jobs) {
+            fetches.add(jobs.size());
             if (fetches.size() == 2) {
               arriving.countDown();
               Await.until(
@@ -121,17 +122,17 @@ class WorkerTest {
     WorkerListener broken =
         new WorkerListener() {
           @Override
-          public void fetched(int jobs) {
+          public void fetched(List<Job<byte[]>> jobs) {
             throw new IllegalStateException("fetched");
           }
 
           @Override
-          public void started(String name, String id) {
+          public void started(Job<byte[]> job) {
             throw new IllegalStateException("started");
           }
 
           @Override
-          public void succeeded(String name, String id, long nanos) {
+          public void done(Job<byte[]> job, Duration elapsed) {
             throw new IllegalStateException("succeeded");
           }
         };
@@ -228,7 +229,7 @@ class WorkerTest {
 
   @Test
   void aFailedJobIsRetriedAfterItsBackoff() throws Exception {
-    queue.create(QueueOptions.defaults().backoff(Duration.ofSeconds(10)));
+    queue.create(QueueOptions.defaults().withBackoff(Duration.ofSeconds(10)));
     queue.put("a");
     try (Worker worker =
         Worker.builder(
@@ -252,7 +253,7 @@ class WorkerTest {
   @Test
   void theRetryPolicySaysWhenAndHowOften() throws Exception {
     io.miniredis.client.Queue<String> dead = queues.queue("dead", Codec.string());
-    queue.create(QueueOptions.defaults().deadLetter("dead"));
+    queue.create(QueueOptions.defaults().withDeadLetter("dead"));
     queue.put("a");
     try (Worker worker =
         Worker.builder(
@@ -271,7 +272,7 @@ class WorkerTest {
   @Test
   void hopelessFailuresAreNotTriedAgain() throws Exception {
     io.miniredis.client.Queue<String> dead = queues.queue("dead", Codec.string());
-    queue.create(QueueOptions.defaults().deadLetter("dead"));
+    queue.create(QueueOptions.defaults().withDeadLetter("dead"));
     queue.put("a");
     try (Worker worker =
         Worker.builder(
@@ -290,11 +291,9 @@ class WorkerTest {
   @Test
   void resultsWakeTheirWaiters() throws Exception {
     try (Worker worker =
-        Worker.builder(queue, job -> job.payload().length(), new NumberCodec()).start()) {
+        Worker.builder(queue, new NumberCodec(), job -> job.payload().length()).start()) {
       String id = queue.put("four");
-      assertThat(queue.result(id, LONG))
-          .hasValueSatisfying(
-              result -> assertThat(new String(result, StandardCharsets.UTF_8)).isEqualTo("4"));
+      assertThat(queue.result(id, new NumberCodec(), LONG).orElseThrow()).isEqualTo(4);
     }
   }
 
@@ -489,7 +488,7 @@ class WorkerTest {
             .listener(
                 new WorkerListener() {
                   @Override
-                  public void leaseLost(String name, String id) {
+                  public void leaseLost(Job<byte[]> job) {
                     lost.incrementAndGet();
                   }
                 })

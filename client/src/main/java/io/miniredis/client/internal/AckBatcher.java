@@ -1,5 +1,8 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.QueueConnectionException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.FailOptions;
+import io.miniredis.client.Job;
 import java.time.Duration;
 import java.util.List;
 
@@ -19,7 +21,7 @@ final class Acknowledgements {
     }
     arguments.add("DELIVERY");
     for (Job<?> job : jobs) {
-      arguments.add(job.delivery());
+      arguments.add(job.deliveryId());
     }
     return done(arguments);
   }
@@ -51,7 +53,7 @@ final class Acknowledgements {
     if (error != null) {
       arguments.add("ERROR").add(PendingCalls.key(error));
     }
-    if (options.dead()) {
+    if (options.isDead()) {
       arguments.add("DEAD");
     }
     return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));

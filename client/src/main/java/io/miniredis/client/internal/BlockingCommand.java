@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;

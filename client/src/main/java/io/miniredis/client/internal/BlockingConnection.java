@@ -2,6 +2,7 @@ package io.miniredis.client.internal;
 
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.miniredis.client.QueueConnectionException;
 
 /**
  * A connection for one blocking command at a time.

@@ -1,6 +1,7 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.miniredis.client.QueueConnectionException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

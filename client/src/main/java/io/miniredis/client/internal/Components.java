@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * toString}. Those classes are not records, since a record cannot gain a component without breaking
  * its callers. Arrays are compared by their content, and a byte array is shown by its length.
  */
-final class Components {
+public final class Components {
   private final String type;
   private final @Nullable Object[] namesAndValues;
 
-  Components(String type, @Nullable Object... namesAndValues) {
+  public Components(String type, @Nullable Object... namesAndValues) {
     this.type = type;
     this.namesAndValues = namesAndValues;
   }

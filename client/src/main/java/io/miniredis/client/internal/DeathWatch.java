@@ -1,6 +1,8 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.JobState;
+import io.miniredis.client.QueueInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +45,10 @@ final class DeathWatch implements Runnable {
 
   private CompletableFuture<Void> compare(QueueInfo info) {
     // Totals that have shrunk are those of a new queue.
-    long deaths = info.died() < died ? info.died() : info.died() - died;
-    boolean leasesEnded = info.expired() != expired;
-    died = info.died();
-    expired = info.expired();
+    long deaths = info.totalDead() < died ? info.totalDead() : info.totalDead() - died;
+    boolean leasesEnded = info.totalExpired() != expired;
+    died = info.totalDead();
+    expired = info.totalExpired();
     if (deaths == 0 || !leasesEnded) {
       return CompletableFuture.completedFuture(null);
     }
@@ -67,10 +69,10 @@ final class DeathWatch implements Runnable {
             .add(Math.max(0, all - count))
             .add(count);
     return link.send(new Request<>(Keyword.PEEK, arguments, true, Replies::list))
-        .thenAccept(jobs -> jobs.forEach(job -> log(new QueueInfo.Facts(job), state)));
+        .thenAccept(jobs -> jobs.forEach(job -> log(new Fields(job), state)));
   }
 
-  private void log(QueueInfo.Facts job, JobState state) {
+  private void log(Fields job, JobState state) {
     boolean isLetter = state == JobState.READY;
     String error = job.optional("error").orElse("");
     if (!ERRORS.contains(error)

@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.Declaration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,14 +14,14 @@ final class Declarations {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final RoundRobin checks;
-  private final Map<String, List<Declaration>> byQueue = new ConcurrentHashMap<>();
+  private final Map<String, List<DefaultDeclaration>> byQueue = new ConcurrentHashMap<>();
 
   Declarations(DelayedExecutor timer) {
     checks = new RoundRobin(timer, PERIOD_NANOS);
   }
 
-  <T> Declaration add(AsyncQueue<T> queue, QueueDefinition<T> definition) {
-    Declaration added = new Declaration(queue, definition);
+  <T> DefaultDeclaration add(DefaultAsyncQueue<T> queue, DefaultQueueDefinition<T> definition) {
+    DefaultDeclaration added = new DefaultDeclaration(queue, definition);
     byQueue.merge(
         queue.name(),
         List.of(added),
@@ -35,8 +36,9 @@ final class Declarations {
     return added;
   }
 
-  private static @Nullable List<Declaration> without(List<Declaration> all, Declaration closed) {
-    List<Declaration> others = all.stream().filter(each -> each != closed).toList();
+  private static @Nullable List<DefaultDeclaration> without(
+      List<DefaultDeclaration> all, DefaultDeclaration closed) {
+    List<DefaultDeclaration> others = all.stream().filter(each -> each != closed).toList();
     return others.isEmpty() ? null : others;
   }
 
@@ -46,15 +48,15 @@ final class Declarations {
 
   /** Checks the declarations of a queue now. The future does not fail. */
   CompletableFuture<Void> restore(String queue) {
-    return all(of(queue).map(Declaration::pass));
+    return all(of(queue).map(DefaultDeclaration::pass));
   }
 
   /** Completes when a server has answered the declarations of these queues, also by a refusal. */
   CompletableFuture<Void> whenAnswered(List<String> queues) {
-    return all(queues.stream().flatMap(this::of).map(Declaration::applied));
+    return all(queues.stream().flatMap(this::of).map(DefaultDeclaration::applied));
   }
 
-  private Stream<Declaration> of(String queue) {
+  private Stream<DefaultDeclaration> of(String queue) {
     return byQueue.getOrDefault(queue, List.of()).stream();
   }
 

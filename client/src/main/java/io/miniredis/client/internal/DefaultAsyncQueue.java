@@ -1,6 +1,25 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.AsyncQueue;
+import io.miniredis.client.Codec;
+import io.miniredis.client.FailOptions;
+import io.miniredis.client.Job;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobState;
+import io.miniredis.client.JobUpdate;
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.Outcome;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.Queue;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueEmptyException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.SendResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,19 +29,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A queue with an API of futures. They fail with the exceptions of the same methods of {@link
- * Queue}, and complete on the client's network threads: dependent stages must not block.
- *
- * <p>Cancelling a future removes its wait from the server. A job that arrives at the same moment
- * returns to the head of its queue; a put that succeeds at the same moment stays.
- *
- * @param <T> the type of the payloads
- */
-public final class AsyncQueue<T> {
+/** Turns the calls of a queue into requests, and decodes their replies. */
+final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   /** The lease that was set when the queue was created. */
   static final long LEASE_OF_QUEUE = -1;
 
@@ -36,7 +48,7 @@ public final class AsyncQueue<T> {
   private final Codec<T> codec;
   private final long leaseMillis;
 
-  AsyncQueue(PendingCalls pendingCalls, String name, Codec<T> codec, long leaseMillis) {
+  DefaultAsyncQueue(PendingCalls pendingCalls, String name, Codec<T> codec, long leaseMillis) {
     this.pendingCalls = pendingCalls;
     this.link = pendingCalls.context().link();
     this.name = name;
@@ -45,9 +57,13 @@ public final class AsyncQueue<T> {
     this.leaseMillis = leaseMillis;
   }
 
-  /** The name of the queue, which is its key. */
+  @Override
   public String name() {
     return name;
+  }
+
+  static <T> DefaultAsyncQueue<T> of(Queue<T> queue) {
+    return (DefaultAsyncQueue<T>) queue.async();
   }
 
   PendingCalls pendingCalls() {
@@ -70,16 +86,16 @@ public final class AsyncQueue<T> {
     return leaseMillis;
   }
 
-  AsyncQueue<T> lease(long millis) {
-    return new AsyncQueue<>(pendingCalls, name, codec, millis);
+  DefaultAsyncQueue<T> lease(long millis) {
+    return new DefaultAsyncQueue<>(pendingCalls, name, codec, millis);
   }
 
-  /** See {@link Queue#create}. */
+  @Override
   public CompletableFuture<Void> create(QueueOptions options) {
     return toVoid(link.send(QueueCommands.create(key, options)));
   }
 
-  /** See {@link Queue#createOrAlter}. */
+  @Override
   public CompletableFuture<Void> createOrAlter(QueueOptions options) {
     return toVoid(
         link.send(QueueCommands.alter(key, options))
@@ -90,69 +106,81 @@ public final class AsyncQueue<T> {
                         : CompletableFuture.failedFuture(problem)));
   }
 
-  /** See {@link Queue#put(Object)}. */
+  @Override
   public CompletableFuture<String> put(T payload) {
-    return start(payload);
+    return put(payload, PutOptions.defaults());
   }
 
-  /** See {@link Queue#put(Object, PutOptions)}. */
-  public CompletableFuture<Optional<String>> put(T payload, PutOptions options) {
-    return start(payload, options);
+  @Override
+  public CompletableFuture<String> put(T payload, PutOptions options) {
+    return start(payload, options, null);
   }
 
-  /** See {@link Queue#put(Object, PutOptions, Duration)}. */
-  public CompletableFuture<Optional<String>> put(T payload, PutOptions options, Duration timeout) {
+  @Override
+  public CompletableFuture<String> put(T payload, PutOptions options, Duration timeout) {
     return start(payload, options, timeout);
   }
 
-  /** See {@link Queue#putNowait(Object)}. */
+  @Override
+  public CompletableFuture<Boolean> putIfAbsent(String id, T payload, PutOptions options) {
+    return startIfAbsent(id, payload, options);
+  }
+
+  @Override
   public CompletableFuture<String> putNowait(T payload) {
-    return put(payload, PutOptions.defaults(), Put.NOWAIT, AsyncQueue::onlyId);
+    return start(payload, PutOptions.defaults(), DefaultPut.NOWAIT);
   }
 
-  /** See {@link Queue#putNowait(Object, PutOptions)}. */
-  public CompletableFuture<Optional<String>> putNowait(T payload, PutOptions options) {
-    return put(payload, options, Put.NOWAIT, AsyncQueue::idIfPut);
+  @Override
+  public CompletableFuture<String> putNowait(T payload, PutOptions options) {
+    return start(payload, options, DefaultPut.NOWAIT);
   }
 
-  /** See {@link Queue#putAll(Collection)}. */
+  @Override
   public CompletableFuture<List<String>> putAll(Collection<? extends T> payloads) {
     return putAll(payloads, PutOptions.defaults());
   }
 
-  /** See {@link Queue#putAll(Collection, PutOptions)}. */
+  @Override
   public CompletableFuture<List<String>> putAll(
       Collection<? extends T> payloads, PutOptions options) {
     return startAll(payloads, options);
   }
 
-  /** See {@link Queue#putAllNowait}. */
+  @Override
   public CompletableFuture<List<String>> putAllNowait(
       Collection<? extends T> payloads, PutOptions options) {
-    return putAll(payloads, options, Put.NOWAIT);
+    return putAll(payloads, options, DefaultPut.NOWAIT);
   }
 
-  PutFuture<String> start(T payload) {
-    return put(payload, PutOptions.defaults(), null, AsyncQueue::onlyId);
-  }
-
-  PutFuture<Optional<String>> start(T payload, PutOptions options) {
-    return put(payload, options, null, AsyncQueue::idIfPut);
+  /**
+   * Begins a put.
+   *
+   * @param wait the limit of the wait for room; null for none
+   */
+  PutFuture<String> start(T payload, PutOptions options, @Nullable Duration wait) {
+    PutFuture<String> outcome = new PutFuture<>();
+    DefaultPut put =
+        new DefaultPut(this, List.of(encodeForPut(payload)), options, false, wait, outcome);
+    outcome.follow(put.send(), outcome::id);
+    return outcome;
   }
 
   PutFuture<List<String>> startAll(Collection<? extends T> payloads, PutOptions options) {
     return putAll(payloads, options, null);
   }
 
-  PutFuture<Optional<String>> start(T payload, PutOptions options, Duration timeout) {
-    return put(payload, options, timeout, AsyncQueue::idIfPut);
-  }
-
-  private <R> PutFuture<R> put(
-      T payload, PutOptions options, @Nullable Duration wait, Function<List<String>, R> result) {
-    PutFuture<R> outcome = new PutFuture<>();
-    Put put = new Put(this, List.of(encodeForPut(payload)), options, false, wait, outcome);
-    outcome.follow(put.send(), result);
+  PutFuture<Boolean> startIfAbsent(String id, T payload, PutOptions options) {
+    if (options.id() != null) {
+      throw new IllegalArgumentException(
+          "putIfAbsent has the ID " + id + ", so its options must have none, had " + options.id());
+    }
+    PutFuture<Boolean> outcome = new PutFuture<>();
+    outcome.needsReply = true;
+    DefaultPut put =
+        new DefaultPut(
+            this, List.of(encodeForPut(payload)), options.withId(id), false, null, outcome);
+    outcome.follow(put.send(), ids -> !ids.isEmpty());
     return outcome;
   }
 
@@ -162,22 +190,10 @@ public final class AsyncQueue<T> {
     if (payloads.isEmpty()) {
       outcome.complete(List.of());
     } else {
-      Put put = new Put(this, encodeAll(payloads), options, true, wait, outcome);
+      DefaultPut put = new DefaultPut(this, encodeAll(payloads), options, true, wait, outcome);
       outcome.follow(put.send(), ids -> ids);
     }
     return outcome;
-  }
-
-  private static String onlyId(List<String> ids) {
-    if (ids.isEmpty()) {
-      throw new QueueException(
-          "nothing was put: the id that the interceptor gave the job is taken");
-    }
-    return ids.get(0);
-  }
-
-  private static Optional<String> idIfPut(List<String> ids) {
-    return ids.isEmpty() ? Optional.empty() : Optional.of(ids.get(0));
   }
 
   private List<byte[]> encodeAll(Collection<? extends T> payloads) {
@@ -196,7 +212,7 @@ public final class AsyncQueue<T> {
         : encoded;
   }
 
-  private byte[] encode(T payload) {
+  byte[] encode(T payload) {
     try {
       return codec.encode(payload);
     } catch (Exception e) {
@@ -205,28 +221,28 @@ public final class AsyncQueue<T> {
     }
   }
 
-  /** See {@link Queue#get()}. */
+  @Override
   public CompletableFuture<Job<T>> get() {
     return decoded(pendingCalls.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
   }
 
-  /** See {@link Queue#get(Duration)}. */
+  @Override
   public CompletableFuture<Job<T>> get(Duration timeout) {
     return emptyAfter(get(), timeout);
   }
 
-  /** See {@link Queue#getBatch(int)}. */
+  @Override
   public CompletableFuture<List<Job<T>>> getBatch(int maxJobs) {
     return decoded(
         pendingCalls.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
   }
 
-  /** See {@link Queue#getBatch(int, Duration)}. */
+  @Override
   public CompletableFuture<List<Job<T>>> getBatch(int maxJobs, Duration timeout) {
     return emptyAfter(getBatch(maxJobs), timeout);
   }
 
-  /** See {@link Queue#getNowait()}. */
+  @Override
   public CompletableFuture<Job<T>> getNowait() {
     return decoded(
         takeNowait(1),
@@ -238,7 +254,7 @@ public final class AsyncQueue<T> {
         });
   }
 
-  /** See {@link Queue#getBatchNowait}. */
+  @Override
   public CompletableFuture<List<Job<T>>> getBatchNowait(int maxJobs) {
     return decoded(takeNowait(atLeastOne(maxJobs)), this::decodeAll);
   }
@@ -248,16 +264,16 @@ public final class AsyncQueue<T> {
     List<String> names = namesOf(queues);
     return decoded(
         pendingCalls.take(names, leaseMillis, 1),
-        jobs -> queues.get(names.indexOf(jobs.get(0).queue())).async().decode(jobs.get(0)));
+        jobs -> of(queues.get(names.indexOf(jobs.get(0).queue()))).decode(jobs.get(0)));
   }
 
   /** One command reads all of {@code queues}, with the connection and the lease of this one. */
   List<String> namesOf(List<Queue<T>> queues) {
     for (Queue<T> queue : queues) {
-      if (queue.async().pendingCalls != pendingCalls) {
+      if (of(queue).pendingCalls != pendingCalls) {
         throw new IllegalArgumentException(queue + " belongs to another client than " + this);
       }
-      if (queue.async().leaseMillis != leaseMillis) {
+      if (of(queue).leaseMillis != leaseMillis) {
         throw new IllegalArgumentException(
             queue + " has another lease than " + this + ": call withLease on all or on none");
       }
@@ -268,7 +284,18 @@ public final class AsyncQueue<T> {
   private CompletableFuture<List<RawJob>> takeNowait(int maxJobs) {
     GetArguments arguments =
         new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), maxJobs);
-    return link.send(new Request<>(Keyword.GET, arguments, true, Replies::jobs));
+    return link.send(
+        new Request<>(
+            Keyword.GET,
+            arguments,
+            true,
+            (reply, repeated) -> {
+              List<RawJob> jobs = Replies.jobs(reply);
+              if (repeated && jobs.isEmpty()) { // the lost reply may have had the last jobs
+                throw Request.unknown(Keyword.GET, null);
+              }
+              return jobs;
+            }));
   }
 
   /**
@@ -334,7 +361,7 @@ public final class AsyncQueue<T> {
                 job.key(),
                 job.id(),
                 job.delivery(),
-                FailOptions.defaults().error(ErrorText.of(e))));
+                FailOptions.defaults().withError(ErrorText.of(e))));
       }
       throw e;
     }
@@ -362,18 +389,28 @@ public final class AsyncQueue<T> {
     return maxJobs;
   }
 
-  /** See {@link Queue#taskDone(Job)}. */
+  @Override
   public CompletableFuture<Void> taskDone(Job<?> job) {
     return taskDone(List.of(job));
   }
 
-  /** See {@link Queue#taskDone(Job, byte[])}. */
-  public CompletableFuture<Void> taskDone(Job<?> job, byte[] result) {
+  @Override
+  public <R> CompletableFuture<Void> taskDone(Job<?> job, @Nullable R result, Codec<R> codec) {
+    if (result == null) {
+      return taskDone(job);
+    }
+    byte[] bytes;
+    try {
+      bytes = pendingCalls.codecs().bind(codec).encode(result);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot encode the result of job " + job.id() + ": " + e.getMessage(), e);
+    }
     return toVoid(
-        link.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.delivery(), result))));
+        link.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
   }
 
-  /** See {@link Queue#taskDone(Collection)}. */
+  @Override
   public CompletableFuture<Void> taskDone(Collection<? extends Job<?>> jobs) {
     Map<String, List<Job<?>>> byQueue = new LinkedHashMap<>();
     for (Job<?> job : jobs) {
@@ -390,30 +427,32 @@ public final class AsyncQueue<T> {
         requests.stream().map(request -> request.result).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** See {@link Queue#fail(Job)}. */
+  @Override
   public CompletableFuture<JobState> fail(Job<?> job) {
     return fail(job, FailOptions.defaults());
   }
 
-  /** See {@link Queue#fail(Job, FailOptions)}. */
+  @Override
   public CompletableFuture<JobState> fail(Job<?> job, FailOptions options) {
-    return link.send(awaited(Acknowledgements.fail(keyOf(job), job.id(), job.delivery(), options)))
+    return link.send(
+            awaited(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
         .thenApply(QueueCommands::state);
   }
 
-  /** See {@link Queue#release}. */
+  @Override
   public CompletableFuture<Void> release(Job<?> job) {
     return toVoid(
-        link.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.delivery()))));
+        link.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.deliveryId()))));
   }
 
-  /** See {@link Queue#extend}. */
+  @Override
   public CompletableFuture<Void> extend(Job<?> job, Duration lease) {
     return toVoid(
-        link.send(Acknowledgements.extend(keyOf(job), job.id(), job.delivery(), lease.toMillis())));
+        link.send(
+            Acknowledgements.extend(keyOf(job), job.id(), job.deliveryId(), lease.toMillis())));
   }
 
-  /** See {@link Queue#progress}. */
+  @Override
   public CompletableFuture<Void> progress(Job<?> job, int percent, String message) {
     if (percent < 0 || percent > 100) {
       throw new IllegalArgumentException(
@@ -421,15 +460,10 @@ public final class AsyncQueue<T> {
     }
     return toVoid(
         link.send(
-            Acknowledgements.progress(keyOf(job), job.id(), job.delivery(), percent, message)));
+            Acknowledgements.progress(keyOf(job), job.id(), job.deliveryId(), percent, message)));
   }
 
-  /**
-   * One step of {@link Queue#follow}: completes when a job has further progress, or is dead or
-   * finished.
-   *
-   * @param reports {@link Progress#reports} of the last known progress; 0 for none
-   */
+  @Override
   public CompletableFuture<JobInfo<T>> follow(String id, long reports) {
     return waiting(
         new Request<>(
@@ -441,9 +475,9 @@ public final class AsyncQueue<T> {
 
   private JobInfo<T> followed(String id, @Nullable Object reply) {
     if (reply == null) {
-      throw new QueueTimeoutException("the wait for job " + id + " was aborted");
+      throw new QueueException("the wait for job " + id + " was aborted");
     }
-    return new JobInfo<>(reply, codec);
+    return ApiAccess.get().jobInfo(new Fields(reply), codec);
   }
 
   /** Limits the wait of a caller for an acknowledgement, which is repeated even after that. */
@@ -459,44 +493,45 @@ public final class AsyncQueue<T> {
     return future.thenApply(ignored -> null);
   }
 
-  /** See {@link Queue#send(String, String, Object)}. */
-  @SuppressWarnings("unchecked") // the codec is that of the value's class
-  public CompletableFuture<Boolean> send(String id, String name, Object value) {
-    return send(id, name, value, (Codec<Object>) StepSupport.standard().codec(value.getClass()));
-  }
-
-  /** See {@link Queue#send(String, String, Object, Codec)}. */
-  public <V> CompletableFuture<Boolean> send(String id, String name, V value, Codec<V> codec) {
+  @Override
+  public <V> CompletableFuture<SendResult> send(
+      String id, String name, @Nullable V value, Codec<V> codec) {
     byte[] bytes;
     try {
-      bytes = codec.encode(value);
+      bytes = pendingCalls.codecs().encodeValue(codec, value);
     } catch (Exception e) {
       throw new QueueCodecException(
           "cannot encode the value " + name + " for job " + id + ": " + e.getMessage(), e);
     }
-    return change(Keyword.SEND, job(id).add(PendingCalls.key(name)).add(bytes));
+    return change(Keyword.SEND, job(id).add(PendingCalls.key(name)).add(bytes))
+        .thenApply(accepted -> accepted ? SendResult.ACCEPTED : SendResult.ALREADY_SENT)
+        .exceptionally(DefaultAsyncQueue::notSent);
   }
 
-  /** See {@link Queue#cancel}. */
+  private static SendResult notSent(Throwable problem) {
+    QueueException error = Replies.asQueueException(problem);
+    if (error instanceof NoSuchJobException || error instanceof NoSuchQueueException) {
+      return SendResult.NO_SUCH_JOB;
+    }
+    if (Replies.hasCode(error, "TIMEDOUT")) {
+      return SendResult.TOO_LATE;
+    }
+    throw error;
+  }
+
+  @Override
   public CompletableFuture<Boolean> cancel(String id) {
     return change(Keyword.CANCEL, job(id));
   }
 
-  /** See {@link Queue#update}. */
-  public CompletableFuture<Boolean> update(String id, @Nullable T payload, PutOptions changes) {
-    if (!changes.isValidForUpdate()) {
-      throw new IllegalArgumentException(
-          "an update can only have a delay, a priority and reset, had " + changes);
-    }
-    if (payload == null && changes.equals(PutOptions.defaults())) {
+  @Override
+  public CompletableFuture<Boolean> update(String id, Consumer<JobUpdate<T>> changes) {
+    DefaultJobUpdate<T> update = new DefaultJobUpdate<>(this::encode);
+    changes.accept(update);
+    if (update.isEmpty()) {
       throw new IllegalArgumentException("the update of job " + id + " changes nothing");
     }
-    CommandArgs<byte[], byte[]> arguments = job(id);
-    if (payload != null) {
-      arguments.add("PAYLOAD").add(encode(payload));
-    }
-    changes.addTo(arguments);
-    return change(Keyword.UPDATE, arguments);
+    return change(Keyword.UPDATE, update.addTo(job(id)));
   }
 
   private CommandArgs<byte[], byte[]> job(String id) {
@@ -505,10 +540,10 @@ public final class AsyncQueue<T> {
 
   private CompletableFuture<Boolean> change(
       Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    return link.send(new Request<>(keyword, arguments, true, reply -> Replies.number(reply) > 0));
+    return link.send(QueueCommands.flag(keyword, arguments));
   }
 
-  /** See {@link Queue#join()}. */
+  @Override
   public CompletableFuture<Void> join() {
     CompletableFuture<Boolean> wait = waiting(QueueCommands.join(key));
     CompletableFuture<Void> joined = toVoid(wait);
@@ -516,24 +551,65 @@ public final class AsyncQueue<T> {
     return joined;
   }
 
-  /** See {@link Queue#join(Duration)}. */
+  @Override
   public CompletableFuture<Boolean> join(Duration timeout) {
-    return waiting(QueueCommands.join(key), timeout, false);
+    CompletableFuture<Boolean> wait = waiting(QueueCommands.join(key), timeout, false);
+    CompletableFuture<Boolean> joined =
+        wait.thenCompose(ended -> ended ? CompletableFuture.completedFuture(true) : isFinished());
+    joined.whenComplete((ended, problem) -> wait.cancel(false));
+    return joined;
   }
 
-  /** See {@link Queue#result(String, Duration)}. */
-  public CompletableFuture<Optional<byte[]>> result(String id, Duration timeout) {
+  /** The reply to a wait may be lost, and only a server can say "not finished". */
+  private CompletableFuture<Boolean> isFinished() {
+    return link.send(QueueCommands.info(key).within(LAST_ASK.toNanos()))
+        .handle(
+            (info, problem) -> {
+              if (problem != null && !Replies.hasCode(problem, "NOPERM")) {
+                throw Replies.asQueueException(problem);
+              }
+              return problem == null && info.unfinished() == 0;
+            });
+  }
+
+  @Override
+  public <R> CompletableFuture<Outcome<R>> result(String id, Codec<R> codec, Duration timeout) {
     CompletableFuture<Optional<byte[]>> wait =
         waiting(QueueCommands.result(key, id, false), timeout, Optional.empty());
     // The wait may not have reached a server, and only a server can say "not finished".
-    CompletableFuture<Optional<byte[]>> result =
+    CompletableFuture<Outcome<R>> result =
         wait.thenCompose(
-            found ->
-                found.isPresent()
-                    ? CompletableFuture.completedFuture(found)
-                    : link.send(QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())));
+                found ->
+                    found.isPresent()
+                        ? CompletableFuture.completedFuture(found)
+                        : link.send(QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())))
+            .handle(
+                (found, problem) ->
+                    problem == null
+                        ? outcome(id, codec, found)
+                        : withoutResult(id, Replies.asQueueException(problem)));
     result.whenComplete((found, problem) -> wait.cancel(false));
     return result;
+  }
+
+  private <R> Outcome<R> outcome(String id, Codec<R> codec, Optional<byte[]> found) {
+    if (found.isEmpty()) {
+      return DefaultOutcome.of(name, id, Outcome.State.TIMEOUT, null, null);
+    }
+    R result = pendingCalls.codecs().decodeResult(codec, found.get(), name, id);
+    return DefaultOutcome.of(name, id, Outcome.State.DONE, result, null);
+  }
+
+  /** Reads the end of a job from an error such as {@code JOBDEAD the job is dead: why}. */
+  private <R> Outcome<R> withoutResult(String id, QueueException error) {
+    if (!(error instanceof QueueCommandException reply) || !reply.code().startsWith("JOB")) {
+      throw error;
+    }
+    Outcome.State state =
+        Fields.constant(reply.code().substring("JOB".length()), Outcome.State.UNKNOWN);
+    String[] parts = String.valueOf(reply.getMessage()).split(": ", 2);
+    return DefaultOutcome.of(
+        name, id, state, null, state == Outcome.State.DEAD && parts.length > 1 ? parts[1] : null);
   }
 
   private <R> CompletableFuture<R> waiting(Request<R> request) {
@@ -548,17 +624,17 @@ public final class AsyncQueue<T> {
     return answer.completeOnTimeout(late, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** See {@link Queue#size}. */
+  @Override
   public CompletableFuture<Long> size() {
     return link.send(QueueCommands.number(Keyword.LEN, Request.arguments().addKey(key)));
   }
 
-  /** See {@link QueueAdmin#info}. */
+  @Override
   public CompletableFuture<QueueInfo> info() {
     return link.send(QueueCommands.info(key));
   }
 
-  /** See {@link Queue#shutdown}. */
+  @Override
   public CompletableFuture<Void> shutdown(boolean immediate) {
     return toVoid(link.send(QueueCommands.shutdown(key, immediate)));
   }

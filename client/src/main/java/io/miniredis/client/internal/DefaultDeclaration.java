@@ -1,5 +1,13 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.Codec;
+import io.miniredis.client.Declaration;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueShutDownException;
+import io.miniredis.client.RepeatInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,14 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the options and schedules of a queue on the server; see {@link Queue#declare}.
- *
- * <p>The first time is a deployment: it changes the options, and replaces schedules. After that it
- * only restores what the server has lost, for example by a restart without persistence. So an
- * instance that is still running undoes neither a later deployment nor the change of an operator.
- */
-public final class Declaration implements AutoCloseable {
+/** Applies a definition once, and then restores what is missing in each pass. */
+final class DefaultDeclaration implements Declaration {
   private static final Logger LOG = LoggerFactory.getLogger(Declaration.class);
 
   private final SharedConnection link;
@@ -51,7 +53,7 @@ public final class Declaration implements AutoCloseable {
     }
   }
 
-  <T> Declaration(AsyncQueue<T> queue, QueueDefinition<T> definition) {
+  <T> DefaultDeclaration(DefaultAsyncQueue<T> queue, DefaultQueueDefinition<T> definition) {
     this.link = queue.pendingCalls().context().link();
     this.queue = queue.name();
     this.key = queue.key();
@@ -92,7 +94,7 @@ public final class Declaration implements AutoCloseable {
                     : CompletableFuture.failedFuture(problem));
   }
 
-  private CompletableFuture<?> removeDropped(QueueDefinition<?> definition) {
+  private CompletableFuture<?> removeDropped(DefaultQueueDefinition<?> definition) {
     return send(QueueCommands.repeats(key, Codec.bytes()))
         .thenCompose(
             stored ->
@@ -108,23 +110,16 @@ public final class Declaration implements AutoCloseable {
     return link.send(request.within(Request.FOREVER));
   }
 
-  /**
-   * Completes when the definition was first applied, or a server had no room for it, in which case
-   * it is applied later. Stays incomplete while no server answers. Fails with a {@link
-   * QueueException} if the server refuses the definition, for example for a wrong cron expression.
-   */
+  @Override
   public CompletableFuture<Void> applied() {
     return applied.copy();
   }
 
-  /**
-   * The reason why the server has refused the definition at the last attempt; empty if it has not.
-   */
+  @Override
   public Optional<QueueException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** Stops restoring the definition. It stays on the server. */
   @Override
   public void close() {
     closed = true;

@@ -1,6 +1,12 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.Put;
+import io.miniredis.client.PutInterceptor;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueFullException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -10,18 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A put of one or more encoded jobs, as a {@link PutInterceptor} sees it. It is immutable.
- *
- * <p>It carries a token, by which the server recognizes it for two minutes. So it can be sent again
- * after a lost reply, even if its job has finished meanwhile.
- */
-public final class Put {
+/** A put on its way through the interceptors to the server. */
+final class DefaultPut implements Put {
   /** The wait for room of a put that fails if the queue is full. */
   static final Duration NOWAIT = Duration.ZERO;
 
   /** The time for a reply that a put has even if its timeout is shorter. */
   private static final Duration MIN_REPLY_WAIT = Duration.ofSeconds(2);
+
+  /** Half of the time for which the server recognizes a repeated put. */
+  private static final Duration MAX_RETRY_TIME = Duration.ofMinutes(1);
 
   private final Call call;
   private final PutOptions options;
@@ -39,7 +43,7 @@ public final class Put {
    * @param gather for children, gets their options in place of the server; else null
    */
   private record Call(
-      AsyncQueue<?> queue,
+      DefaultAsyncQueue<?> queue,
       List<byte[]> payloads,
       boolean batch,
       @Nullable Duration maxWait,
@@ -50,8 +54,8 @@ public final class Put {
       PutFuture<?> outcome,
       @Nullable CompletableFuture<PutOptions> gather) {}
 
-  Put(
-      AsyncQueue<?> queue,
+  DefaultPut(
+      DefaultAsyncQueue<?> queue,
       List<byte[]> payloads,
       PutOptions options,
       boolean batch,
@@ -63,7 +67,7 @@ public final class Put {
             payloads,
             batch,
             maxWait,
-            Worker.isHandlerThread(),
+            DefaultWorker.isHandlerThread(),
             queue.pendingCalls().nextToken(),
             queue.pendingCalls().interceptors().ofPuts(),
             Thread.currentThread(),
@@ -74,11 +78,11 @@ public final class Put {
         0);
   }
 
-  private Put(Call call, PutOptions options, @Nullable String generatedId, int position) {
+  private DefaultPut(Call call, PutOptions options, @Nullable String generatedId, int position) {
     if (call.batch && call.gather == null && options.id() != null) {
       throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
     }
-    if (!options.replace() && (options.isReset() || options.maxDelay() != null)) {
+    if (!options.isReplace() && (options.isReset() || options.maxDelay() != null)) {
       throw new IllegalArgumentException(
           "reset and debounce need a put that replaces, was " + options);
     }
@@ -96,7 +100,7 @@ public final class Put {
     CompletableFuture<PutOptions> sent = new CompletableFuture<>();
     Call call =
         new Call(
-            new AsyncQueue<>(client, queue, Codec.bytes(), AsyncQueue.LEASE_OF_QUEUE),
+            new DefaultAsyncQueue<>(client, queue, Codec.bytes(), DefaultAsyncQueue.LEASE_OF_QUEUE),
             payloads,
             true,
             null,
@@ -106,44 +110,39 @@ public final class Put {
             Thread.currentThread(),
             new PutFuture<>(),
             sent);
-    Queue.await(new Put(call, options.immediate(), null, 0).send());
+    DefaultQueue.await(new DefaultPut(call, options.withImmediate(), null, 0).send());
     return sent.isDone() ? sent.join() : null;
   }
 
-  /**
-   * Whether the jobs are children of a {@linkplain Steps#gather gather}. They can have a group, a
-   * priority and headers, and are {@linkplain PutOptions#immediate immediate}. The server puts and
-   * numbers them when it suspends their parent, so {@link #withIds} and {@link #send} give no IDs.
-   * If the gather has to wait for room, interceptors see them again.
-   */
+  @Override
   public boolean isGather() {
     return call.gather != null;
   }
 
-  /** The name of the queue. */
+  @Override
   public String queue() {
     return call.queue.name();
   }
 
-  /** The encoded payloads, which must not be changed. */
+  @Override
   public List<byte[]> payloads() {
     return Collections.unmodifiableList(call.payloads);
   }
 
-  /** The options of all its jobs. */
+  @Override
   public PutOptions options() {
     return options;
   }
 
-  /** Returns the same put with other options. */
-  public Put withOptions(PutOptions options) {
-    return new Put(call, options, generatedId, position);
+  @Override
+  public DefaultPut withOptions(PutOptions options) {
+    return new DefaultPut(call, options, generatedId, position);
   }
 
   /** Returns the same put with {@link #ids}: that of its options, or else generated ones. */
-  public Put withIds() {
+  DefaultPut withIds() {
     return ids().isEmpty() && !isGather()
-        ? new Put(call, options, UUID.randomUUID().toString(), position)
+        ? new DefaultPut(call, options, UUID.randomUUID().toString(), position)
         : this;
   }
 
@@ -151,7 +150,7 @@ public final class Put {
    * Returns the same put, which fails with {@link QueueFullException} if the queue stays full for
    * {@code maxWait}. A limit that its caller has given stays.
    */
-  public Put withDefaultWait(Duration maxWait) {
+  DefaultPut withDefaultWait(Duration maxWait) {
     if (call.maxWait != null) {
       return this;
     }
@@ -167,10 +166,10 @@ public final class Put {
             call.caller,
             call.outcome,
             call.gather);
-    return new Put(limited, options, generatedId, position);
+    return new DefaultPut(limited, options, generatedId, position);
   }
 
-  /** The IDs that the jobs will have; empty if the server is to number them. */
+  @Override
   public List<String> ids() {
     String id = id();
     if (id == null) {
@@ -181,31 +180,30 @@ public final class Put {
         : List.of(id);
   }
 
+  boolean needsReply() {
+    return call.outcome.needsReply;
+  }
+
   private @Nullable String id() {
     return options.id() == null ? generatedId : options.id();
   }
 
-  /**
-   * Passes the put to the next interceptor. After the last one it is sent, and repeated {@linkplain
-   * PutOptions#retryFor for a while} if no server accepts it. The future completes on a network
-   * thread.
-   *
-   * @return the IDs of the jobs; empty if the ID of the options is taken
-   * @throws IllegalStateException in another thread than the caller's, if further interceptors
-   *     follow one that does not declare {@link PutInterceptor#defersPuts}
-   */
+  @Override
   public CompletableFuture<List<String>> send() {
     if (position == call.chain.size()) {
       return sendToServer();
     }
-    if (!call.caller.equals(Thread.currentThread()) && !call.chain.get(position - 1).defersPuts()) {
+    if (!call.caller.equals(Thread.currentThread())
+        && !(call.chain.get(position - 1) instanceof Framework)) {
       throw new IllegalStateException(
           call.chain.get(position - 1)
               + " sent the "
               + this
               + " from another thread, where the next interceptors cannot see the caller's context or transaction. Call send() within intercept()");
     }
-    return call.chain.get(position).intercept(new Put(call, options, generatedId, position + 1));
+    return call.chain
+        .get(position)
+        .intercept(new DefaultPut(call, options, generatedId, position + 1));
   }
 
   private CompletableFuture<List<String>> sendToServer() {
@@ -277,12 +275,12 @@ public final class Put {
     return time == null
         ? Math.min(
             call.queue.pendingCalls().context().link().replyTimeoutNanos(),
-            PutOptions.MAX_RETRY_TIME.toNanos())
+            MAX_RETRY_TIME.toNanos())
         : time.toNanos();
   }
 
   private void addOptions(CommandArgs<byte[], byte[]> arguments) {
-    options.addTo(arguments);
+    QueueCommands.addPutOptions(arguments, options);
     String id = id();
     if (id != null) {
       arguments
@@ -303,6 +301,7 @@ public final class Put {
           : PendingPuts.noRoom();
     }
     if (reply instanceof Long) {
+      call.outcome.takenId = id();
       return List.of();
     }
     return call.batch ? Replies.texts(reply) : List.of(Replies.text(reply));

@@ -1,6 +1,17 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.ConsumerInfo;
+import io.miniredis.client.GroupInfo;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobState;
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.QueueAdmin;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.RepeatInfo;
+import io.miniredis.client.RepeatOptions;
+import io.miniredis.client.StepInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,20 +20,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Administrates and inspects a queue, without blocking commands. The methods throw the same
- * exceptions as those of {@link Queue}.
- *
- * @param <T> the type of the payloads
- */
-public final class QueueAdmin<T> {
+/** Sends the administrative commands of a queue. */
+final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   private static final int PAGE = 1000;
 
   private final SharedConnection link;
   private final byte[] key;
   private final Codec<T> codec;
 
-  QueueAdmin(AsyncQueue<T> queue) {
+  DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
     this.link = queue.pendingCalls().context().link();
     this.key = PendingCalls.key(queue.name());
     this.codec = queue.codec();
@@ -32,112 +38,79 @@ public final class QueueAdmin<T> {
     return Request.arguments().addKey(key);
   }
 
-  /**
-   * Returns the options and statistics of the queue.
-   *
-   * @throws NoSuchQueueException if the queue does not exist
-   */
+  @Override
   public QueueInfo info() {
-    return Queue.await(link.send(QueueCommands.info(key)));
+    return DefaultQueue.await(link.send(QueueCommands.info(key)));
   }
 
-  /**
-   * Stops the delivery of jobs until {@link #resume}. Puts and acknowledgements continue.
-   *
-   * @throws QueueShutDownException if the queue is shut down and has no job left to deliver
-   * @throws NoSuchQueueException if the queue does not exist
-   */
+  @Override
   public void pause() {
-    Queue.await(link.send(QueueCommands.text(Keyword.PAUSE, arguments())));
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.PAUSE, arguments())));
   }
 
-  /**
-   * Like {@link #pause()}, but the server resumes the queue after a time. It never shortens another
-   * pause.
-   *
-   * @param duration at least 1 ms, in whole milliseconds
-   */
+  @Override
   public void pause(Duration duration) {
-    Queue.await(link.send(QueueCommands.pause(key, null, duration)));
+    DefaultQueue.await(link.send(QueueCommands.pause(key, null, duration)));
   }
 
-  /**
-   * Resumes the delivery of jobs.
-   *
-   * @throws QueueShutDownException if the queue is shut down, unless it is paused with jobs left: a
-   *     shutdown is final
-   * @throws NoSuchQueueException if the queue does not exist
-   */
+  @Override
   public void resume() {
-    Queue.await(link.send(QueueCommands.text(Keyword.RESUME, arguments())));
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.RESUME, arguments())));
   }
 
-  /**
-   * Returns jobs in one state without removing them: ready jobs in the order of delivery, delayed
-   * and leased ones by their due time, dead ones by their time of death. {@link #finished} lists
-   * the others.
-   *
-   * @param start index of the first job, from 0
-   * @param count maximum number of jobs
-   */
+  @Override
   public List<JobInfo<T>> peek(JobState state, int start, int count) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("STATE").add(state.name()).add(start).add(count);
-    return Queue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+    return DefaultQueue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
   }
 
   private List<JobInfo<T>> jobs(@Nullable Object reply) {
     List<JobInfo<T>> jobs = new ArrayList<>();
     for (Object job : Replies.list(reply)) {
-      jobs.add(new JobInfo<>(job, codec));
+      jobs.add(ApiAccess.get().jobInfo(new Fields(job), codec));
     }
     return jobs;
   }
 
-  /**
-   * Returns the finished jobs that the queue keeps, the newest first.
-   *
-   * @param start index of the first job, from 0
-   * @param count maximum number of jobs
-   * @see QueueOptions#results()
-   */
+  @Override
   public List<JobInfo<T>> finished(int start, int count) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("STATE").add("FINISHED").add(start).add(count);
-    return Queue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+    return DefaultQueue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
   }
 
-  /** Returns the consumers that hold a job, wait for one, or got one within the last minute. */
+  @Override
   public List<ConsumerInfo> consumers() {
-    return Queue.await(
+    return DefaultQueue.await(
         link.send(
             new Request<>(
                 Keyword.INFO,
                 arguments().add("CONSUMERS"),
                 true,
-                reply -> Replies.list(reply).stream().map(ConsumerInfo::new).toList())));
+                reply ->
+                    Replies.list(reply).stream()
+                        .map(map -> ApiAccess.get().consumerInfo(new Fields(map)))
+                        .toList())));
   }
 
-  /** Returns a job by its ID, also a finished one while the queue keeps it; else empty. */
+  @Override
   public Optional<JobInfo<T>> job(String id) {
-    return Queue.await(
+    return DefaultQueue.await(
         link.send(
             new Request<>(
                 Keyword.JOB, arguments().add(PendingCalls.key(id)), true, reply -> job(reply))));
   }
 
   private Optional<JobInfo<T>> job(@Nullable Object reply) {
-    return reply == null ? Optional.empty() : Optional.of(new JobInfo<>(reply, codec));
+    return reply == null
+        ? Optional.empty()
+        : Optional.of(ApiAccess.get().jobInfo(new Fields(reply), codec));
   }
 
-  /**
-   * Returns the steps of a job in their order, also those of a finished job while the queue keeps
-   * it.
-   *
-   * @throws NoSuchJobException if the job is unknown
-   */
+  @Override
   public List<StepInfo> steps(String id) {
-    return Queue.await(
+    return DefaultQueue.await(
         link.send(
             new Request<>(
                 Keyword.STEPS,
@@ -150,84 +123,65 @@ public final class QueueAdmin<T> {
     if (reply == null) {
       throw new NoSuchJobException("queue " + Replies.text(key) + " has no job " + id);
     }
-    return Replies.list(reply).stream().map(StepInfo::new).toList();
+    return Replies.list(reply).stream()
+        .map(map -> ApiAccess.get().stepInfo(new Fields(map)))
+        .toList();
   }
 
-  /**
-   * Makes a dead job ready again, with its attempts reset, or a delayed job ready at once.
-   *
-   * @return whether there was such a job
-   * @throws QueueCommandException if the job would fail in the same way, and needs {@link
-   *     #retryFrom}
-   */
+  @Override
   public boolean retry(String id) {
-    return Queue.await(
-            link.send(QueueCommands.number(Keyword.RETRY, arguments().add(PendingCalls.key(id)))))
+    return DefaultQueue.await(
+            link.send(QueueCommands.once(Keyword.RETRY, arguments().add(PendingCalls.key(id)))))
         > 0;
   }
 
-  /**
-   * Retries a dead job from one of its {@link #steps}. Earlier steps stay stored; this one and all
-   * later ones run again. A gather with failed children repeats only those, if it is given the same
-   * children.
-   *
-   * @return whether there was such a job
-   * @throws QueueCommandException if the job is not dead, or has no such step
-   */
+  @Override
   public boolean retryFrom(String id, String step) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add(PendingCalls.key(id)).add("FROM").add(PendingCalls.key(step));
-    return Queue.await(link.send(new Request<>(Keyword.RETRY, arguments, false, Replies::number)))
-        > 0;
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments))) > 0;
   }
 
-  /**
-   * Makes all dead jobs ready again, except those that need {@link #retryFrom}; returns their
-   * number.
-   */
+  @Override
   public long retryAll() {
-    return Queue.await(link.send(QueueCommands.number(Keyword.RETRY, arguments().add("ALL"))));
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add("ALL"))));
   }
 
-  /**
-   * Like {@link #retryFrom}, for all dead jobs whose {@linkplain JobInfo#failedStep failed step}
-   * has this name; returns their number.
-   */
+  @Override
   public long retryAllFrom(String step) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("ALL").add("FROM").add(PendingCalls.key(step));
-    return Queue.await(link.send(new Request<>(Keyword.RETRY, arguments, false, Replies::number)));
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments)));
   }
 
-  /** Removes all ready, delayed and dead jobs; returns their number. */
+  @Override
   public long purge() {
-    return Queue.await(link.send(QueueCommands.number(Keyword.PURGE, arguments())));
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.PURGE, arguments())));
   }
 
-  /** Removes all jobs in one state; returns their number. */
+  @Override
   public long purge(JobState state) {
-    return Queue.await(
-        link.send(QueueCommands.number(Keyword.PURGE, arguments().add("STATE").add(state.name()))));
+    return DefaultQueue.await(
+        link.send(QueueCommands.once(Keyword.PURGE, arguments().add("STATE").add(state.name()))));
   }
 
-  /**
-   * Returns the state of a job group; all counts are 0 if it has no jobs.
-   *
-   * @throws NoSuchQueueException if the queue does not exist
-   */
+  @Override
   public GroupInfo group(String name) {
-    return Queue.await(link.send(new Request<>(Keyword.INFO, ofGroup(name), true, GroupInfo::new)));
+    return DefaultQueue.await(
+        link.send(
+            new Request<>(
+                Keyword.INFO,
+                ofGroup(name),
+                true,
+                map -> ApiAccess.get().groupInfo(new Fields(map)))));
   }
 
-  /**
-   * Returns the job groups that have jobs or are paused, in no order. The stream fetches them in
-   * pages as it is consumed. A group that exists all the while comes at least once, rarely twice.
-   */
+  @Override
   public Stream<GroupInfo> groups() {
-    return scan(Keyword.GROUPS, null).map(GroupInfo::new);
+    return scan(Keyword.GROUPS, null).map(map -> ApiAccess.get().groupInfo(new Fields(map)));
   }
 
-  /** Like {@link #groups}, for the IDs of a group's unfinished and dead jobs. */
+  @Override
   public Stream<String> jobsOfGroup(String name) {
     return scan(Keyword.PEEK, Objects.requireNonNull(name)).map(Replies::text);
   }
@@ -253,35 +207,34 @@ public final class QueueAdmin<T> {
       arguments.add("GROUP").add(PendingCalls.key(group));
     }
     List<@Nullable Object> reply =
-        Queue.await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
+        DefaultQueue.await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
     return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
   }
 
-  /** Like {@link #pause()}, for one job group, which need not have jobs yet. */
+  @Override
   public void pauseGroup(String name) {
-    Queue.await(link.send(QueueCommands.text(Keyword.PAUSE, ofGroup(name))));
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.PAUSE, ofGroup(name))));
   }
 
-  /** Like {@link #pause(Duration)}, for one job group. */
+  @Override
   public void pauseGroup(String name, Duration duration) {
-    Queue.await(link.send(QueueCommands.pause(key, Objects.requireNonNull(name), duration)));
+    DefaultQueue.await(link.send(QueueCommands.pause(key, Objects.requireNonNull(name), duration)));
   }
 
-  /** Ends the pause of a job group. {@link #resume} does not. */
+  @Override
   public void resumeGroup(String name) {
-    Queue.await(link.send(QueueCommands.text(Keyword.RESUME, ofGroup(name))));
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.RESUME, ofGroup(name))));
   }
 
-  /** Removes the ready, delayed and dead jobs of a job group; returns their number. */
+  @Override
   public long purgeGroup(String name) {
-    return Queue.await(link.send(QueueCommands.number(Keyword.PURGE, ofGroup(name))));
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name))));
   }
 
-  /** Removes the jobs of a job group that are in one state; returns their number. */
+  @Override
   public long purgeGroup(String name, JobState state) {
-    return Queue.await(
-        link.send(
-            QueueCommands.number(Keyword.PURGE, ofGroup(name).add("STATE").add(state.name()))));
+    return DefaultQueue.await(
+        link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name).add("STATE").add(state.name()))));
   }
 
   /** A null name must not select the whole queue. */
@@ -289,55 +242,38 @@ public final class QueueAdmin<T> {
     return QueueCommands.arguments(key, Objects.requireNonNull(name, "the name of the job group"));
   }
 
-  /** Like {@link #repeat(String, Duration, Object, RepeatOptions)}, with the default options. */
+  @Override
   public void repeat(String name, Duration every, T payload) {
     repeat(name, every, payload, RepeatOptions.defaults());
   }
 
-  /**
-   * Puts a job periodically, for the first time after {@code every}. Replaces an earlier schedule
-   * of the same name. A time is skipped while the previous job is ready or runs; one that has
-   * failed is retried then.
-   *
-   * @param every the interval, in whole milliseconds
-   * @throws QueueShutDownException if the queue is shut down
-   * @throws IllegalArgumentException if {@code options} have a time zone
-   */
+  @Override
   public void repeat(String name, Duration every, T payload, RepeatOptions options) {
     store(Schedule.every(name, every, payload, options));
   }
 
-  /** Like {@link #repeatByCron(String, String, Object, RepeatOptions)}, in UTC. */
+  @Override
   public void repeatByCron(String name, String cron, T payload) {
     repeatByCron(name, cron, payload, RepeatOptions.defaults());
   }
 
-  /**
-   * Like {@link #repeat}, with a cron expression.
-   *
-   * @param cron six fields or a macro as for Spring's {@code CronExpression}: {@code 0 0 4 * *
-   *     MON-FRI}; or five fields as in crontab(5)
-   * @throws QueueCommandException if the expression is invalid
-   */
+  @Override
   public void repeatByCron(String name, String cron, T payload, RepeatOptions options) {
     store(Schedule.byCron(name, cron, payload, options));
   }
 
   private void store(Schedule<T> schedule) {
-    Queue.await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
+    DefaultQueue.await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
   }
 
-  /** The periodic jobs, in no particular order. */
+  @Override
   public List<RepeatInfo<T>> repeats() {
-    return Queue.await(link.send(QueueCommands.repeats(key, codec)));
+    return DefaultQueue.await(link.send(QueueCommands.repeats(key, codec)));
   }
 
-  /**
-   * Ends a periodic job. A job that was put already stays.
-   *
-   * @return whether there was a schedule of this name
-   */
+  @Override
   public boolean unrepeat(String name) {
-    return Queue.await(link.send(QueueCommands.unrepeat(key, name))) > 0;
+    return DefaultQueue.await(
+        link.send(QueueCommands.flag(Keyword.UNREPEAT, arguments().add(PendingCalls.key(name)))));
   }
 }

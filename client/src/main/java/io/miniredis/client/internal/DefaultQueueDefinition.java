@@ -1,61 +1,48 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.QueueDefinition;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.RepeatOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The options and schedules that a program wants a queue to have, for {@link Queue#declare}. Each
- * method returns a changed copy.
- *
- * @param <T> the type of the payloads
- */
-public final class QueueDefinition<T> {
-  private final QueueOptions options;
-  private final List<Schedule<T>> schedules;
-  private final @Nullable String ownPrefix;
+/** Collects what a declaration is to apply. */
+final class DefaultQueueDefinition<T> implements QueueDefinition<T> {
+  private QueueOptions options = QueueOptions.defaults();
+  private final List<Schedule<T>> schedules = new ArrayList<>();
+  private @Nullable String ownPrefix;
 
-  private QueueDefinition(
-      QueueOptions options, List<Schedule<T>> schedules, @Nullable String ownPrefix) {
+  @Override
+  public QueueDefinition<T> options(QueueOptions options) {
     this.options = options;
-    this.schedules = schedules;
-    this.ownPrefix = ownPrefix;
+    return this;
   }
 
-  /** Returns a definition without schedules. Options that are not set stay as they are. */
-  public static <T> QueueDefinition<T> of(QueueOptions options) {
-    return new QueueDefinition<>(options, List.of(), null);
-  }
-
-  /** Adds a schedule as {@link QueueAdmin#repeat(String, Duration, Object, RepeatOptions)} does. */
+  @Override
   public QueueDefinition<T> repeat(String name, Duration every, T payload, RepeatOptions options) {
     return with(Schedule.every(name, every, payload, options));
   }
 
-  /**
-   * Adds a schedule as {@link QueueAdmin#repeatByCron(String, String, Object, RepeatOptions)} does.
-   */
+  @Override
   public QueueDefinition<T> repeatByCron(
       String name, String cron, T payload, RepeatOptions options) {
     return with(Schedule.byCron(name, cron, payload, options));
   }
 
-  /**
-   * Claims the schedules whose names start with a prefix: those that this definition lacks are
-   * removed when it is first applied.
-   */
+  @Override
   public QueueDefinition<T> ownSchedules(String prefix) {
-    return new QueueDefinition<>(options, schedules, prefix);
+    ownPrefix = prefix;
+    return this;
   }
 
   private QueueDefinition<T> with(Schedule<T> schedule) {
     if (hasSchedule(schedule.name())) {
       throw new IllegalArgumentException("two schedules have the name " + schedule.name());
     }
-    List<Schedule<T>> more = new ArrayList<>(schedules);
-    more.add(schedule);
-    return new QueueDefinition<>(options, more, ownPrefix);
+    schedules.add(schedule);
+    return this;
   }
 
   private boolean hasSchedule(String name) {

@@ -1,7 +1,19 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
-import java.lang.reflect.Type;
+import io.miniredis.client.ChildFailedException;
+import io.miniredis.client.Children;
+import io.miniredis.client.Codec;
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.JobSuspension;
+import io.miniredis.client.Outcome;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.Queue;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.StepFailedException;
+import io.miniredis.client.Steps;
+import io.miniredis.client.internal.DefaultChildren.Section;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -12,103 +24,37 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The named steps of a running job, which the server keeps until the job is finished.
- *
- * <pre>{@code
- * List<Page> pages = steps.list("plan", Page.class, () -> planner.pages(report));
- * List<Pdf> parts = steps.gather("render", "pages", pages, Pdf.class);
- * String url = steps.run("merge", String.class, () -> store.merge(parts));
- * steps.sleep("cool-off", Duration.ofHours(1));
- * }</pre>
- *
- * <p>Every delivery runs the handler from its beginning. A step that is stored returns its value
- * instead of running again; code outside of steps runs each time. A step that was interrupted
- * before it was stored, as by a crash, does run again. The first success of a step renews the job's
- * attempts, and {@link StepFailedException} says when a failure is stored.
- *
- * <p>{@link #gather}, {@link #await} and {@link #sleep} end the handler with a {@link
- * JobSuspension}, so the job holds no thread and no lease while it waits. Its attempts then begin
- * anew. A step in a {@code finally} block around them runs only when the wait is over.
- *
- * <p>If the server refuses a step for now, as when it is full, the call blocks and repeats the
- * command until the job's time limit. A step that can never be stored makes the job dead, even if
- * the handler catches the exception.
- *
- * <p>A name has from 1 to 512 bytes. A job can have 10,000 steps with 16 MiB in all, including the
- * results of its children. All methods throw:
- *
- * <ul>
- *   <li>{@link DoNotRetryException} for a name that the handler has used already, a value that
- *       cannot be encoded, a limit that is exceeded, or a command that the server will never accept
- *   <li>{@link QueueCodecException} for a stored value that cannot be decoded, as after a
- *       deployment
- *   <li>{@link NotLeasedException} if the job was cancelled or delivered again, and the other
- *       exceptions of {@link Queue}
- * </ul>
- *
- * <p>It is thread-safe, and valid until the handler returns. The delivery ends when the steps that
- * run in other threads are stored. A job can wait in only one step at a time, and not inside the
- * work of another step.
- *
- * @see Queue#steps
- */
-public final class Steps {
+/** Replays and stores the steps of one delivery. {@link StepRunner} coordinates their threads. */
+final class DefaultSteps implements Steps {
   private static final int CHILDREN_PER_READ = 1000;
   private static final int MAX_NAME_LENGTH = 512;
   private static final String CURSOR = "cursor";
   private static final String UNKNOWN_DIGEST = "0".repeat(16);
 
-  /** Stands for null, which an empty value cannot: that is also the empty string. */
-  private static final byte[] NULL = "\0null".getBytes(StandardCharsets.US_ASCII);
-
-  /** The work of a step without a value. */
-  @FunctionalInterface
-  public interface Action {
-    /** Does the work. */
-    void run() throws Exception;
-  }
-
   private final PendingCalls client;
   private final StepRunner runner;
   private final LeasedJob job;
-  private final StepSupport support;
-  private final Map<Type, Codec<?>> codecs = new ConcurrentHashMap<>();
   private final Map<String, String> used = new ConcurrentHashMap<>(); // how, by name
   private final Map<String, byte[]> saved = new ConcurrentHashMap<>(); // in this delivery
   private final StepOrder order = new StepOrder();
-  private volatile @Nullable Map<String, QueueInfo.Facts> stored; // before it
+  private volatile @Nullable Map<String, Fields> stored; // before it
 
-  Steps(PendingCalls client, LeasedJob job, StepRunner runner, StepSupport support) {
+  DefaultSteps(PendingCalls client, LeasedJob job, StepRunner runner) {
     this.client = client;
     this.runner = runner;
     this.job = job;
-    this.support = support;
   }
 
-  /**
-   * Computes and stores a value, or returns the stored one. Also the first call returns a decoded
-   * copy, so that all deliveries see the same.
-   *
-   * @param work may return null
-   * @throws StepFailedException if the work throws an exception, or its failure is stored. An
-   *     {@link Error} passes as it is, and is never stored
-   * @throws java.util.concurrent.CancellationException if the work is interrupted; nothing is
-   *     stored
-   */
-  public <T> T run(String name, Class<T> type, Callable<? extends T> work) {
-    return compute(name, type, work);
-  }
-
-  /** Like {@link #run(String, Class, Callable)}, for work without a value. */
+  @Override
   public void run(String name, Action work) {
     runner.begin();
     try {
@@ -126,25 +72,21 @@ public final class Steps {
     }
   }
 
-  /** Like {@link #run(String, Class, Callable)}, for a list. */
-  public <T> List<T> list(
-      String name, Class<T> elementType, Callable<? extends List<? extends T>> work) {
-    return compute(name, new StepCodecs.ListOf(elementType), work);
-  }
-
-  @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"}) // null if the work returns null
-  private <T> T compute(String name, Type type, Callable<?> work) {
-    Codec<Object> codec = codec(type);
+  @Override
+  @NullUnmarked
+  public <T extends @Nullable Object> T run(
+      String name, Codec<T> codec, Callable<? extends T> work) {
+    Objects.requireNonNull(codec, "codec");
     runner.begin();
     try {
       byte[] replayed = replay(name);
       if (replayed != null) {
-        return decode(name, type, codec, replayed);
+        return decode(name, codec, replayed);
       }
       byte[] bytes = encode(name, codec, attempt(name, work));
       T copy;
       try {
-        copy = decode(name, type, codec, bytes);
+        copy = decode(name, codec, bytes);
       } catch (QueueCodecException e) {
         throw runner.fatal(new DoNotRetryException(String.valueOf(e.getMessage()), e.getCause()));
       }
@@ -157,18 +99,29 @@ public final class Steps {
 
   /** Begins a step with work. Returns its stored value or null, or throws its stored failure. */
   private byte @Nullable [] replay(String name) {
-    QueueInfo.Facts step = begin(name, "value");
+    Fields step = begin(name, "value");
     if (step == null) {
       return null;
     }
     byte[] value = Replies.bytes(step.get("value"));
     if (step.text("outcome").equals("failed")) {
-      throw runner.failures.blame(new StepFailedException(name, value), name, true);
+      throw runner.failures.blame(StepFailures.decode(name, value), name, true);
+    }
+    if (!step.text("outcome").equals("done")) {
+      throw new QueueException(
+          "step "
+              + name
+              + " of "
+              + job
+              + " has the outcome "
+              + step.text("outcome")
+              + ": upgrade this client");
     }
     return value;
   }
 
-  private @Nullable Object attempt(String name, Callable<?> work) {
+  @NullUnmarked
+  private <T> T attempt(String name, Callable<? extends T> work) {
     try {
       return work.call();
     } catch (Exception e) {
@@ -176,16 +129,13 @@ public final class Steps {
     }
   }
 
-  /**
-   * Stores a cursor, such as the position of a long job in its input. Unlike other steps, it can be
-   * stored any number of times. It does not renew the job's attempts.
-   */
-  public void save(String name, Object value) {
+  @Override
+  public <T> void save(String name, @Nullable T value, Codec<T> codec) {
     runner.beginStore();
     try {
-      support.beforeStep(name);
+      client.interceptors().beforeStep(name);
       use(name, CURSOR);
-      byte[] bytes = encode(name, codec(value.getClass()), value);
+      byte[] bytes = encode(name, codec, value);
       storeFailures(false);
       store(name, bytes, "CURSOR");
       saved.put(name, bytes.clone());
@@ -195,176 +145,125 @@ public final class Steps {
     runner.checkOpen();
   }
 
-  /** Returns the value that this or an earlier delivery has {@linkplain #save saved} last. */
-  public <T> Optional<T> load(String name, Class<T> type) {
+  @Override
+  public <T> Optional<T> load(String name, Codec<T> codec) {
     runner.checkOpen();
     use(name, CURSOR);
-    QueueInfo.Facts step = stored(name, "value");
-    byte[] bytes = saved.getOrDefault(name, step == null ? NULL : Replies.bytes(step.get("value")));
-    return Optional.ofNullable(decode(name, type, codec(type), bytes));
+    Fields step = stored(name, "value");
+    return Optional.ofNullable(saved.get(name))
+        .or(() -> Optional.ofNullable(step).map(cursor -> cursor.bytes("value")))
+        .flatMap(bytes -> Optional.ofNullable(decode(name, codec, bytes)));
   }
 
-  /**
-   * Suspends the job for a time. The time is the server's, so a test can advance it.
-   *
-   * @param duration in whole milliseconds; not negative
-   */
+  @Override
   public void sleep(String name, Duration duration) {
     if (begin(name, "sleep") == null) {
       throw suspend(name, Keyword.SLEEP, held(named(name).add(duration.toMillis())));
     }
   }
 
-  /**
-   * Suspends the job until a value with this name is {@linkplain Queue#send sent} to it, such as an
-   * approval. A value that was sent earlier counts too.
-   *
-   * @param timeout at least 1 ms, in whole milliseconds of the server's time
-   * @return the first value that was sent; empty after the timeout
-   * @throws QueueCodecException if the value cannot be decoded. Unless the handler catches that or
-   *     has stored a later step, the job is dead at once, and {@link QueueAdmin#retryFrom} lets it
-   *     wait for another value
-   */
-  public <T> Optional<T> await(String name, Class<T> type, Duration timeout) {
-    return awaited(name, type, Objects.requireNonNull(timeout, "timeout"));
+  @Override
+  public <T> Outcome<T> await(String name, Codec<T> codec, Duration timeout) {
+    return awaited(name, codec, Objects.requireNonNull(timeout, "timeout"));
   }
 
-  /** Like {@link #await(String, Class, Duration)}, without a timeout. */
-  public <T> T await(String name, Class<T> type) {
-    return awaited(name, type, null)
-        .orElseThrow(
-            () ->
-                new DoNotRetryException(
-                    "step " + name + " has ended without a value: retry the job from that step"));
+  @Override
+  @NullUnmarked
+  public <T> T await(String name, Codec<T> codec) {
+    return awaited(name, codec, null).orElseThrow();
   }
 
-  private <T> Optional<T> awaited(String name, Class<T> type, @Nullable Duration timeout) {
-    Codec<Object> codec = codec(type);
-    QueueInfo.Facts step = begin(name, "await");
+  private <T> Outcome<T> awaited(String name, Codec<T> codec, @Nullable Duration timeout) {
+    Fields step = begin(name, "await");
     if (step == null) {
       throw suspend(name, Keyword.AWAIT, withTimeout(held(named(name)), timeout));
     }
-    Object value = step.get("value");
+    T value;
     try {
-      return value == null
-          ? Optional.empty()
-          : Optional.ofNullable(decode(name, type, codec, Replies.bytes(value)));
+      value = step.get("value") == null ? null : decode(name, codec, step.bytes("value"));
     } catch (QueueCodecException e) {
       // A value that has led to later steps did decode once, so a deployment is at fault.
       throw runner.failures.blame(e, name, order.isLast(name));
     }
+    Outcome.State state = Fields.constant(step.text("outcome"), Outcome.State.UNKNOWN);
+    return new DefaultOutcome<>(
+        job.queue,
+        job.raw.id(),
+        state,
+        value,
+        Optional.empty(),
+        outcome ->
+            runner.failures.blame(
+                new NoSuchElementException("step " + name + " has ended without a value: " + state),
+                name,
+                true));
   }
 
-  /**
-   * Puts a child job for each payload, all or none and only once, and suspends the job until all of
-   * them have ended. While their queue or the server is full, the job waits for room. In a cluster,
-   * both queues need the same hash tag.
-   *
-   * <p>The children inherit the job's headers, its priority if their queue has priorities, and its
-   * job group unless their queue keeps groups in order. {@linkplain PutInterceptor Put
-   * interceptors} see them.
-   *
-   * @param queue the name of the children's queue
-   * @param payloads at most 10,000; each is encoded by its class. Every delivery must give the same
-   *     ones in the same order, in any encoding. The job is dead if their queue or number differs,
-   *     or if one has moved to another position; other changes are not detected
-   * @return the results in the order of the payloads; null for a child without one
-   * @throws ChildFailedException if a child is dead, cancelled or lost
-   */
-  public <R> List<R> gather(
-      String name, String queue, Collection<?> payloads, Class<R> resultType) {
-    return gather(name, List.of(Children.of(queue, payloads, resultType)));
+  @Override
+  @NullUnmarked
+  public <P, R> List<R> gather(
+      String name, Queue<P> queue, Collection<? extends P> payloads, Codec<R> results) {
+    return gather(name, Children.of(queue, payloads, results));
   }
 
-  /**
-   * Like {@link #gather(String, String, Collection, Class)}, with a timeout, at which the
-   * unfinished children are cancelled.
-   *
-   * @param timeout at least 1 ms, in whole milliseconds of the server's time, from when the
-   *     children are put. A wait for room times out only if the backlog ahead finishes no job for
-   *     this long
-   * @throws ChildFailedException also after the {@linkplain ChildFailedException#timedOut timeout}
-   */
-  public <R> List<R> gather(
-      String name, String queue, Collection<?> payloads, Class<R> resultType, Duration timeout) {
-    return gather(name, List.of(Children.of(queue, payloads, resultType)), timeout);
-  }
-
-  /** Like {@link #gather(String, String, Collection, Class)}, and ignores the results. */
-  public void gather(String name, String queue, Collection<?> payloads) {
-    requireDone(name, gathered(name, List.of(Children.of(queue, payloads, Void.class)), null));
-  }
-
-  /**
-   * Like {@link #gather(String, String, Collection, Class)}, for children in several queues, or
-   * with options. The results of all form one list.
-   */
-  public <R> List<R> gather(String name, List<? extends Children<? extends R>> children) {
-    return results(name, children, null);
-  }
-
-  /**
-   * Like {@link #gather(String, List)}, with a {@linkplain #gather(String, String, Collection,
-   * Class, Duration) timeout}.
-   */
-  public <R> List<R> gather(
-      String name, List<? extends Children<? extends R>> children, Duration timeout) {
-    return results(name, children, Objects.requireNonNull(timeout, "timeout"));
-  }
-
-  /**
-   * Like {@link #gather(String, String, Collection, Class)}, but returns how each child has ended
-   * instead of throwing if one has failed.
-   */
-  public <R> List<ChildOutcome<R>> gatherSettled(
-      String name, String queue, Collection<?> payloads, Class<R> resultType) {
-    return gatherSettled(name, List.of(Children.of(queue, payloads, resultType)));
-  }
-
-  /** Like {@link #gather(String, List)}, but returns how each child has ended. */
-  public <R> List<ChildOutcome<R>> gatherSettled(
-      String name, List<? extends Children<? extends R>> children) {
-    gathered(name, children, null);
-    return outcomes(name, children);
-  }
-
-  /** Like {@link #gather(String, List, Duration)}, but returns how each child has ended. */
-  public <R> List<ChildOutcome<R>> gatherSettled(
-      String name, List<? extends Children<? extends R>> children, Duration timeout) {
-    gathered(name, children, Objects.requireNonNull(timeout, "timeout"));
-    return outcomes(name, children);
-  }
-
-  @SuppressWarnings("NullAway") // as the Javadoc says
-  private <R> List<R> results(
-      String name, List<? extends Children<? extends R>> children, @Nullable Duration timeout) {
-    requireDone(name, gathered(name, children, timeout));
-    List<ChildOutcome<R>> outcomes = outcomes(name, children);
-    return outcomes.stream().map(child -> child.result().orElse(null)).toList();
-  }
-
-  private void requireDone(String name, QueueInfo.@Nullable Facts step) {
+  @Override
+  @NullUnmarked
+  public <R> List<R> gather(String name, Children<R> children) {
+    List<Section<?, ? extends R>> sections = DefaultChildren.sections(children);
+    Fields step = gathered(name, sections, null);
     if (step != null && step.number("failed") > 0) {
-      ChildFailedException failure =
-          new ChildFailedException(
-              name,
-              step.text("outcome").equals("timeout"),
-              outcome(name, read(name, step.number("first-failed"), 1).get(0), Void.class),
-              step.number("failed"),
-              step.number("children"));
-      throw runner.failures.blame(failure, name, false);
+      Object first = read(name, step.number("first-failed"), 1).get(0);
+      throw childFailed(name, step, outcome(name, step, first, null));
     }
+    if (step != null && sections.stream().allMatch(section -> section.results() == null)) {
+      return Collections.nCopies((int) step.number("children"), null);
+    }
+    return outcomes(name, step, sections).stream().map(Outcome::orElseThrow).toList();
+  }
+
+  @Override
+  public <R> List<Outcome<R>> gatherSettled(String name, Children<R> children) {
+    List<Section<?, ? extends R>> sections = DefaultChildren.sections(children);
+    return outcomes(name, gathered(name, sections, null), sections);
+  }
+
+  @Override
+  public <R> List<Outcome<R>> gatherSettled(String name, Children<R> children, Duration timeout) {
+    List<Section<?, ? extends R>> sections = DefaultChildren.sections(children);
+    return outcomes(
+        name, gathered(name, sections, Objects.requireNonNull(timeout, "timeout")), sections);
+  }
+
+  private ChildFailedException childFailed(String name, Fields step, Outcome<?> child) {
+    String message =
+        step.number("failed")
+            + " of "
+            + step.number("children")
+            + " children failed in step "
+            + name
+            + "; in queue "
+            + child.queue()
+            + ", "
+            + child;
+    return runner.failures.blame(
+        new ChildFailedException(message, name, child.queue(), child.id()), name, false);
   }
 
   /**
    * Returns a gather whose children have ended, or null if it has none; else suspends the job. Of
    * one that has ended, the server gets only the digests, to detect a mix-up.
    */
-  private QueueInfo.@Nullable Facts gathered(
-      String name, List<? extends Children<?>> children, @Nullable Duration timeout) {
-    QueueInfo.Facts step = begin(name, "gather");
-    List<? extends Children<?>> sections =
-        children.stream().filter(section -> !section.payloads.isEmpty()).toList();
+  private @Nullable Fields gathered(
+      String name, List<? extends Section<?, ?>> children, @Nullable Duration timeout) {
+    for (Section<?, ?> section : children) {
+      if (section.queue().pendingCalls() != client) {
+        throw new DoNotRetryException(
+            section.queue() + " of step " + name + " belongs to another client than the worker");
+      }
+    }
+    Fields step = begin(name, "gather");
+    List<? extends Section<?, ?>> sections =
+        children.stream().filter(section -> !section.payloads().isEmpty()).toList();
     boolean puts = !sections.isEmpty() && (step == null || step.number("retries") != 0);
     if (puts) {
       runner.checkMayWait(name);
@@ -372,23 +271,23 @@ public final class Steps {
       runner.checkOpen();
     }
     CommandArgs<byte[], byte[]> arguments = held(named(name));
-    for (Children<?> section : sections) {
-      arguments.add("INTO").add(PendingCalls.key(section.queue));
+    for (Section<?, ?> section : sections) {
+      arguments.add("INTO").add(PendingCalls.key(section.queue().name()));
       if (puts) {
         List<byte[]> payloads = encodePayloads(name, section);
-        intercepted(name, section, payloads).addTo(arguments);
+        QueueCommands.addPutOptions(arguments, intercepted(name, section, payloads));
         arguments.add("VALUES").add(payloads.size());
         payloads.forEach(arguments::add);
       } else {
-        arguments.add("DIGESTS").add(section.payloads.size());
-        section.payloads.forEach(payload -> arguments.add(digest(payload)));
+        arguments.add("DIGESTS").add(section.payloads().size());
+        digests(section).forEach(arguments::add);
       }
     }
     if (puts) {
       throw suspend(name, Keyword.GATHER, withTimeout(arguments, timeout));
     }
     if (sections.isEmpty()) {
-      String queue = children.isEmpty() ? job.queue : children.get(0).queue;
+      String queue = children.isEmpty() ? job.queue : children.get(0).queue().name();
       arguments.add("INTO").add(PendingCalls.key(queue)).add("VALUES").add(0);
     }
     try {
@@ -405,9 +304,13 @@ public final class Steps {
     return sections.isEmpty() ? null : step;
   }
 
-  private String digest(Object payload) {
+  private static <P> List<String> digests(Section<P, ?> section) {
+    return section.payloads().stream().map(payload -> digest(section.queue(), payload)).toList();
+  }
+
+  private static <P> String digest(DefaultAsyncQueue<P> queue, P payload) {
     try {
-      byte[] bytes = codec(payload.getClass()).encode(payload);
+      byte[] bytes = queue.encode(payload);
       return HexFormat.of()
           .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, Long.BYTES);
     } catch (Exception e) {
@@ -415,27 +318,29 @@ public final class Steps {
     }
   }
 
-  private List<byte[]> encodePayloads(String name, Children<?> children) {
-    List<byte[]> encoded = new ArrayList<>(children.payloads.size());
-    for (Object payload : children.payloads) {
-      if (payload == null) {
-        throw new DoNotRetryException("a payload of step " + name + " is null");
-      }
-      encoded.add(encode(name, codec(payload.getClass()), payload));
+  private <P> List<byte[]> encodePayloads(String name, Section<P, ?> section) {
+    try {
+      return section.payloads().stream().map(section.queue()::encode).toList();
+    } catch (QueueCodecException e) {
+      throw runner.fatal(
+          new DoNotRetryException("step " + name + " " + e.getMessage(), e.getCause()));
     }
-    return encoded;
   }
 
   /** Returns the options that the put interceptors give to children. */
-  private PutOptions intercepted(String name, Children<?> children, List<byte[]> payloads) {
-    PutOptions options = Put.interceptChildren(client, children.queue, payloads, children.options);
+  private PutOptions intercepted(String name, Section<?, ?> children, List<byte[]> payloads) {
+    PutOptions options =
+        DefaultPut.interceptChildren(client, children.queue().name(), payloads, children.options());
     if (options == null) {
       throw new DoNotRetryException(
           "a put interceptor has not sent the children of step "
               + name
               + ", which cannot be deferred or dropped: see Put.isGather()");
     }
-    if (!options.isValidForChildren()) {
+    PutOptions ungrouped = priorityAndHeaders(options);
+    String group = options.group();
+    PutOptions valid = group == null ? ungrouped : ungrouped.withGroup(group);
+    if (!ofJobs(options).equals(ofJobs(valid))) {
       throw new DoNotRetryException(
           "the children of step "
               + name
@@ -444,20 +349,37 @@ public final class Steps {
     }
     // Unlike a group that is given, an inherited one never makes the children run one by one.
     boolean inherits =
-        children.options.group() == null && Objects.equals(options.group(), job.raw.group());
-    return inherits ? options.withoutGroup() : options;
+        children.options().group() == null && Objects.equals(options.group(), job.raw.group());
+    return inherits ? ungrouped : valid;
   }
 
-  private <R> List<ChildOutcome<R>> outcomes(
-      String name, List<? extends Children<? extends R>> children) {
-    List<Class<?>> types = new ArrayList<>();
-    children.forEach(
-        section -> types.addAll(Collections.nCopies(section.payloads.size(), section.resultType)));
+  private static PutOptions priorityAndHeaders(PutOptions options) {
+    Long priority = options.priority();
+    PutOptions kept =
+        priority == null ? PutOptions.defaults() : PutOptions.defaults().withPriority(priority);
+    for (Map.Entry<String, String> header : options.headers().entrySet()) {
+      kept = kept.withHeader(header.getKey(), header.getValue());
+    }
+    return kept;
+  }
 
-    List<ChildOutcome<R>> all = new ArrayList<>();
-    for (int start = 0; start < types.size(); start += CHILDREN_PER_READ) {
+  /** Levels the options that only say how a put is sent. */
+  private static PutOptions ofJobs(PutOptions options) {
+    return options.withImmediate().withRetryFor(Duration.ofSeconds(1));
+  }
+
+  private <R> List<Outcome<R>> outcomes(
+      String name, @Nullable Fields step, List<Section<?, ? extends R>> sections) {
+    if (step == null) {
+      return List.of();
+    }
+    List<Section<?, ? extends R>> ofChild = new ArrayList<>();
+    sections.forEach(
+        section -> ofChild.addAll(Collections.nCopies(section.payloads().size(), section)));
+    List<Outcome<R>> all = new ArrayList<>();
+    for (int start = 0; start < ofChild.size(); start += CHILDREN_PER_READ) {
       for (Object child : read(name, start, CHILDREN_PER_READ)) {
-        all.add(outcome(name, child, types.get(all.size())));
+        all.add(outcome(name, step, child, ofChild.get(all.size()).results()));
       }
     }
     return List.copyOf(all);
@@ -468,22 +390,27 @@ public final class Steps {
     return runner.send(name, new Request<>(Keyword.STEPS, arguments, true, Replies::list));
   }
 
-  private <R> ChildOutcome<R> outcome(String name, @Nullable Object reply, Class<?> type) {
+  private <R> Outcome<R> outcome(
+      String name, Fields step, @Nullable Object reply, @Nullable Codec<? extends R> codec) {
     List<@Nullable Object> child = Replies.list(reply);
     String id = Replies.text(child.get(0));
-    ChildOutcome.State state =
-        ChildOutcome.State.valueOf(Replies.text(child.get(1)).toUpperCase(Locale.ROOT));
-    byte[] value = child.get(2) == null ? null : Replies.bytes(child.get(2));
+    Outcome.State state = Fields.constant(Replies.text(child.get(1)), Outcome.State.UNKNOWN);
+    Object value = child.get(2);
     String queue = Replies.text(child.get(3));
-    if (state != ChildOutcome.State.DONE) {
-      return new ChildOutcome<>(queue, id, state, null, value == null ? null : Replies.text(value));
+    if (state != Outcome.State.DONE) {
+      return new DefaultOutcome<>(
+          queue,
+          id,
+          state,
+          null,
+          Optional.ofNullable(value).map(Replies::text),
+          failed -> childFailed(name, step, failed));
     }
-    boolean mayBeEmpty = type == String.class || type == byte[].class;
-    if (type == Void.class || value == null || (value.length == 0 && !mayBeEmpty)) {
-      return new ChildOutcome<>(queue, id, state, null, null);
-    }
-    R result = decode(name + ", child " + id + ",", type, codec(type), value);
-    return new ChildOutcome<>(queue, id, state, result, null);
+    R result =
+        codec == null || value == null
+            ? null
+            : client.codecs().decodeResult(codec, Replies.bytes(value), queue, id);
+    return DefaultOutcome.of(queue, id, state, result, null);
   }
 
   private static CommandArgs<byte[], byte[]> withTimeout(
@@ -492,10 +419,10 @@ public final class Steps {
   }
 
   /** Begins a step. Returns what an earlier delivery has stored for it, or null. */
-  private QueueInfo.@Nullable Facts begin(String name, String type) {
-    support.beforeStep(name);
+  private @Nullable Fields begin(String name, String type) {
+    client.interceptors().beforeStep(name);
     use(name, type);
-    QueueInfo.Facts step = stored(name, type);
+    Fields step = stored(name, type);
     storeFailures(!type.equals("value"));
     if (step != null) {
       reach(name);
@@ -506,7 +433,7 @@ public final class Steps {
   /** Stores the failures from which the handler goes on to a step or a wait. */
   private void storeFailures(boolean waits) {
     for (StepFailedException failure : runner.failures.leftBehind(waits, runner.isNested())) {
-      store(failure.step(), StepFailedException.describe(failure), "FAILED");
+      store(failure.step(), StepFailures.encode(failure), "FAILED");
       runner.failures.stored(failure);
     }
   }
@@ -541,8 +468,8 @@ public final class Steps {
     }
   }
 
-  private QueueInfo.@Nullable Facts stored(String name, String type) {
-    QueueInfo.Facts step = storedSteps(name).get(name);
+  private @Nullable Fields stored(String name, String type) {
+    Fields step = storedSteps(name).get(name);
     if (step != null && !step.text("type").equals(type)) {
       throw new QueueException(
           "step "
@@ -558,20 +485,22 @@ public final class Steps {
     return step;
   }
 
-  private Map<String, QueueInfo.Facts> storedSteps(String name) {
-    Map<String, QueueInfo.Facts> steps = stored;
+  private Map<String, Fields> storedSteps(String name) {
+    Map<String, Fields> steps = stored;
     if (steps == null) {
-      steps = runner.send(name, new Request<>(Keyword.STEPS, held(ofJob()), true, Steps::byName));
+      steps =
+          runner.send(
+              name, new Request<>(Keyword.STEPS, held(ofJob()), true, DefaultSteps::byName));
       order.load(steps.keySet());
       stored = steps;
     }
     return steps;
   }
 
-  private static Map<String, QueueInfo.Facts> byName(@Nullable Object reply) {
-    Map<String, QueueInfo.Facts> steps = new LinkedHashMap<>();
+  private static Map<String, Fields> byName(@Nullable Object reply) {
+    Map<String, Fields> steps = new LinkedHashMap<>();
     for (Object each : Replies.list(reply)) {
-      QueueInfo.Facts step = new QueueInfo.Facts(each);
+      Fields step = new Fields(each);
       steps.put(step.text("name"), step);
     }
     return steps;
@@ -606,14 +535,9 @@ public final class Steps {
     return arguments.add("DELIVERY").add(job.raw.delivery());
   }
 
-  @SuppressWarnings("unchecked") // it is only used for that type
-  private Codec<Object> codec(Type type) {
-    return (Codec<Object>) codecs.computeIfAbsent(type, support::codec);
-  }
-
-  private byte[] encode(String name, Codec<Object> codec, @Nullable Object value) {
+  private <T> byte[] encode(String name, Codec<T> codec, @Nullable T value) {
     try {
-      return value == null ? NULL : codec.encode(value);
+      return client.codecs().encodeValue(codec, value);
     } catch (Exception e) {
       throw runner.fatal(
           new DoNotRetryException(
@@ -621,21 +545,12 @@ public final class Steps {
     }
   }
 
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the codec is that of the type
-  private <T> @Nullable T decode(String name, Type type, Codec<Object> codec, byte[] bytes) {
+  private <T> @Nullable T decode(String name, Codec<T> codec, byte[] bytes) {
     try {
-      return Arrays.equals(bytes, NULL) ? null : (T) codec.decode(bytes);
+      return client.codecs().decodeValue(codec, bytes);
     } catch (Exception e) {
       throw new QueueCodecException(
-          "cannot decode step "
-              + name
-              + " of "
-              + job
-              + " as "
-              + type.getTypeName()
-              + ": "
-              + e.getMessage(),
-          e);
+          "cannot decode step " + name + " of " + job + ": " + e.getMessage(), e);
     }
   }
 }

@@ -1,40 +1,27 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.Job;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.Steps;
+import io.miniredis.client.Worker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a handler for the jobs of one or more queues, several at a time.
- *
- * <pre>{@code
- * Worker worker = Worker.builder(emails, job -> send(job.payload())).concurrency(20).start();
- * ...
- * worker.close(); // finishes the running jobs
- * }</pre>
- *
- * <p>The lease, the time limit and the retries are those of each job's queue, unless the builder
- * sets others.
- *
- * <p>The leases of running jobs are extended until the handler has returned. Its thread is
- * interrupted if the job is cancelled, if its lease is lost, or if it exceeds a time limit. {@link
- * RetryPolicy} decides about failed jobs. A worker survives lost connections and restarts of the
- * server. If the server refuses a step or a result for now, the worker keeps the lease and repeats
- * the command, not the work. It ends by itself when its queue is shut down and empty, and by {@link
- * #stop}.
- */
-public final class Worker implements AutoCloseable {
+/** Hands the jobs of a {@link Fetcher} to a {@link JobRunner}, within the limits of a worker. */
+final class DefaultWorker implements Worker {
   /**
    * How long a fetched job may wait for a handler, after the wait for its batch, before it returns
    * to the queue.
@@ -66,6 +53,7 @@ public final class Worker implements AutoCloseable {
   private final RetryingSender stores;
   private final Fetcher fetcher;
   private final JobRunner runner;
+  private final Function<LeasedJob, Steps> newSteps = this::steps;
   private volatile boolean declared;
   private int threads;
   private int parked; // threads whose handlers have left their places
@@ -79,7 +67,8 @@ public final class Worker implements AutoCloseable {
   private boolean stopping;
   private boolean drained;
 
-  Worker(AsyncQueue<?> queue, List<String> names, WorkerOptions options, JobRunner.Body body) {
+  DefaultWorker(
+      DefaultAsyncQueue<?> queue, List<String> names, WorkerOptions options, JobRunner.Body body) {
     this.options = options;
     this.names = names;
     client = queue.pendingCalls();
@@ -95,99 +84,6 @@ public final class Worker implements AutoCloseable {
     fetcher =
         new Fetcher(
             queue.pendingCalls(), names, options, this::arrived, this::isIdle, this::drained);
-  }
-
-  /** Returns a builder for a worker of one queue. */
-  public static <T> WorkerBuilder builder(Queue<T> queue, Handler<T> handler) {
-    return builder(List.of(queue), handler);
-  }
-
-  /**
-   * Returns a builder for a worker of several queues. It takes each job from the first queue that
-   * has one.
-   *
-   * @throws IllegalArgumentException if {@code queues} is empty, or they differ in their client or
-   *     in {@link Queue#withLease}
-   */
-  public static <T> WorkerBuilder builder(List<Queue<T>> queues, Handler<T> handler) {
-    Map<String, Codec<T>> codecs = new HashMap<>();
-    queues.forEach(queue -> codecs.putIfAbsent(queue.name(), queue.async().codec()));
-    Codec<T> first = WorkerBuilder.first(queues).codec();
-    return new WorkerBuilder(
-        queues,
-        jobs -> {
-          RawJob raw = jobs.get(0).raw;
-          handler.handle(raw.decode(codecs.getOrDefault(raw.queue(), first)));
-        });
-  }
-
-  /**
-   * Returns a builder for a worker whose handler returns results, for {@link Queue#result}.
-   *
-   * @param results the codec of the results; one that it cannot encode makes the job dead
-   */
-  public static <T, R> WorkerBuilder builder(
-      Queue<T> queue, ResultHandler<T, R> handler, Codec<R> results) {
-    Codec<T> codec = queue.async().codec();
-    return new WorkerBuilder(
-        List.of(queue),
-        jobs -> {
-          LeasedJob job = jobs.get(0);
-          job.result = encodeResult(results, handler.handle(job.raw.decode(codec)));
-        });
-  }
-
-  /** The work is done, so a failure must not make it run again. */
-  static <R> byte[] encodeResult(Codec<R> codec, R result) {
-    try {
-      return codec.encode(result);
-    } catch (Exception e) {
-      throw new DoNotRetryException("cannot encode the result: " + e.getMessage(), e);
-    }
-  }
-
-  /**
-   * Returns a builder for a worker whose handler gets several jobs in one call. A batch starts when
-   * it is full, or when its first job has waited for {@code maxWait}. {@link
-   * WorkerBuilder#concurrency} is the number of batches that run at a time.
-   *
-   * <p>Only first deliveries share a batch. A job that has failed or lost its lease runs alone,
-   * since it may be poison. A job whose payload cannot be decoded fails without reaching the
-   * handler. The handler is interrupted only when all of its jobs are cancelled, lost or out of
-   * time.
-   *
-   * @param maxSize the maximum number of jobs in a call, from 1 to 10,000
-   * @param maxWait from zero to 30 minutes; it counts toward the time limit of the queue
-   * @throws IllegalStateException if the client has a {@link JobInterceptor} that is no {@link
-   *     BatchInterceptor}
-   */
-  public static <T> WorkerBuilder batchBuilder(
-      Queue<T> queue, int maxSize, Duration maxWait, BatchHandler<T> handler) {
-    Codec<T> codec = queue.async().codec();
-    return new WorkerBuilder(List.of(queue), jobs -> handleBatch(jobs, codec, handler))
-        .batches(maxSize, maxWait);
-  }
-
-  private static <T> void handleBatch(List<LeasedJob> jobs, Codec<T> codec, BatchHandler<T> handler)
-      throws Exception {
-    List<LeasedJob> valid = new ArrayList<>(jobs.size());
-    List<Job<T>> decoded = new ArrayList<>(jobs.size());
-    for (LeasedJob job : jobs) {
-      try {
-        decoded.add(job.raw.decode(codec));
-        valid.add(job);
-      } catch (QueueCodecException e) {
-        job.failure = e;
-      }
-    }
-    if (!valid.isEmpty()) {
-      Batch<T> batch = new Batch<>(decoded);
-      try {
-        handler.handle(batch);
-      } finally {
-        batch.close(valid);
-      }
-    }
   }
 
   void start() {
@@ -215,32 +111,27 @@ public final class Worker implements AutoCloseable {
     return OF_THREAD.get() != null;
   }
 
-  /** See {@link Queue#steps}. */
-  static Steps steps(Job<?> job, StepSupport support) {
-    Worker worker = OF_THREAD.get();
-    LeasedJob leased = worker == null ? null : worker.held.find(job);
-    if (worker == null || leased == null) {
-      throw new IllegalStateException(
-          "steps are for the thread in which a Worker runs the handler of job " + job.id());
-    }
-    if (worker.options.batchSize() > 1) {
+  /** See {@link Job#steps}. */
+  private Steps steps(LeasedJob leased) {
+    if (options.batchSize() > 1) {
       throw new DoNotRetryException(
           "a handler of batches cannot use steps, since a job that waits would end it for all");
     }
     if (leased.raw.isAtMostOnce()) {
       throw new DoNotRetryException(
           "steps need a lease, but queue "
-              + job.queue()
+              + leased.queue
               + " has none: its jobs are done when they are delivered");
     }
-    if (leased.steps == null) {
-      StepRunner stepRunner =
-          new StepRunner(
-              leased, worker.stores, worker.new HandlerPlaces(), () -> worker.held.lose(leased));
-      leased.stepRunner = stepRunner;
-      leased.steps = new Steps(worker.client, leased, stepRunner, support);
-    }
-    return leased.steps;
+    StepRunner stepRunner =
+        new StepRunner(
+            leased,
+            Objects.requireNonNull(leased.call).thread,
+            stores,
+            new HandlerPlaces(),
+            () -> held.lose(leased));
+    leased.stepRunner = stepRunner;
+    return new DefaultSteps(client, leased, stepRunner);
   }
 
   /**
@@ -352,10 +243,12 @@ public final class Worker implements AutoCloseable {
   }
 
   private void arrived(List<RawJob> jobs) {
-    options.listener().fetched(jobs.size());
+    List<LeasedJob> leased = held.add(jobs);
+    options.listener().fetched(leased);
     List<LeasedJob> taken = new ArrayList<>(jobs.size());
     List<LeasedJob> suspects = new ArrayList<>(0);
-    for (LeasedJob job : held.add(jobs)) {
+    for (LeasedJob job : leased) {
+      job.newSteps = newSteps;
       if (!isSuspect(job)) {
         taken.add(job);
       } else if (runner.admitSuspect(job)) {
@@ -367,7 +260,7 @@ public final class Worker implements AutoCloseable {
     lock.lock();
     try {
       fetcher.free();
-      tooLate = stopping && taken.stream().allMatch(Worker::canReturn);
+      tooLate = stopping && taken.stream().allMatch(DefaultWorker::canReturn);
       if (!tooLate) {
         suspects.forEach(fetched::addFirst); // the others of their queues wait for them
         fetched.addAll(taken);
@@ -456,7 +349,7 @@ public final class Worker implements AutoCloseable {
     LeasedJob oldest =
         releaseScheduled
             ? null
-            : fetched.stream().filter(Worker::canReturn).findFirst().orElse(null);
+            : fetched.stream().filter(DefaultWorker::canReturn).findFirst().orElse(null);
     if (oldest != null) {
       releaseScheduled = true;
       long waited = System.nanoTime() - oldest.fetchedAt;
@@ -582,14 +475,7 @@ public final class Worker implements AutoCloseable {
         .whenComplete((nothing, problem) -> terminated.complete(null));
   }
 
-  /**
-   * Returns why the worker cannot fetch jobs at present, for a health check: it has no connection,
-   * the server is silent or has no leader, or it refuses the command, or the finished work of about
-   * a thousand jobs. The worker keeps trying. This method sends nothing; a silent server shows
-   * within about five seconds.
-   *
-   * @return empty if the worker can fetch, or has {@linkplain #terminated ended}
-   */
+  @Override
   public Optional<QueueException> fetchFailure() {
     if (terminated.isDone()) {
       return Optional.empty();
@@ -603,19 +489,12 @@ public final class Worker implements AutoCloseable {
         : Optional.ofNullable(failure);
   }
 
-  /**
-   * Completes when the worker has ended: after {@link #stop}, or because its queue is shut down and
-   * empty.
-   */
+  @Override
   public CompletableFuture<Void> terminated() {
     return terminated.copy();
   }
 
-  /**
-   * Waits until the worker has ended.
-   *
-   * @throws InterruptedException if interrupted before that; the worker continues
-   */
+  @Override
   public void join() throws InterruptedException {
     try {
       terminated.get();
@@ -624,17 +503,7 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops the worker. Fetched jobs that have not started are released, running handlers may finish.
-   * Handlers that exceed {@code grace} are interrupted and their jobs released; the attempt does
-   * not count. If such a handler still finishes, its job runs twice. A job whose step or result a
-   * full server still refuses is dead instead.
-   *
-   * @param grace time limit for running handlers
-   * @return whether all handlers finished in time
-   * @throws InterruptedException if interrupted during the wait; the handlers are then interrupted,
-   *     too
-   */
+  @Override
   public boolean stop(Duration grace) throws InterruptedException {
     stopFetching();
     try {
@@ -651,10 +520,7 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /**
-   * Like {@link #stop} with the builder's grace period, without blocking: for many workers that are
-   * to stop at the same time.
-   */
+  @Override
   public CompletableFuture<Boolean> stopAsync() {
     stopFetching();
     return terminated
@@ -667,9 +533,6 @@ public final class Worker implements AutoCloseable {
                     : abandonHandlers().thenApply(ended -> false));
   }
 
-  /**
-   * Like {@link #stop}, with the builder's grace period; with none if the thread is interrupted.
-   */
   @Override
   public void close() {
     try {
@@ -684,8 +547,8 @@ public final class Worker implements AutoCloseable {
     changeAndDispatch(
         () -> {
           stopping = true;
-          fetched.stream().filter(Worker::canReturn).forEach(unstarted::add);
-          fetched.removeIf(Worker::canReturn);
+          fetched.stream().filter(DefaultWorker::canReturn).forEach(unstarted::add);
+          fetched.removeIf(DefaultWorker::canReturn);
         });
     fetcher.stop();
     runner.release(unstarted);

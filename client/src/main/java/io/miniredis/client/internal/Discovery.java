@@ -3,6 +3,7 @@ package io.miniredis.client.internal;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.SlotHash;
+import io.miniredis.client.QueueException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -106,7 +107,7 @@ final class Discovery {
             call(connection, Keyword.HELLO)
                 .thenCompose(
                     reply -> {
-                      QueueInfo.Facts hello = new QueueInfo.Facts(reply);
+                      Fields hello = new Fields(reply);
                       if (hello.text("mode").equals("cluster")) {
                         return call(connection, Keyword.CLUSTER, "SLOTS")
                             .thenApply(ranges -> slots(node, ranges))

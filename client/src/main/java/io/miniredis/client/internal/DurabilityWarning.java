@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -8,6 +9,9 @@ import org.slf4j.Logger;
 
 /** Warns once for a client if a crash of the server would lose the jobs that it puts. */
 final class DurabilityWarning {
+  private static final Map<String, String> LOSSES =
+      Map.of("everything", "all of them", "since-snapshot", "those since the last snapshot");
+
   private final Logger log;
   private final AtomicBoolean asked = new AtomicBoolean();
   private volatile CompletableFuture<?> answer = CompletableFuture.completedFuture(null);
@@ -20,22 +24,20 @@ final class DurabilityWarning {
   void afterPut(SharedConnection link, byte[] key) {
     if (!asked.get() && asked.compareAndSet(false, true)) {
       answer =
-          link.send(QueueCommands.info(key))
+          link.send(new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, Fields::new))
               .whenComplete((info, problem) -> answered(key, info, problem));
     }
   }
 
-  private void answered(byte[] key, @Nullable QueueInfo info, @Nullable Throwable problem) {
+  private void answered(byte[] key, @Nullable Fields info, @Nullable Throwable problem) {
     if (problem != null) {
       boolean forbidden = Replies.hasCode(problem, "NOPERM");
       asked.set(forbidden); // else the put has failed too, and the next one asks again
-    } else if (info != null && !info.crashLoses().survivesAKill()) {
+    } else if (info != null && LOSSES.containsKey(info.text("crash-loses"))) {
       log.warn(
           "The jobs of queue {} are not durable: a crash of the server loses {}. Set 'appendonly yes' there to keep them",
           Replies.text(key),
-          info.crashLoses() == CrashLoss.EVERYTHING
-              ? "all of them"
-              : "those since the last snapshot");
+          LOSSES.get(info.text("crash-loses")));
     }
   }
 

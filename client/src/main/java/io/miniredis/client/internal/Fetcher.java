@@ -1,5 +1,9 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueShutDownException;
+import io.miniredis.client.Worker;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,63 +1,64 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.WorkerListener;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the exceptions of a {@link WorkerListener}, so that they do not stop the worker. */
-record GuardedListener(WorkerListener listener) implements WorkerListener {
+record GuardedListener(@Nullable WorkerListener listener) {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedListener.class);
 
   private void callListener(Consumer<WorkerListener> event) {
     try {
-      event.accept(listener);
+      if (listener != null) {
+        event.accept(listener);
+      }
     } catch (Throwable thrown) {
       LOG.warn("the worker's listener threw an exception", thrown);
     }
   }
 
-  @Override
-  public void fetched(int jobs) {
-    callListener(l -> l.fetched(jobs));
+  void fetched(List<LeasedJob> jobs) {
+    callListener(l -> l.fetched(jobs.stream().map(LeasedJob::encoded).toList()));
   }
 
-  @Override
-  public void batchStarted(String queue, int jobs) {
-    callListener(l -> l.batchStarted(queue, jobs));
+  void batchStarted(List<LeasedJob> jobs) {
+    callListener(l -> l.batchStarted(jobs.stream().map(LeasedJob::encoded).toList()));
   }
 
-  @Override
-  public void started(String queue, String id) {
-    callListener(l -> l.started(queue, id));
+  void started(LeasedJob job) {
+    callListener(l -> l.started(job.encoded()));
   }
 
-  @Override
-  public void succeeded(String queue, String id, long nanos) {
-    callListener(l -> l.succeeded(queue, id, nanos));
+  void done(LeasedJob job, Duration elapsed) {
+    callListener(l -> l.done(job.encoded(), elapsed));
   }
 
-  @Override
-  public void failed(String queue, String id, long nanos, Throwable failure) {
-    callListener(l -> l.failed(queue, id, nanos, failure));
+  void failed(LeasedJob job, Duration elapsed, Throwable failure) {
+    callListener(l -> l.failed(job.encoded(), elapsed, failure));
   }
 
-  @Override
-  public void postponed(String queue, String id, long nanos) {
-    callListener(l -> l.postponed(queue, id, nanos));
+  void postponed(LeasedJob job, Duration elapsed) {
+    callListener(l -> l.postponed(job.encoded(), elapsed));
   }
 
-  @Override
-  public void died(String queue, String id) {
-    callListener(l -> l.died(queue, id));
+  void suspended(LeasedJob job, Duration elapsed) {
+    callListener(l -> l.suspended(job.encoded(), elapsed));
   }
 
-  @Override
-  public void released(String queue, String id) {
-    callListener(l -> l.released(queue, id));
+  void died(LeasedJob job) {
+    callListener(l -> l.died(job.encoded()));
   }
 
-  @Override
-  public void leaseLost(String queue, String id) {
-    callListener(l -> l.leaseLost(queue, id));
+  void released(LeasedJob job) {
+    callListener(l -> l.released(job.encoded()));
+  }
+
+  void leaseLost(LeasedJob job) {
+    callListener(l -> l.leaseLost(job.encoded()));
   }
 }

@@ -1,7 +1,6 @@
 package io.miniredis.client.internal;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A running call of a handler. Its thread is interrupted once all of its jobs are {@linkplain
@@ -9,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandlerCall {
   private final List<LeasedJob> jobs;
-  private @Nullable Thread thread = Thread.currentThread();
+  final Thread thread = Thread.currentThread();
+  private boolean left;
   private int aborted; // at least the jobs before this index
 
   private HandlerCall(List<LeasedJob> jobs) {
@@ -32,14 +32,14 @@ final class HandlerCall {
     while (aborted < jobs.size() && jobs.get(aborted).isAborted()) {
       aborted++;
     }
-    if (aborted == jobs.size() && thread != null) {
+    if (aborted == jobs.size() && !left) {
       thread.interrupt();
     }
   }
 
   /** Protects the thread's next call from a late interrupt. */
   synchronized void leave() {
-    thread = null;
+    left = true;
     if (Thread.currentThread().isInterrupted()) { // clearing is slow in a virtual thread
       Thread.interrupted();
     }

@@ -3,6 +3,11 @@ package io.miniredis.client.internal;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.miniredis.client.BatchInterceptor;
+import io.miniredis.client.Codec;
+import io.miniredis.client.Job;
+import io.miniredis.client.JobInterceptor;
+import io.miniredis.client.PutInterceptor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,7 +27,9 @@ final class Interceptors {
 
   synchronized void addForPuts(PutInterceptor interceptor) {
     ofPuts =
-        with(ofPuts, interceptor).sorted(Comparator.comparing(PutInterceptor::defersPuts)).toList();
+        with(ofPuts, interceptor)
+            .sorted(Comparator.comparing(each -> each instanceof Framework))
+            .toList();
   }
 
   synchronized void addForJobs(JobInterceptor interceptor) {
@@ -31,6 +38,14 @@ final class Interceptors {
 
   private static <T> Stream<T> with(List<T> chain, T interceptor) {
     return Stream.concat(chain.stream(), List.of(interceptor).stream()).distinct();
+  }
+
+  void beforeStep(String name) {
+    for (PutInterceptor each : ofPuts) {
+      if (each instanceof Framework framework) {
+        framework.beforeStep(name);
+      }
+    }
   }
 
   List<PutInterceptor> ofPuts() {
@@ -90,7 +105,7 @@ final class Interceptors {
     if (position == chain.size()) {
       handler.run(jobs);
     } else {
-      Job<byte[]> first = jobs.get(0).raw.decode(Codec.bytes());
+      Job<byte[]> first = jobs.get(0).decode(Codec.bytes());
       chain.get(position).intercept(first, () -> proceed(chain, position + 1, jobs, handler));
     }
   }

@@ -2,11 +2,20 @@ package io.miniredis.client.internal;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.cfg.MapperBuilder;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.miniredis.client.Codec;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,16 +32,56 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes the values of {@code java.time} as text of ISO 8601. Jackson 2 has them in a further
- * library, which a program need not add for this client.
- */
-final class JavaTimeAsText {
-  private JavaTimeAsText() {}
+/** JSON with Jackson 2. */
+record Jackson2Codec<T>(ObjectWriter writer, ObjectReader reader) implements Codec<T> {
+  private static final String KOTLIN_MODULE = "com.fasterxml.jackson.module.kotlin.KotlinModule";
+  private static final ObjectMapper DEFAULT = defaultMapper();
 
-  static SimpleModule module() {
-    SimpleModule module = new SimpleModule(JavaTimeAsText.class.getName());
+  static boolean accepts(@Nullable Object mapper) {
+    return mapper == null || mapper instanceof ObjectMapper;
+  }
+
+  static <T> Codec<T> of(@Nullable Object given, Type type) {
+    ObjectMapper mapper = given == null ? DEFAULT : (ObjectMapper) given;
+    JavaType resolved = mapper.constructType(type);
+    return new Jackson2Codec<>(
+        mapper.writerFor(resolved),
+        mapper
+            .readerFor(resolved)
+            .withoutFeatures(
+                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES));
+  }
+
+  @Override
+  public byte[] encode(T value) throws IOException {
+    return writer.writeValueAsBytes(value);
+  }
+
+  @Override
+  public T decode(byte[] bytes) throws IOException {
+    return reader.readValue(bytes);
+  }
+
+  /** It reads what the default mapper of Jackson 3 writes. */
+  private static ObjectMapper defaultMapper() {
+    JsonMapper.Builder mapper = JsonMapper.builder().addModule(javaTimeAsText());
+    if (Json.isPresent(KOTLIN_MODULE)) {
+      MapperBuilder.findModules(Json.class.getClassLoader()).stream()
+          .filter(module -> module.getClass().getName().equals(KOTLIN_MODULE))
+          .forEach(mapper::addModule);
+    }
+    return mapper.build();
+  }
+
+  /** Jackson 2 has these types in a further library, which a program need not add. */
+  private static SimpleModule javaTimeAsText() {
+    SimpleModule module = new SimpleModule(Jackson2Codec.class.getName());
     add(module, Instant.class, Instant::parse);
     add(module, Duration.class, Duration::parse);
     add(module, Period.class, Period::parse);

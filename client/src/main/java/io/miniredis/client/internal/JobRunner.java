@@ -1,5 +1,10 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.FailOptions;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.RetryLaterException;
+import io.miniredis.client.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +99,7 @@ final class JobRunner {
       long start = System.nanoTime();
       List<LeasedJob> jobs = stillLeased(part, start, job -> {});
       for (LeasedJob job : jobs) {
-        options.listener().started(job.queue, job.raw.id());
+        options.listener().started(job);
       }
       call(jobs, start);
     }
@@ -151,7 +156,7 @@ final class JobRunner {
   /** Calls the handler once. Returns its exception, if any. */
   private @Nullable Throwable invoke(List<LeasedJob> jobs) {
     if (options.batchSize() > 1) {
-      options.listener().batchStarted(jobs.get(0).queue, jobs.size());
+      options.listener().batchStarted(jobs);
     }
     HandlerCall call = HandlerCall.enter(jobs);
     Runnable stopTimer = startTimeLimit(jobs);
@@ -161,7 +166,7 @@ final class JobRunner {
     } catch (Throwable thrown) {
       failure = thrown;
     }
-    StepRunner steps = jobs.get(0).stepRunner;
+    StepRunner steps = options.batchSize() > 1 ? null : jobs.get(0).endSteps();
     if (steps != null) {
       failure = steps.finish(failure);
     }
@@ -225,7 +230,7 @@ final class JobRunner {
   /** Fails a job. Returns false if it has ended already. */
   private boolean fail(LeasedJob job, Throwable failure) {
     CompletableFuture<Optional<Throwable>> death = job.endWithFailure();
-    if (death != null && failure instanceof JobSuspension suspension) {
+    if (death != null && failure instanceof Suspension suspension) {
       death.complete(Optional.empty());
       suspend(job, suspension);
     } else if (death != null) {
@@ -246,7 +251,7 @@ final class JobRunner {
    * Suspends a job only now that its handler has ended, so that the next delivery cannot overlap
    * with it. Fails the job if the server refuses.
    */
-  private void suspend(LeasedJob job, JobSuspension suspension) {
+  private void suspend(LeasedJob job, Suspension suspension) {
     Request<String> request = suspension.request;
     if (request == null || job.lost) {
       return;
@@ -327,14 +332,15 @@ final class JobRunner {
     if (!options.hasListener()) {
       return;
     }
-    long nanos = System.nanoTime() - start;
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
     if (failure == null) {
-      options.listener().succeeded(job.queue, job.raw.id(), nanos);
-    } else if (failure instanceof JobSuspension
-        || (postponement(failure) != null && !job.raw.isAtMostOnce())) {
-      options.listener().postponed(job.queue, job.raw.id(), nanos);
+      options.listener().done(job, elapsed);
+    } else if (failure instanceof Suspension) {
+      options.listener().suspended(job, elapsed);
+    } else if (postponement(failure) != null && !job.raw.isAtMostOnce()) {
+      options.listener().postponed(job, elapsed);
     } else {
-      options.listener().failed(job.queue, job.raw.id(), nanos, failure);
+      options.listener().failed(job, elapsed, failure);
     }
   }
 
@@ -413,7 +419,7 @@ final class JobRunner {
                     warn(
                         job + " is dead after delivery " + job.raw.deliveries() + ": " + summary,
                         null);
-                    options.listener().died(job.queue, job.raw.id());
+                    options.listener().died(job);
                   }
                   return isDead;
                 });
@@ -423,11 +429,12 @@ final class JobRunner {
 
   private void pauseIfAsked(LeasedJob job, RetryLaterException later) {
     String group = job.raw.group();
-    if (later.scope == RetryLaterException.Scope.QUEUE) {
+    ApiAccess.Scope scope = ApiAccess.get().scope(later);
+    if (scope == ApiAccess.Scope.QUEUE) {
       pause(job, null, later);
-    } else if (later.scope == RetryLaterException.Scope.GROUP && group != null) {
+    } else if (scope == ApiAccess.Scope.GROUP && group != null) {
       pause(job, group, later);
-    } else if (later.scope == RetryLaterException.Scope.GROUP) {
+    } else if (scope == ApiAccess.Scope.GROUP) {
       options.warnings().warn(job + " has no job group to pause: " + later.getMessage(), null);
     }
   }
@@ -476,13 +483,13 @@ final class JobRunner {
     try {
       how =
           verdict(failure) instanceof DoNotRetryException
-              ? FailOptions.defaults().deadNow()
+              ? FailOptions.defaults().withoutRetry()
               : options.retry().afterFailure(job.attempt(), failure);
     } catch (RuntimeException e) {
       LOG.warn("the retry policy threw an exception, using the queue's settings", e);
       how = FailOptions.defaults();
     }
-    return how.error() == null ? how.error(ErrorText.of(failure)) : how;
+    return how.error() == null ? how.withError(ErrorText.of(failure)) : how;
   }
 
   /** Whether the lease was gone when a command was repeated, most likely by its first attempt. */
@@ -496,7 +503,7 @@ final class JobRunner {
             Keyword.JOB,
             Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
             true,
-            reply -> reply == null ? "" : new QueueInfo.Facts(reply).text("state")));
+            reply -> reply == null ? "" : new Fields(reply).text("state")));
   }
 
   /**
@@ -509,7 +516,7 @@ final class JobRunner {
       LeasedJob job = jobs.get(i);
       held.remove(job);
       if (job.end() && !job.lost && !job.raw.isAtMostOnce()) {
-        options.listener().released(job.queue, job.raw.id());
+        options.listener().released(job);
         Request<String> request =
             Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery());
         requests.add(request);
@@ -571,7 +578,7 @@ final class JobRunner {
     options
         .warnings()
         .warn(job + " was not acknowledged and may run again: " + problem.getMessage(), null);
-    options.listener().leaseLost(job.queue, job.raw.id());
+    options.listener().leaseLost(job);
   }
 
   /** Completes when the server has answered all outcomes, and those that follow from them. */

@@ -26,6 +26,9 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private final List<RawJob> jobs = new ArrayList<>();
   private final Map<String, String> headers = new HashMap<>();
   private int field;
+  private int elements; // of this job
+  private int surplus; // elements after the known ones, from a newer server, that are still to come
+
   private Map<String, String> itsHeaders = Map.of();
   private ByteBuffer key = ByteBuffer.allocate(0);
   private String queue = "";
@@ -45,7 +48,10 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   /** Begins the array of jobs, a job, or its headers. */
   @Override
   public void multi(int count) {
-    if (field == KEY) {
+    if (skips()) {
+      surplus += Math.max(0, count);
+    } else if (field == KEY) {
+      elements = count;
       output = count < 0 ? null : jobs;
     } else if (count == 0) {
       endHeaders(Map.of());
@@ -56,6 +62,9 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(@Nullable ByteBuffer bytes) {
+    if (skips()) {
+      return;
+    }
     if (field == GROUP) {
       endJob(bytes == null ? null : text(bytes));
       return;
@@ -96,12 +105,34 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(long number) {
+    if (skips()) {
+      return;
+    }
     switch (field++) {
       case DELIVERIES -> deliveries = (int) number;
       case DELIVERY -> delivery = number;
       case LEASE -> leaseMillis = number;
       default -> isolation = (int) number;
     }
+  }
+
+  @Override
+  public void set(double number) {
+    skips();
+  }
+
+  @Override
+  public void set(boolean truth) {
+    skips();
+  }
+
+  /** Counts an element off if it is surplus. */
+  private boolean skips() {
+    if (surplus <= 0) {
+      return false;
+    }
+    surplus--;
+    return true;
   }
 
   private void endHeaders(Map<String, String> all) {
@@ -123,6 +154,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
             isolation,
             group));
     field = KEY;
+    surplus = elements - GROUP - 1;
   }
 
   @Override

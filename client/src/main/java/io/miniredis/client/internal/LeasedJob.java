@@ -1,10 +1,17 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.Codec;
+import io.miniredis.client.Job;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.Steps;
+import io.miniredis.client.Worker;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A job that is leased to a {@link Worker}. */
@@ -36,8 +43,11 @@ final class LeasedJob {
   /** Why this job of a batch has failed, if it has. Only the handler's thread uses this. */
   @Nullable Throwable failure;
 
-  /** Created when the handler asks for them. Only its thread uses this. */
-  @Nullable Steps steps;
+  /** Creates the steps; set by the worker before the handler runs. */
+  @Nullable Function<LeasedJob, Steps> newSteps;
+
+  private @Nullable Steps steps;
+  private boolean handlerEnded;
 
   /** Created with {@link #steps}. */
   volatile @Nullable StepRunner stepRunner;
@@ -60,6 +70,31 @@ final class LeasedJob {
   int attempt() {
     StepRunner steps = stepRunner;
     return steps != null && steps.hasRenewedAttempts ? 1 : raw.deliveries();
+  }
+
+  Job<byte[]> encoded() {
+    return raw.decode(Codec.bytes());
+  }
+
+  /** Returns the job as its handler gets it. */
+  <T> Job<T> decode(Codec<T> codec) {
+    return raw.decode(codec, this::steps);
+  }
+
+  private synchronized Steps steps() {
+    if (steps == null) {
+      if (handlerEnded) {
+        throw new IllegalStateException("the handler of " + this + " has ended");
+      }
+      steps = Objects.requireNonNull(newSteps).apply(this);
+    }
+    return steps;
+  }
+
+  /** Notes the end of the handler, and returns the runner of its steps if it has asked for them. */
+  synchronized @Nullable StepRunner endSteps() {
+    handlerEnded = true;
+    return stepRunner;
   }
 
   long leaseNanos() {

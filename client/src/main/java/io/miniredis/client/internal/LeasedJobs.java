@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.Worker;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +31,7 @@ final class LeasedJobs {
 
   private final RetryingSender stores;
   private final ClientContext context;
-  private final WorkerListener listener;
+  private final GuardedListener listener;
   private final Consumer<LeasedJob> overtime;
   private final List<LeasedJob> jobs = new ArrayList<>();
   private final AtomicInteger size = new AtomicInteger();
@@ -60,18 +62,6 @@ final class LeasedJobs {
 
   synchronized List<LeasedJob> all() {
     return List.copyOf(jobs);
-  }
-
-  /** Returns the job of a delivery, or null. */
-  synchronized @Nullable LeasedJob find(Job<?> job) {
-    for (LeasedJob each : jobs) {
-      if (each.raw.delivery() == job.delivery()
-          && each.raw.id().equals(job.id())
-          && each.queue.equals(job.queue())) {
-        return each;
-      }
-    }
-    return null;
   }
 
   List<LeasedJob> add(List<RawJob> raw) {
@@ -217,7 +207,7 @@ final class LeasedJobs {
     if (!wasRunning) {
       return;
     }
-    listener.leaseLost(job.queue, job.raw.id());
+    listener.leaseLost(job);
     job.abort();
     context
         .link()
@@ -235,7 +225,7 @@ final class LeasedJobs {
     if (reply == null) {
       return "it was cancelled, purged or done elsewhere";
     }
-    QueueInfo.Facts job = new QueueInfo.Facts(reply);
+    Fields job = new Fields(reply);
     return (job.get("finished") == null ? "its lease has expired" : "it is " + job.text("state"))
         + job.optional("error")
             .map(error -> ", " + error.lines().findFirst().orElse(""))

@@ -4,6 +4,9 @@ import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,9 +179,7 @@ final class NodeConnection implements Request.Sender {
       return;
     }
     if (mayHaveRun && !request.repeatable) {
-      request.result.completeExceptionally(
-          new QueueConnectionException(
-              "connection lost; " + request.keyword + " may or may not have run", null));
+      request.result.completeExceptionally(Request.unknown(request.keyword, null));
     } else if (System.nanoTime() - request.deadline >= 0) {
       request.expire(null);
     }
@@ -225,7 +226,7 @@ final class NodeConnection implements Request.Sender {
       if (connection == null && !waiting.isEmpty() && connectFailure != null) {
         return new QueueConnectionException(whyNotConnected(), connectFailure);
       } else if (silentTicks >= TICKS_UNTIL_SPARE + Ticks.forUpload(uploadBytes.get())) {
-        return new QueueTimeoutException(
+        return Replies.timedOut(
             node + " has not answered for " + Ticks.millis(silentTicks) + " ms");
       }
       return refused == null ? null : new QueueCommandException(refused.message());

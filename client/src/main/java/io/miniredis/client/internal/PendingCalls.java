@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.MiniRedisQueues;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class PendingCalls {
   private final ClientContext context;
   private final Declarations declarations;
   private final Workers workers;
+  private final Codecs codecs = new Codecs();
   private final String tokenPrefix = randomText();
   private final AtomicLong tokens = new AtomicLong();
   private final Interceptors interceptors = new Interceptors();
@@ -64,6 +66,10 @@ final class PendingCalls {
     return declarations;
   }
 
+  Codecs codecs() {
+    return codecs;
+  }
+
   Workers workers() {
     return workers;
   }
@@ -76,7 +82,7 @@ final class PendingCalls {
     return durabilityWarning;
   }
 
-  PendingPuts.Putter put(Put put) {
+  PendingPuts.Putter put(DefaultPut put) {
     return puts.use(put.queue(), pending -> pending.put(put));
   }
 

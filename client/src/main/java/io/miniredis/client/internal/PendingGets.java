@@ -1,6 +1,7 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.NoSuchQueueException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -1,9 +1,11 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.QueueFullException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,7 @@ final class PendingPuts {
    * Puts as soon as the queue has room. {@link Putter#abortWait} ends the wait and reports whether
    * the put succeeded at the last moment.
    */
-  Putter put(Put put) {
+  Putter put(DefaultPut put) {
     Putter putter = new Putter(this, put);
     lock.lock();
     try {
@@ -115,7 +117,8 @@ final class PendingPuts {
       putters.remove(putter);
       wait = null;
       first = null;
-      if (problem instanceof QueueTimeoutException) { // or each would wait as long again
+      if (problem != null
+          && problem.getCause() instanceof TimeoutException) { // or each would wait as long again
         unsent.addAll(putters);
         putters.clear();
       }
@@ -124,10 +127,7 @@ final class PendingPuts {
     }
     end(putter, answer, problem);
     for (Putter later : unsent) {
-      end(
-          later,
-          null,
-          new QueueTimeoutException("no node accepted the put before this one in time"));
+      end(later, null, Replies.timedOut("no node accepted the put before this one in time"));
     }
     next();
   }
@@ -162,11 +162,11 @@ final class PendingPuts {
    */
   static final class Putter extends CompletableFuture<List<String>> {
     private final PendingPuts owner;
-    private final Put put;
+    private final DefaultPut put;
     private @Nullable Request<List<String>> waiting;
     private volatile boolean aborted;
 
-    private Putter(PendingPuts owner, Put put) {
+    private Putter(PendingPuts owner, DefaultPut put) {
       this.owner = owner;
       this.put = put;
     }

@@ -1,11 +1,20 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueFullException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome of a put for its caller, who can end the wait for room. */
 final class PutFuture<R> extends CompletableFuture<R> {
+  /** Whether the caller asks if the ID is taken. */
+  boolean needsReply;
+
+  /** The ID, as the interceptors have left it, if another job has it. */
+  volatile @Nullable String takenId;
+
   private volatile boolean aborted;
   private volatile Runnable endWait = () -> {};
 
@@ -20,6 +29,15 @@ final class PutFuture<R> extends CompletableFuture<R> {
                 completeExceptionally(Connector.cause(problem));
               }
             });
+  }
+
+  /** Returns the ID of the job that was put, or that was there already. */
+  String id(List<String> ids) {
+    String id = ids.isEmpty() ? takenId : ids.get(0);
+    if (id == null) {
+      throw new QueueException("nothing was put: an interceptor has returned no ID");
+    }
+    return id;
   }
 
   void onAbort(Runnable action) {

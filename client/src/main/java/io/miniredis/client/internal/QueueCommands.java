@@ -1,9 +1,15 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.JobState;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.RepeatInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +27,9 @@ final class QueueCommands {
 
   private static CommandArgs<byte[], byte[]> options(byte[] key, QueueOptions options) {
     CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
-    options.values().forEach((name, value) -> arguments.add(name).add(PendingCalls.key(value)));
+    ApiAccess.get()
+        .values(options)
+        .forEach((name, value) -> arguments.add(name).add(PendingCalls.key(value)));
     return arguments;
   }
 
@@ -32,7 +40,11 @@ final class QueueCommands {
   }
 
   static Request<QueueInfo> info(byte[] key) {
-    return new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, QueueInfo::new);
+    return new Request<>(
+        Keyword.INFO,
+        Request.arguments().addKey(key),
+        true,
+        map -> ApiAccess.get().queueInfo(new Fields(map)));
   }
 
   static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {
@@ -40,9 +52,13 @@ final class QueueCommands {
         Keyword.REPEATS,
         Request.arguments().addKey(key),
         true,
-        reply -> Replies.list(reply).stream().map(each -> new RepeatInfo<>(each, codec)).toList());
+        reply ->
+            Replies.list(reply).stream()
+                .map(each -> ApiAccess.get().repeatInfo(new Fields(each), codec))
+                .toList());
   }
 
+  /** For a declaration, which ignores the reply. */
   static Request<Long> unrepeat(byte[] key, String name) {
     return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(PendingCalls.key(name)));
   }
@@ -90,6 +106,74 @@ final class QueueCommands {
   }
 
   static JobState state(String word) {
-    return JobState.valueOf(word.toUpperCase(Locale.ROOT));
+    return Fields.constant(word, JobState.UNKNOWN);
+  }
+
+  /**
+   * An idempotent write that replies whether it has found something to change. It is repeated after
+   * a lost reply, but a "no" may then be the work of the first attempt.
+   */
+  static Request<Boolean> flag(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(
+        keyword,
+        arguments,
+        true,
+        (reply, repeated) -> {
+          boolean changed = Replies.number(reply) > 0;
+          if (repeated && !changed) {
+            throw Request.unknown(keyword, null);
+          }
+          return changed;
+        });
+  }
+
+  /**
+   * A write that is not repeated after a lost reply, since it would change and count other jobs.
+   */
+  static Request<Long> once(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(keyword, arguments, false, Replies::number);
+  }
+
+  /** Appends the options to a command, except for the ID. */
+  static void addPutOptions(CommandArgs<byte[], byte[]> arguments, PutOptions options) {
+    Long priority = options.priority();
+    if (priority != null) {
+      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
+      arguments.add("PRIORITY").add(priority.longValue());
+    }
+    addMillis(arguments, "DELAY", options.delay());
+    addMillis(arguments, "MAXDELAY", options.maxDelay());
+    Instant at = options.readyAt();
+    if (at != null) {
+      arguments.add("AT").add(at.toEpochMilli());
+    }
+    Integer maxDeliveries = options.maxDeliveries();
+    if (maxDeliveries != null) {
+      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
+    }
+    addMillis(arguments, "TIMELIMIT", options.timeLimit());
+    addMillis(arguments, "TTL", options.ttl());
+    String group = options.group();
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    options
+        .headers()
+        .forEach(
+            (name, value) ->
+                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
+    if (options.isReplace()) {
+      arguments.add("REPLACE");
+    }
+    if (options.isReset()) {
+      arguments.add("RESET");
+    }
+  }
+
+  private static void addMillis(
+      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
+    if (time != null) {
+      arguments.add(option).add(time.toMillis());
+    }
   }
 }

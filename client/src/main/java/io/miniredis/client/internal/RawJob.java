@@ -1,6 +1,11 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.Codec;
+import io.miniredis.client.Job;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.Steps;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param isolation for a worker: 0, or after lost leases {@link Quarantine#SUSPECT} or {@link
  *     Quarantine#ALONE}
  */
-record RawJob(
+public record RawJob(
     byte[] key,
     String queue,
     String id,
@@ -31,8 +36,12 @@ record RawJob(
   }
 
   <T> Job<T> decode(Codec<T> codec) {
+    return decode(codec, null);
+  }
+
+  <T> Job<T> decode(Codec<T> codec, @Nullable Supplier<Steps> steps) {
     try {
-      return new Job<>(queue, id, codec.decode(payload), deliveries, delivery, headers, group);
+      return ApiAccess.get().job(this, codec.decode(payload), steps);
     } catch (Exception e) {
       throw new QueueCodecException(
           "cannot decode job " + id + " of queue " + queue + ": " + e.getMessage(), e);

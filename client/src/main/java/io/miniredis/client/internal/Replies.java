@@ -1,8 +1,19 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueEmptyException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueFullException;
+import io.miniredis.client.QueueShutDownException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the replies that {@link ReplyOutput} collected. */
@@ -61,14 +72,16 @@ final class Replies {
     return switch (end < 0 ? message : message.substring(0, end)) {
       case "QUEUEFULL" -> new QueueFullException(message);
       case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
-      case "JOBDEAD" -> new NoResultException(message, JobState.DEAD);
-      case "JOBDONE" -> new NoResultException(message, JobState.DONE);
-      case "JOBCANCELLED" -> new NoResultException(message, JobState.CANCELLED);
+
       case "NORESULT", "NOJOB" -> new NoSuchJobException(message);
       case "NOQUEUE" -> new NoSuchQueueException(message);
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);
     };
+  }
+
+  static QueueConnectionException timedOut(String message) {
+    return new QueueConnectionException(message, new TimeoutException());
   }
 
   /** Whether a command has failed with this error code. */
@@ -100,12 +113,10 @@ final class Replies {
       copy = new QueueShutDownException(message);
     } else if (problem instanceof NoSuchQueueException) {
       copy = new NoSuchQueueException(message);
-    } else if (problem instanceof NoResultException ended) {
-      copy = new NoResultException(message, ended.state());
+
     } else if (problem instanceof NoSuchJobException) {
       copy = new NoSuchJobException(message);
-    } else if (problem instanceof QueueTimeoutException) {
-      copy = new QueueTimeoutException(message);
+
     } else if (problem instanceof QueueCommandException) {
       copy = new QueueCommandException(message);
     } else if (problem instanceof NotLeasedException not) {

@@ -4,6 +4,9 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueException;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -130,7 +133,7 @@ final class Request<R> {
             ? "timed out waiting for the reply"
             : "no node accepted " + keyword + " in time: " + why;
     result.completeExceptionally(
-        new QueueTimeoutException(
+        Replies.timedOut(
             uncertain ? reason + "; " + keyword + " may or may not have run" : reason));
   }
 
@@ -176,6 +179,23 @@ final class Request<R> {
 
   static CommandArgs<byte[], byte[]> arguments() {
     return new CommandArgs<>(ByteArrayCodec.INSTANCE);
+  }
+
+  /** The failure of a command whose reply was lost, and whose repetition, if any, tells nothing. */
+  static QueueConnectionException unknown(Keyword keyword, @Nullable Throwable repetition) {
+    return new QueueConnectionException(
+        "connection lost; " + keyword + " may or may not have run", repetition);
+  }
+
+  /** Whether a repetition can get this error although the lost attempt has succeeded. */
+  private boolean mayHideSuccess(QueueException error) {
+    return switch (keyword) {
+      case PUT, MPUT ->
+          Replies.hasCode(error, "OOM") || Replies.hasCode(error, "NOPERM"); // before the token
+      case SEND -> !Replies.hasCode(error, "TIMEDOUT");
+      case CANCEL, UPDATE, UNREPEAT, RESUME -> true;
+      default -> error instanceof NotLeasedException;
+    };
   }
 
   /** Converts a reply. */
@@ -278,16 +298,9 @@ final class Request<R> {
       }
     }
 
-    /**
-     * Returns the exception for an error. NOTLEASED after a lost attempt is ambiguous: that attempt
-     * may have acknowledged the job.
-     */
     private QueueException problem(String error) {
       QueueException problem = Replies.error(error);
-      return uncertain && problem instanceof NotLeasedException
-          ? new QueueConnectionException(
-              "connection lost; " + keyword + " may or may not have run", problem)
-          : problem;
+      return uncertain && mayHideSuccess(problem) ? unknown(keyword, problem) : problem;
     }
 
     private void read() {

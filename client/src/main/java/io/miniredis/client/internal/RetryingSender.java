@@ -1,5 +1,9 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueShutDownException;
+import io.miniredis.client.Worker;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

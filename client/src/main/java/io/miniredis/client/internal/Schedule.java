@@ -1,6 +1,9 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.RepeatOptions;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;

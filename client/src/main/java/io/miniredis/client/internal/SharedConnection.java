@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.QueueException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

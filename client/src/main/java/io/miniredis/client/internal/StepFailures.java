@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.StepFailedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,6 +9,7 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ForkJoinTask;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +21,16 @@ import org.jspecify.annotations.Nullable;
  * With several, a later step may belong to a task that merely runs beside the failed one, and
  * nothing tells who has caught an exception. {@link #follows} decides that from the threads and
  * their stacks. The handler's own next step always counts, since it may have joined the task.
+ *
+ * <p>Threads alone cannot decide it: a pool's thread runs both the catch block of a task, whose
+ * fallback must not be followed by a second try, and the next task, which must not cost the first
+ * its retries. Two calls from the same line count as two tasks, so a loop over fallbacks in another
+ * thread makes its failures final only at the handler's next step or wait.
  */
 final class StepFailures {
+  private static final int MAX_MESSAGE_LENGTH = 1000;
+  private static final String SEPARATOR = ": ";
+
   /** A failure that is not final, with the threads that were working on steps at the time. */
   private record Pending(
       StepFailedException failure, Thread thread, boolean inHandler, Set<Thread> working) {}
@@ -27,10 +38,29 @@ final class StepFailures {
   /** The step that an exception comes from, and whether a retry would meet it again. */
   private record Source(String step, boolean isFinal) {}
 
-  private final Thread handler = Thread.currentThread();
+  private final Thread handler;
   private final List<Pending> pending = new ArrayList<>();
   private final IdentityHashMap<Throwable, Source> sources = new IdentityHashMap<>(2);
   private final IdentityHashMap<Throwable, Exception> originals = new IdentityHashMap<>(2);
+
+  StepFailures(Thread handler) {
+    this.handler = handler;
+  }
+
+  /** Describes an exception for the server. The failure of an inner step stays what it was. */
+  static byte[] encode(Exception thrown) {
+    if (thrown instanceof StepFailedException inner) {
+      return PendingCalls.key(inner.errorType() + SEPARATOR + inner.errorMessage());
+    }
+    String message = Objects.requireNonNullElse(thrown.getMessage(), "");
+    String start = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+    return PendingCalls.key(thrown.getClass().getName() + SEPARATOR + start);
+  }
+
+  static StepFailedException decode(String step, byte[] stored) {
+    String[] parts = Replies.text(stored).split(SEPARATOR, 2);
+    return new StepFailedException(step, parts[0], parts.length > 1 ? parts[1] : "");
+  }
 
   boolean isHandlerThread() {
     return handler.equals(Thread.currentThread());
@@ -38,8 +68,7 @@ final class StepFailures {
 
   /** Notes that the work of a step has thrown in this thread, and returns what to throw instead. */
   synchronized StepFailedException add(String step, Exception original, Set<Thread> working) {
-    StepFailedException failure =
-        new StepFailedException(step, StepFailedException.describe(original));
+    StepFailedException failure = decode(step, encode(original));
     List<Throwable> inner = ErrorText.chain(original);
     pending.removeIf(each -> inner.contains(each.failure)); // this failure stands for them
     pending.add(new Pending(failure, Thread.currentThread(), isInHandler(failure), working));
@@ -106,8 +135,8 @@ final class StepFailures {
   private static Deque<StackTraceElement> callers(Throwable here) {
     Deque<StackTraceElement> frames = new ArrayDeque<>();
     Arrays.stream(here.getStackTrace())
-        .dropWhile(frame -> !frame.getClassName().equals(Steps.class.getName()))
-        .dropWhile(frame -> frame.getClassName().equals(Steps.class.getName()))
+        .dropWhile(frame -> !frame.getClassName().equals(DefaultSteps.class.getName()))
+        .dropWhile(frame -> frame.getClassName().equals(DefaultSteps.class.getName()))
         .takeWhile(frame -> !isForkJoin(frame))
         .filter(frame -> !frame.getClassName().startsWith("java.util.stream."))
         .forEach(frames::push);

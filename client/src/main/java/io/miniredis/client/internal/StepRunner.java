@@ -1,5 +1,10 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.Steps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +34,7 @@ final class StepRunner {
     CompletableFuture<Void> reenter();
   }
 
-  final StepFailures failures = new StepFailures();
+  final StepFailures failures;
 
   /** Whether a step has succeeded, which makes this delivery the first attempt at the next. */
   volatile boolean hasRenewedAttempts;
@@ -42,13 +47,15 @@ final class StepRunner {
   private final CompletableFuture<Void> allStored = new CompletableFuture<>();
   private final AtomicInteger waitingForMemory = new AtomicInteger(); // threads
   private final List<Thread> working = new ArrayList<>(); // once for each running step
-  private @Nullable JobSuspension suspension;
+  private @Nullable Suspension suspension;
   private @Nullable Thread suspender;
   private @Nullable DoNotRetryException fatal;
   private boolean handlerEnded;
 
-  StepRunner(LeasedJob job, RetryingSender stores, Places places, Runnable loseLease) {
+  StepRunner(
+      LeasedJob job, Thread handler, RetryingSender stores, Places places, Runnable loseLease) {
     this.job = job;
+    this.failures = new StepFailures(handler);
     this.stores = stores;
     this.places = places;
     this.loseLease = loseLease;
@@ -107,8 +114,7 @@ final class StepRunner {
     List<Throwable> chain = ErrorText.chain(thrown);
     boolean isCancelled =
         chain.stream()
-            .anyMatch(
-                each -> each instanceof InterruptedException || each instanceof JobSuspension);
+            .anyMatch(each -> each instanceof InterruptedException || each instanceof Suspension);
     if (!isCancelled && fatal == null && !job.lost && !job.hasEnded() && !job.isAborted()) {
       return failures.add(name, thrown, Set.copyOf(working));
     }
@@ -151,10 +157,10 @@ final class StepRunner {
   }
 
   /** Returns the error that ends the handler. The worker then sends the command, if any. */
-  synchronized JobSuspension suspend(String name, @Nullable Request<String> request) {
+  synchronized Suspension suspend(String name, @Nullable Request<String> request) {
     checkMayWait(name);
     suspender = Thread.currentThread();
-    suspension = new JobSuspension(name, request);
+    suspension = new Suspension(name, request);
     return suspension;
   }
 
@@ -187,7 +193,7 @@ final class StepRunner {
       throw job.notLeased();
     }
     try {
-      return Queue.await(reply);
+      return DefaultQueue.await(reply);
     } catch (QueueException e) {
       if (e instanceof NotLeasedException
           || e.getCause() instanceof NotLeasedException
@@ -226,7 +232,7 @@ final class StepRunner {
    * Waits for the steps that still run in other threads.
    *
    * @param thrown what the handler has thrown, if anything
-   * @return the outcome of the delivery: a failure, a {@link JobSuspension}, or null for success
+   * @return the outcome of the delivery: a failure, a {@link Suspension}, or null for success
    */
   @Nullable Throwable finish(@Nullable Throwable thrown) {
     boolean hasWork;
@@ -254,7 +260,7 @@ final class StepRunner {
               + suspension.step
               + ": the JobSuspension of that step must reach the worker, also from another thread");
     }
-    return ErrorText.chain(thrown).stream().anyMatch(JobSuspension.class::isInstance)
+    return ErrorText.chain(thrown).stream().anyMatch(Suspension.class::isInstance)
         ? suspension
         : thrown;
   }

@@ -56,9 +56,9 @@ final class Topology {
     return discovery.ask(seeds.nodes()).thenAccept(this::adopt);
   }
 
-  /** Whether a lookup has ever been answered. */
-  boolean isKnown() {
-    return answered;
+  /** Whether a server has ever answered. */
+  boolean hasConnected() {
+    return answered || connector.hasConnected();
   }
 
   private void schedule() {

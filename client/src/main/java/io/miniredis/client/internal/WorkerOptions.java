@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.RetryPolicy;
+import io.miniredis.client.WorkerBuilder;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param batchSize the maximum number of jobs in a call of the handler
  * @param batchWaitNanos how long a job may wait for its batch to fill
  * @param prefetch how many jobs may wait in the worker, in addition to the running ones
- * @param leaseMillis {@link AsyncQueue#LEASE_OF_QUEUE} for that of each queue
+ * @param leaseMillis {@link DefaultAsyncQueue#LEASE_OF_QUEUE} for that of each queue
  * @param timeLimit the maximum run time of a handler, null for that of the queue
  * @param onDead returns the hook for the last failure of a job; null for none
  */
@@ -27,16 +29,11 @@ record WorkerOptions(
     @Nullable Function<Throwable, JobRunner.Body> onDead,
     Duration grace,
     Executor threads,
-    WorkerListener listener,
+    GuardedListener listener,
     RateLimitedLog warnings) {
-  static final WorkerListener NO_LISTENER = new WorkerListener() {};
-
-  WorkerOptions {
-    listener = listener.equals(NO_LISTENER) ? listener : new GuardedListener(listener);
-  }
 
   boolean hasListener() {
-    return listener instanceof GuardedListener;
+    return listener.listener() != null;
   }
 
   /** The maximum number of leased jobs. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lettuce.core.RedisURI;
+import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.server.MiniRedis;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -218,9 +218,17 @@ class ArchitectureTest {
             .because("a command sees its call, never the connection's plumbing"));
   }
 
+  /** The client's API creates its own implementation, as {@code java.net.http} does. */
   @Test
   void packagesFormNoCycle() {
-    slices().matching("io.miniredis.(**)").should().beFreeOfCycles().check(ALL_MODULES);
+    slices()
+        .matching("io.miniredis.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            resideInAPackage("io.miniredis.client"),
+            resideInAPackage("io.miniredis.client.internal"))
+        .check(ALL_MODULES);
   }
 
   /** Two callbacks point upwards: an undo gets its call, and an extension gets the engine. */

@@ -1,14 +1,29 @@
-package io.miniredis.client;
+package io.miniredis.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.client.Codec;
+import io.miniredis.client.Declaration;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.Queue;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueDefinition;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueOrder;
+import io.miniredis.client.RepeatOptions;
+import io.miniredis.client.TestServer;
+import io.miniredis.client.Worker;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +33,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class DeclarationTest {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final QueueDefinition<String> OLD = version(3, "@app/kept", "@app/dropped");
+  private static final Consumer<QueueDefinition<String>> OLD =
+      version(3, "@app/kept", "@app/dropped");
 
   private final TestServer server = new TestServer();
   private final MiniRedisQueues queues = server.connect();
@@ -30,14 +46,15 @@ class DeclarationTest {
     server.close();
   }
 
-  private static QueueDefinition<String> version(int maxDeliveries, String... schedules) {
-    QueueDefinition<String> definition =
-        QueueDefinition.of(
-            QueueOptions.defaults().maxDeliveries(maxDeliveries).order(Order.PRIORITY));
-    for (String name : schedules) {
-      definition = definition.repeat(name, HOUR, "v" + maxDeliveries, RepeatOptions.defaults());
-    }
-    return definition.ownSchedules("@app/");
+  private static Consumer<QueueDefinition<String>> version(int maxDeliveries, String... schedules) {
+    return definition -> {
+      definition.options(
+          QueueOptions.defaults().withMaxDeliveries(maxDeliveries).withOrder(QueueOrder.PRIORITY));
+      for (String name : schedules) {
+        definition.repeat(name, HOUR, "v" + maxDeliveries, RepeatOptions.defaults());
+      }
+      definition.ownSchedules("@app/");
+    };
   }
 
   private String stored() {
@@ -82,7 +99,7 @@ class DeclarationTest {
   void aPutWithAPriorityRestoresItsQueueFirst() throws Exception {
     queue.declare(OLD).applied().get();
     server.empty();
-    assertThat(queue.put("a", PutOptions.defaults().priority(1))).isPresent();
+    assertThat(queue.put("a", PutOptions.defaults().withPriority(1))).isNotEmpty();
   }
 
   @Test
@@ -92,23 +109,25 @@ class DeclarationTest {
     queue.admin().repeat("of-another-program", HOUR, "x");
     Declaration deployed = queue.declare(version(5, "@app/kept"));
     deployed.applied().get();
-    old.pass().get();
+    ((DefaultDeclaration) old).pass().get();
     assertThat(stored()).isEqualTo("5 [@app/kept=v5, of-another-program=x]");
 
     server.call("Q.ALTER", "q", "MAXDELIVERIES", 9);
-    old.pass().get();
-    deployed.pass().get();
+    ((DefaultDeclaration) old).pass().get();
+    ((DefaultDeclaration) deployed).pass().get();
     assertThat(stored()).startsWith("9 ");
   }
 
   @Test
   void aRefusedScheduleIsReportedAndDoesNotMakeTheOptionsApplyAgain() throws Exception {
     Declaration wrong =
-        queue.declare(version(3).repeatByCron("x", "no cron", "", RepeatOptions.defaults()));
+        queue.declare(
+            version(3)
+                .andThen(it -> it.repeatByCron("x", "no cron", "", RepeatOptions.defaults())));
     assertThatThrownBy(wrong.applied()::join).hasCauseInstanceOf(QueueCommandException.class);
 
     server.call("Q.ALTER", "q", "MAXDELIVERIES", 9);
-    wrong.pass().get();
+    ((DefaultDeclaration) wrong).pass().get();
     assertThat(wrong.failure().orElseThrow()).hasMessageContaining("CRON");
     assertThat(stored()).isEqualTo("9 []");
   }
@@ -124,26 +143,26 @@ class DeclarationTest {
     assertThat(declaration.failure()).isEmpty();
 
     server.faults().clear();
-    declaration.pass().get();
+    ((DefaultDeclaration) declaration).pass().get();
     awaitOldVersion();
   }
 
   @Test
   void aProgramStartsBeforeItsServer() throws Exception {
     try (TcpProxy network = new TcpProxy(1);
-        MiniRedisQueues early = MiniRedisQueues.open(network.uri())) {
+        MiniRedisQueues early = MiniRedisQueues.builder(network.uri()).lazyConnect(true).build()) {
       Queue<String> its = early.queue("q", Codec.string());
       its.declare(OLD);
       try (Worker worker = Worker.builder(its, job -> {}).start()) {
         CompletableFuture<String> put = its.async().put("a");
-        assertThat(early.hasConnected()).isFalse();
+        assertThat(Framework.hasConnected(its)).isFalse();
         assertThat(worker.fetchFailure()).isPresent();
 
         network.target(server.port());
         put.get();
         queue.join();
         awaitOldVersion();
-        assertThat(early.hasConnected()).isTrue();
+        assertThat(Framework.hasConnected(its)).isTrue();
         Await.until("a healthy worker", () -> worker.fetchFailure().isEmpty());
       }
     }
@@ -152,7 +171,11 @@ class DeclarationTest {
   @Test
   void butNotWithAWrongPassword() {
     server.call("CONFIG", "SET", "requirepass", "right");
-    assertThatThrownBy(() -> MiniRedisQueues.open("redis://wrong@127.0.0.1:" + server.port()))
+    assertThatThrownBy(
+            () ->
+                MiniRedisQueues.builder("redis://wrong@127.0.0.1:" + server.port())
+                    .lazyConnect(true)
+                    .build())
         .isInstanceOf(QueueConnectionException.class)
         .hasMessageContaining("WRONGPASS");
   }

@@ -1,7 +1,14 @@
-package io.miniredis.client;
+package io.miniredis.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.client.Codec;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.RetryPolicy;
+import io.miniredis.client.TestServer;
+import io.miniredis.client.Worker;
 import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +28,7 @@ import org.slf4j.helpers.SubstituteLogger;
 @Timeout(30)
 class WorkerLogTest {
   private static final PutOptions TRACED =
-      PutOptions.defaults().header("traceparent", "00-abc-def-01");
+      PutOptions.defaults().withHeader("traceparent", "00-abc-def-01");
   private static final String JOB = "job 1 of queue q (trace abc)";
 
   private final Queue<SubstituteLoggingEvent> events = new ConcurrentLinkedQueue<>();
@@ -39,7 +46,7 @@ class WorkerLogTest {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {
       io.miniredis.client.Queue<String> queue = queues.queue("q", Codec.string());
-      queue.create(QueueOptions.defaults().maxDeliveries(3));
+      queue.create(QueueOptions.defaults().withMaxDeliveries(3));
       queue.put("a", TRACED);
       WorkerOptions options =
           new WorkerOptions(
@@ -54,11 +61,11 @@ class WorkerLogTest {
               null,
               Duration.ofSeconds(30),
               Workers.threads(Background.THREADS),
-              new WorkerListener() {},
+              new GuardedListener(null),
               log);
-      try (Worker worker =
-          new Worker(
-              queue.async(),
+      try (DefaultWorker worker =
+          new DefaultWorker(
+              DefaultAsyncQueue.of(queue),
               List.of("q"),
               options,
               jobs -> {
@@ -82,8 +89,8 @@ class WorkerLogTest {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {
       io.miniredis.client.Queue<String> queue = queues.queue("q", Codec.string());
-      QueueOptions options = QueueOptions.defaults().maxDeliveries(1);
-      queue.create(withDeadLetters ? options.deadLetter("dead") : options);
+      QueueOptions options = QueueOptions.defaults().withMaxDeliveries(1);
+      queue.create(withDeadLetters ? options.withDeadLetter("dead") : options);
       queue.put("poison", TRACED);
       queue.put("failed in a worker, which has logged it");
       queue.get();
@@ -91,7 +98,8 @@ class WorkerLogTest {
       server.clock.advance(Duration.ofMinutes(1));
       queue.join();
 
-      DeathWatch watch = new DeathWatch(queue.async().pendingCalls().context().link(), "q", log);
+      DeathWatch watch =
+          new DeathWatch(DefaultAsyncQueue.of(queue).pendingCalls().context().link(), "q", log);
       for (int i = 0; i < 12; i++) {
         watch.run();
         queue.size(); // is answered after the watch's command
@@ -125,5 +133,18 @@ class WorkerLogTest {
     }
     assertThat(warnings()).hasSize(10);
     assertThat(events).hasSize(1000);
+  }
+
+  @Test
+  void theStackTraceIsBoundedAndKeepsTheRootCause() {
+    Throwable failure = new ArithmeticException("root\nof it");
+    for (int i = 0; i < 50; i++) {
+      failure = new IllegalStateException("x".repeat(10_000), failure);
+    }
+    String error = ErrorText.of(failure);
+    assertThat(error)
+        .hasSizeLessThan(4500)
+        .contains("Caused by: java.lang.ArithmeticException\n\tat");
+    assertThat(error.lines().findFirst().orElseThrow()).endsWith("root of it");
   }
 }

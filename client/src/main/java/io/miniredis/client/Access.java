@@ -1,0 +1,83 @@
+package io.miniredis.client;
+
+import io.miniredis.client.internal.ApiAccess;
+import io.miniredis.client.internal.Codecs;
+import io.miniredis.client.internal.Fields;
+import io.miniredis.client.internal.RawJob;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the implementation what the value classes of this package keep from users. */
+final class Access extends ApiAccess {
+  @Override
+  protected <T> Job<T> job(RawJob raw, T payload, @Nullable Supplier<Steps> steps) {
+    return new Job<>(
+        raw.queue(),
+        raw.id(),
+        payload,
+        raw.deliveries(),
+        raw.delivery(),
+        raw.headers(),
+        raw.group(),
+        steps);
+  }
+
+  @Override
+  protected <T> Batch<T> batch(List<Job<T>> jobs, Codecs codecs) {
+    return new Batch<>(jobs, codecs);
+  }
+
+  @Override
+  protected List<Optional<byte[]>> close(Batch<?> batch) {
+    return batch.close();
+  }
+
+  @Override
+  protected Map<String, String> values(QueueOptions options) {
+    return options.values();
+  }
+
+  @Override
+  protected Scope scope(RetryLaterException later) {
+    return later.scope;
+  }
+
+  @Override
+  protected QueueInfo queueInfo(Fields fields) {
+    return new QueueInfo(fields);
+  }
+
+  @Override
+  protected GroupInfo groupInfo(Fields fields) {
+    return new GroupInfo(fields);
+  }
+
+  @Override
+  protected ConsumerInfo consumerInfo(Fields fields) {
+    return new ConsumerInfo(fields);
+  }
+
+  @Override
+  protected StepInfo stepInfo(Fields fields) {
+    return new StepInfo(fields);
+  }
+
+  @Override
+  protected <T> JobInfo<T> jobInfo(Fields fields, Codec<T> codec) {
+    return new JobInfo<>(fields, codec);
+  }
+
+  @Override
+  protected <T> RepeatInfo<T> repeatInfo(Fields fields, Codec<T> codec) {
+    return new RepeatInfo<>(fields, codec);
+  }
+
+  @Override
+  protected Type type(JsonCodec<?> codec) {
+    return codec.type;
+  }
+}

@@ -1,0 +1,93 @@
+package io.miniredis.client;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+
+/**
+ * Configures and starts a {@link Worker}. Each setter returns this builder.
+ *
+ * @param <T> the type of the payloads
+ */
+public interface WorkerBuilder<T> {
+
+  /**
+   * Sets the name for {@link QueueAdmin#consumers}; by default the host, the process ID and a
+   * number.
+   *
+   * @param name from 1 to 512 bytes
+   */
+  WorkerBuilder<T> name(String name);
+
+  /**
+   * Sets the maximum number of concurrent handlers; default 10. One that waits for a full server to
+   * store its step does not count, and continues when a place is free.
+   */
+  WorkerBuilder<T> concurrency(int concurrency);
+
+  /**
+   * Sets how many fetched jobs may wait for a free handler; default 0. A higher number avoids
+   * pauses between short jobs. A job that has not begun after a second returns to the queue, so
+   * that it waits neither for a slow handler nor ahead of a pause or an urgent job. For ten seconds
+   * after a job was suspended, or refused by a full server, nothing is prefetched, so that started
+   * jobs go first.
+   */
+  WorkerBuilder<T> prefetch(int jobs);
+
+  /**
+   * Sets the lease: how long the server waits for a heartbeat before it delivers a job again. By
+   * default that of {@link Queue#withLease}, else the {@linkplain QueueOptions#lease() option} of
+   * each job's queue; if that is zero, a job runs at most once. Handlers may take longer, because
+   * leases are extended while they run.
+   *
+   * @param lease at least 10 ms, in whole milliseconds
+   */
+  WorkerBuilder<T> lease(Duration lease);
+
+  /**
+   * Sets the maximum run time of a handler; by default that of the queue, which is an hour unless
+   * set otherwise and always applies. After it the handler's thread is interrupted, and the job
+   * fails with a {@link java.util.concurrent.TimeoutException}. A handler that ignores the
+   * interrupt keeps its place among the concurrent ones.
+   */
+  WorkerBuilder<T> timeLimit(Duration limit);
+
+  /** Sets the policy for failed jobs; default {@link RetryPolicy#ofQueue}. */
+  WorkerBuilder<T> retry(RetryPolicy policy);
+
+  /**
+   * Sets a hook after the last failure of a job, for example to mark an order as failed. The job
+   * stays dead, or in the dead-letter queue, so that it can still be {@linkplain QueueAdmin#retry
+   * retried}.
+   *
+   * <p>The hook runs at most once for each death, after the server has confirmed it, in the place
+   * of a handler and within the client's {@linkplain JobInterceptor interceptors}. It does not run
+   * if this worker crashes in between, if the job dies because its last lease expires, or if the
+   * payload cannot be decoded; {@link WorkerListener#died} also gets such a payload. Its exceptions
+   * are only logged.
+   *
+   * @param hook gets the exception of the last attempt, or a {@link TimeoutException} if that has
+   *     exceeded a time limit
+   */
+  WorkerBuilder<T> onDead(BiConsumer<Job<T>, Throwable> hook);
+
+  /** Sets how long {@link Worker#close} waits for running handlers; default 30 seconds. */
+  WorkerBuilder<T> grace(Duration grace);
+
+  /**
+   * Sets whether handlers run on virtual threads, from Java 21 on; by default they run on a pool of
+   * platform threads. Virtual threads suit a concurrency of thousands. But they are not preempted:
+   * handlers that calculate hold up all other virtual threads of the JVM.
+   */
+  WorkerBuilder<T> virtualThreads(boolean virtual);
+
+  /** Sets a factory for the handlers' threads, each of which ends when it finds no further job. */
+  WorkerBuilder<T> threads(ThreadFactory factory);
+
+  /** Sets the listener for metrics and logs. */
+  WorkerBuilder<T> listener(WorkerListener listener);
+
+  /** Starts the worker. It keeps the JVM alive until it has ended, or its client is closed. */
+  Worker start();
+}

@@ -1,0 +1,80 @@
+package io.miniredis.client.internal;
+
+import io.miniredis.client.Batch;
+import io.miniredis.client.Codec;
+import io.miniredis.client.ConsumerInfo;
+import io.miniredis.client.GroupInfo;
+import io.miniredis.client.Job;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JsonCodec;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.RepeatInfo;
+import io.miniredis.client.RetryLaterException;
+import io.miniredis.client.StepInfo;
+import io.miniredis.client.Steps;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reaches the package-private members of the API's value classes, which so stay out of the API. The
+ * JDK's {@code SharedSecrets} work in the same way.
+ */
+public abstract class ApiAccess {
+  /** What a {@link RetryLaterException} makes wait. */
+  public enum Scope {
+    JOB,
+    GROUP,
+    QUEUE
+  }
+
+  private static volatile @Nullable ApiAccess instance;
+
+  protected ApiAccess() {}
+
+  /** Called by the initializer of {@link Job}. */
+  public static void register(ApiAccess access) {
+    instance = access;
+  }
+
+  static ApiAccess get() {
+    if (instance == null) {
+      try {
+        MethodHandles.lookup().ensureInitialized(Job.class);
+      } catch (IllegalAccessException impossible) {
+        throw new IllegalStateException(impossible);
+      }
+    }
+    return Objects.requireNonNull(instance);
+  }
+
+  protected abstract <T> Job<T> job(RawJob raw, T payload, @Nullable Supplier<Steps> steps);
+
+  protected abstract <T> Batch<T> batch(List<Job<T>> jobs, Codecs codecs);
+
+  protected abstract List<Optional<byte[]>> close(Batch<?> batch);
+
+  protected abstract Map<String, String> values(QueueOptions options);
+
+  protected abstract Scope scope(RetryLaterException later);
+
+  protected abstract QueueInfo queueInfo(Fields fields);
+
+  protected abstract GroupInfo groupInfo(Fields fields);
+
+  protected abstract ConsumerInfo consumerInfo(Fields fields);
+
+  protected abstract StepInfo stepInfo(Fields fields);
+
+  protected abstract <T> JobInfo<T> jobInfo(Fields fields, Codec<T> codec);
+
+  protected abstract <T> RepeatInfo<T> repeatInfo(Fields fields, Codec<T> codec);
+
+  protected abstract Type type(JsonCodec<?> codec);
+}

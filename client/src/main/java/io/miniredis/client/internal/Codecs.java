@@ -1,0 +1,80 @@
+package io.miniredis.client.internal;
+
+import io.miniredis.client.Codec;
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.JsonCodec;
+import io.miniredis.client.QueueCodecException;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the codecs that a client is given, and stores null for them. */
+public final class Codecs {
+  /**
+   * Stands for null in steps and sent values. An empty value cannot: it is also the empty string.
+   */
+  private static final byte[] NULL = "\0null".getBytes(StandardCharsets.US_ASCII);
+
+  private final Map<Type, Codec<?>> ofFramework = new ConcurrentHashMap<>();
+  volatile @Nullable Framework framework;
+
+  /** Gives a {@link JsonCodec} the application's mapper, if there is one. */
+  @SuppressWarnings("unchecked") // each codec is kept under its type
+  <V> Codec<V> bind(Codec<V> codec) {
+    Framework host = framework;
+    if (host == null || !(codec instanceof JsonCodec<V> json)) {
+      return Objects.requireNonNull(codec, "codec");
+    }
+    Object mapper = host.jsonMapper();
+    return (Codec<V>)
+        ofFramework.computeIfAbsent(ApiAccess.get().type(json), type -> Json.codec(mapper, type));
+  }
+
+  /** Returns null for no result. The work is done, so a failure must not make it run again. */
+  public <R> byte @Nullable [] encodeResult(Codec<R> codec, @Nullable R result) {
+    try {
+      return result == null ? null : bind(codec).encode(result);
+    } catch (Exception e) {
+      throw new DoNotRetryException("cannot encode the result: " + e.getMessage(), e);
+    }
+  }
+
+  <R> R decodeResult(Codec<R> codec, byte[] bytes, String queue, String id) {
+    try {
+      return bind(codec).decode(bytes);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot decode the result of job " + id + " of queue " + queue + ": " + e.getMessage(),
+          e);
+    }
+  }
+
+  /**
+   * Encodes the value of a step, or a sent one. One that looks like null gets a further zero byte.
+   */
+  <V> byte[] encodeValue(Codec<V> codec, @Nullable V value) throws Exception {
+    if (value == null) {
+      return NULL;
+    }
+    byte[] bytes = bind(codec).encode(value);
+    return looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length + 1) : bytes;
+  }
+
+  <V> @Nullable V decodeValue(Codec<V> codec, byte[] bytes) throws Exception {
+    return Arrays.equals(bytes, NULL)
+        ? null
+        : bind(codec).decode(looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length - 1) : bytes);
+  }
+
+  private static boolean looksLikeNull(byte[] bytes) {
+    int end = bytes.length;
+    while (end > 0 && bytes[end - 1] == 0) {
+      end--;
+    }
+    return Arrays.equals(bytes, 0, end, NULL, 0, NULL.length);
+  }
+}

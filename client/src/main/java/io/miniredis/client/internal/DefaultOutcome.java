@@ -1,0 +1,61 @@
+package io.miniredis.client.internal;
+
+import io.miniredis.client.Outcome;
+import java.util.Locale;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullUnmarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of a wait.
+ *
+ * @param failure creates what {@link #orElseThrow} throws
+ */
+record DefaultOutcome<V>(
+    String queue,
+    String id,
+    Outcome.State state,
+    @Nullable V value,
+    Optional<String> error,
+    Function<Outcome<?>, RuntimeException> failure)
+    implements Outcome<V> {
+
+  static <V> Outcome<V> of(
+      String queue, String id, State state, @Nullable V value, @Nullable String error) {
+    return new DefaultOutcome<>(
+        queue,
+        id,
+        state,
+        value,
+        Optional.ofNullable(error),
+        outcome ->
+            new NoSuchElementException("no result in queue " + outcome.queue() + ": " + outcome));
+  }
+
+  @Override
+  public boolean isDone() {
+    return state == State.DONE;
+  }
+
+  @Override
+  @NullUnmarked
+  public V orElseThrow() {
+    if (!isDone()) {
+      throw failure.apply(this);
+    }
+    return value;
+  }
+
+  @Override
+  public String toString() {
+    return state == State.TIMEOUT
+        ? "the wait for job " + id + " has timed out"
+        : "job "
+            + id
+            + " is "
+            + state.name().toLowerCase(Locale.ROOT)
+            + error.map(text -> ": " + text).orElse("");
+  }
+}

@@ -1,0 +1,86 @@
+package io.miniredis.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lettuce.core.protocol.RedisStateMachine;
+import io.miniredis.client.Codec;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.Outcome;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.StepInfo;
+import io.miniredis.client.TestServer;
+import io.netty.buffer.Unpooled;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Replies with words and fields that this client does not know. */
+@Timeout(120)
+class NewerServerTest {
+  private static final Fields NEWER =
+      new Fields(
+          List.of(
+              "state",
+              "parked",
+              "waits-for",
+              "quota",
+              "type",
+              "race",
+              "outcome",
+              "skipped",
+              "order",
+              "random",
+              "groupdead",
+              "drop",
+              "crash-loses",
+              "some",
+              "more",
+              List.of(List.of(1L, 2.5))));
+
+  @Test
+  void anUnknownWordIsTheConstantUnknown() {
+    JobInfo<String> job = ApiAccess.get().jobInfo(NEWER, Codec.string());
+    QueueInfo queue = ApiAccess.get().queueInfo(NEWER);
+    StepInfo step = ApiAccess.get().stepInfo(NEWER);
+    assertThat(
+            List.<Enum<?>>of(
+                job.state(),
+                job.waitsFor().orElseThrow(),
+                queue.options().order(),
+                queue.options().groupDead(),
+                step.type(),
+                step.state(),
+                QueueCommands.state("parked")))
+        .allMatch(constant -> constant.name().equals("UNKNOWN"));
+    assertThat(queue.durable()).isFalse();
+    assertThat(job.toString()).contains("state=parked", "more=[[1, 2.5]]");
+  }
+
+  @Test
+  void soIsAnUnknownEndOfAJob() throws Exception {
+    try (TestServer server = new TestServer();
+        MiniRedisQueues queues = server.connect()) {
+      server.faults().on("Q.RESULT").error("JOBPARKED the job is parked");
+      assertThat(
+              queues
+                  .queue("q", Codec.string())
+                  .result("1", Codec.string(), Duration.ofMinutes(1))
+                  .state())
+          .isEqualTo(Outcome.State.UNKNOWN);
+    }
+  }
+
+  @Test
+  void furtherElementsOfADeliveredJobAreSkipped() {
+    String job = "*13 $1 q $1 ID $1 p :1 :7 :30 *0 :0 _ :5 %1 +a *2 ,1.5 #t _ $1 x ";
+    String reply = "*2 " + job.replace("ID", "a") + job.replace("ID", "b");
+    JobsOutput output = new JobsOutput();
+    new RedisStateMachine()
+        .decode(Unpooled.wrappedBuffer(PendingCalls.key(reply.replace(" ", "\r\n"))), output);
+    assertThat(Replies.jobs(output.get()))
+        .map(raw -> raw.id() + raw.delivery())
+        .containsExactly("a7", "b7");
+  }
+}
