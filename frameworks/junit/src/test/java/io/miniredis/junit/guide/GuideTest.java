@@ -29,7 +29,7 @@ class GuideTest {
           Path.of("../../integration-tests/spring-boot-boms/src/test/java"),
           Path.of("../../integration-tests/orders/src/test/java"),
           Path.of("../spring-boot/src/test/java"),
-          Path.of("../queue-spring-boot-starter/src/test/java"),
+          Path.of("../queue-spring-boot-starter/src/test"),
           Path.of("../../integration-tests/frameworks/src/test/java"));
 
   @ParameterizedTest

@@ -2,7 +2,6 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Queue;
-import io.miniredis.client.QueueDefinition;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.client.WorkerBuilder;
 import java.util.List;
@@ -17,7 +16,7 @@ record Listener(
     Queue<byte[]> queue,
     QueueOptions options,
     List<Schedule> schedules,
-    WorkerBuilder worker) {
+    WorkerBuilder<?> worker) {
 
   /**
    * Gives the queue its options and schedules, and restores them whenever the server has lost them.
@@ -25,11 +24,11 @@ record Listener(
    * @param prefix the start of the names of this application's schedules
    */
   Declaration declare(String prefix) {
-    QueueDefinition<byte[]> definition = QueueDefinition.of(options);
-    for (Schedule schedule : schedules) {
-      definition = schedule.addTo(definition);
-    }
-    return queue.declare(definition.ownSchedules(prefix));
+    return queue.declare(
+        definition -> {
+          definition.options(options).ownSchedules(prefix);
+          schedules.forEach(schedule -> schedule.addTo(definition));
+        });
   }
 
   /** Returns the error that ends the start of the application. */

@@ -89,13 +89,13 @@ record ListenerFinder(
         new ListenerMethod(
             bean, type, method, properties.batchSize() != null, payloads, observations);
     Queue<byte[]> queue = queues.queue(settings.queue(), Codec.bytes());
-    WorkerBuilder worker = properties.worker(call, queues, settings.queue());
+    WorkerBuilder<?> worker = properties.worker(call, queues, settings.queue());
     if (!attributes.onDead().isEmpty()) {
       if (Duration.ZERO.equals(properties.lease())) {
         throw new IllegalArgumentException(
             "onDead needs a lease, since a job without one never dies");
       }
-      worker.onDead(Codec.bytes(), call.onDead(type, attributes.onDead()));
+      worker.onDead(call.onDead(type, attributes.onDead())::accept);
     }
     worker.virtualThreads(
         environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false));

@@ -7,7 +7,6 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.miniredis.client.Batch;
 import io.miniredis.client.Codec;
-import io.miniredis.client.DeadJobHandler;
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobSuspension;
@@ -26,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
@@ -42,7 +42,8 @@ final class ListenerMethod {
   private final ListenerSignature signature;
   private final @Nullable Codec<Object> payloadCodec;
   private final @Nullable Codec<Object> resultCodec;
-  private final @Nullable ListenerSteps steps; // null unless the method takes them
+  private final boolean takesSteps;
+  private final boolean batches;
   private final ObservationRegistry observations;
 
   /**
@@ -64,11 +65,15 @@ final class ListenerMethod {
     invocable = invocable(bean, method);
     payloadCodec = signature.payload() == null ? null : payloads.codec(signature.payload());
     resultCodec = signature.result() == null ? null : payloads.codec(signature.result());
-    steps = ListenerSignature.takesSteps(method) ? new ListenerSteps(type, method, payloads) : null;
+    this.batches = batches;
+    takesSteps = ListenerSignature.takesSteps(method);
+    if (takesSteps) {
+      ListenerSteps.checkMethod(type, method);
+    }
   }
 
   boolean takesSteps() {
-    return steps != null;
+    return takesSteps;
   }
 
   private static Method invocable(Object bean, Method method) {
@@ -84,14 +89,12 @@ final class ListenerMethod {
     return ClassUtils.getUserClass(type).getName() + "." + method.getName();
   }
 
-  WorkerBuilder worker(MiniRedisQueues queues, String queueName) {
+  WorkerBuilder<?> worker(MiniRedisQueues queues, String queueName) {
     Queue<byte[]> queue = queues.queue(queueName, Codec.bytes());
-    return resultCodec == null
-        ? Worker.builder(queue, job -> handle(queue, job))
-        : Worker.builder(queue, job -> handle(queue, job), Codec.bytes());
+    return Worker.builder(queue, Codec.bytes(), this::handle);
   }
 
-  WorkerBuilder batchWorker(MiniRedisQueues queues, String queueName, int size, Duration wait) {
+  WorkerBuilder<?> batchWorker(MiniRedisQueues queues, String queueName, int size, Duration wait) {
     Queue<Object> queue = queues.queue(queueName, Objects.requireNonNull(payloadCodec));
     return Worker.batchBuilder(queue, size, wait, this::handleBatch);
   }
@@ -101,7 +104,7 @@ final class ListenerMethod {
    *
    * @throws IllegalArgumentException if there is no such method
    */
-  DeadJobHandler<byte[]> onDead(Class<?> type, String methodName) {
+  BiConsumer<Job<?>, Throwable> onDead(Class<?> type, String methodName) {
     Class<?>[] parameters =
         signature.element() == null
             ? new Class<?>[] {Throwable.class}
@@ -114,7 +117,13 @@ final class ListenerMethod {
               + Stream.of(parameters).map(Class::getSimpleName).collect(joining(", ", "(", ")")));
     }
     Method hook = invocable(bean, method);
-    return (job, failure) -> invoke(hook, ObjectUtils.addObjectToArray(arguments(job), failure));
+    return (job, failure) -> { // The worker has decoded the jobs of batches.
+      Object[] arguments =
+          batches
+              ? new Object[] {signature.takesJob() ? job : job.payload()}
+              : arguments(job.withPayload((byte[]) job.payload()));
+      ReflectionUtils.invokeMethod(hook, bean, ObjectUtils.addObjectToArray(arguments, failure));
+    };
   }
 
   /** Throws if the method cannot take this payload. */
@@ -129,18 +138,18 @@ final class ListenerMethod {
     }
   }
 
-  /** Returns the encoded result, which is empty for none. */
-  private byte[] handle(Queue<byte[]> source, Job<byte[]> job) throws Exception {
+  /** Returns the encoded result, or null for none. */
+  private byte @Nullable [] handle(Job<byte[]> job) throws Exception {
     Observation observation = observe(job);
     try (Observation.Scope scope = observation.openScope();
         MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", job.queue());
         MDC.MDCCloseable id = MDC.putCloseable("jobId", job.id())) {
       Object[] arguments = arguments(job);
-      if (steps != null) {
-        arguments = ObjectUtils.addObjectToArray(arguments, source.steps(job, steps));
+      if (takesSteps) {
+        arguments = ObjectUtils.addObjectToArray(arguments, job.steps());
       }
       Object result = invoke(invocable, arguments);
-      return result == null || resultCodec == null ? new byte[0] : encode(resultCodec, result);
+      return result == null || resultCodec == null ? null : encode(resultCodec, result);
     } catch (Exception | Error e) {
       recordError(observation, e);
       throw e;

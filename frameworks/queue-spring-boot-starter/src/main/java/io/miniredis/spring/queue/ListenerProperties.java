@@ -2,8 +2,8 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.GroupDead;
 import io.miniredis.client.MiniRedisQueues;
-import io.miniredis.client.Order;
 import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueOrder;
 import io.miniredis.client.WorkerBuilder;
 import java.time.Duration;
 import java.util.function.BiFunction;
@@ -35,7 +35,7 @@ public record ListenerProperties(
     @Nullable String deadLetter,
     @Nullable Duration deadAge,
     @Nullable Integer maxDead,
-    @Nullable Order order,
+    @Nullable QueueOrder order,
     @Nullable String rate,
     @Nullable String groupRate,
     @Nullable Integer maxLeased,
@@ -54,7 +54,7 @@ public record ListenerProperties(
   private static final Pattern RATE = Pattern.compile("(\\d{1,9}) */ *(\\d*)([a-z]+)");
 
   /** Returns the builder of a worker that calls the method, with batches if they are asked for. */
-  WorkerBuilder worker(ListenerMethod method, MiniRedisQueues queues, String queue) {
+  WorkerBuilder<?> worker(ListenerMethod method, MiniRedisQueues queues, String queue) {
     if (batchSize == null) {
       if (batchWait != null) {
         throw new IllegalArgumentException("batch-wait needs a batch-size");
@@ -77,7 +77,7 @@ public record ListenerProperties(
     return configure(method.batchWorker(queues, queue, batchSize, wait));
   }
 
-  private WorkerBuilder configure(WorkerBuilder worker) {
+  private WorkerBuilder<?> configure(WorkerBuilder<?> worker) {
     if (concurrency != null) {
       worker.concurrency(concurrency);
     }
@@ -89,31 +89,31 @@ public record ListenerProperties(
 
   QueueOptions queueOptions() {
     QueueOptions options = QueueOptions.defaults();
-    options = with(options, maxDeliveries, QueueOptions::maxDeliveries);
-    options = with(options, backoff, QueueOptions::backoff);
+    options = with(options, maxDeliveries, QueueOptions::withMaxDeliveries);
+    options = with(options, backoff, QueueOptions::withBackoff);
     if (backoffFactor != null || backoffMax != null) {
       options =
-          options.backoff(
+          options.withBackoff(
               options.backoff(),
               backoffFactor == null ? options.backoffFactor() : backoffFactor,
               backoffMax == null ? options.backoffMax() : backoffMax);
     }
-    options = with(options, jitter, QueueOptions::jitter);
-    options = with(options, timeLimit, QueueOptions::timeLimit);
-    options = with(options, lease, QueueOptions::lease);
-    options = with(options, deadLetter, QueueOptions::deadLetter);
-    options = with(options, deadAge, QueueOptions::deadAge);
-    options = with(options, maxDead, QueueOptions::maxDead);
-    options = with(options, order, QueueOptions::order);
-    options = with(options, maxLeased, QueueOptions::maxLeased);
-    options = with(options, groupLeased, QueueOptions::groupLeased);
-    options = with(options, groupDead, QueueOptions::groupDead);
-    options = with(options, dedup, QueueOptions::dedup);
-    options = with(options, maxSize, QueueOptions::maxSize);
-    options = with(options, results, QueueOptions::results);
-    options = with(options, historyBytes, (to, size) -> to.historyBytes(size.toBytes()));
-    options = withRate(options, "rate", rate, options::rate);
-    return withRate(options, "group-rate", groupRate, options::groupRate);
+    options = with(options, jitter, QueueOptions::withJitter);
+    options = with(options, timeLimit, QueueOptions::withTimeLimit);
+    options = with(options, lease, QueueOptions::withLease);
+    options = with(options, deadLetter, QueueOptions::withDeadLetter);
+    options = with(options, deadAge, QueueOptions::withDeadAge);
+    options = with(options, maxDead, QueueOptions::withMaxDead);
+    options = with(options, order, QueueOptions::withOrder);
+    options = with(options, maxLeased, QueueOptions::withMaxLeased);
+    options = with(options, groupLeased, QueueOptions::withGroupLeased);
+    options = with(options, groupDead, QueueOptions::withGroupDead);
+    options = with(options, dedup, QueueOptions::withDedup);
+    options = with(options, maxSize, QueueOptions::withMaxSize);
+    options = with(options, results, QueueOptions::withResults);
+    options = with(options, historyBytes, (to, size) -> to.withHistoryBytes(size.toBytes()));
+    options = withRate(options, "rate", rate, options::withRate);
+    return withRate(options, "group-rate", groupRate, options::withGroupRate);
   }
 
   private static <T> QueueOptions with(

@@ -73,7 +73,10 @@ final class ListenerSettings {
 
   private static String describe(Class<?> type) {
     if (type.isEnum()) {
-      return "one of " + Arrays.toString(type.getEnumConstants()).toLowerCase(Locale.ROOT);
+      return "one of "
+          + Arrays.toString(type.getEnumConstants())
+              .replace(", UNKNOWN", "")
+              .toLowerCase(Locale.ROOT);
     }
     if (type == Duration.class) {
       return "a time such as 500ms or 10s";

@@ -5,6 +5,7 @@ import io.miniredis.client.Job;
 import io.miniredis.client.Steps;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -33,6 +34,7 @@ record ListenerSignature(
    * @throws IllegalArgumentException if the signature is not that of a listener
    */
   static ListenerSignature of(Class<?> type, Method method, boolean batches) {
+    refuseAsynchronous(type, method);
     int count = method.getParameterCount() - (takesSteps(method) ? 1 : 0);
     if (count > 1) {
       throw new IllegalArgumentException(
@@ -43,7 +45,7 @@ record ListenerSignature(
       throw new IllegalArgumentException(
           "a listener with a batchSize cannot take Steps, since a job that waits would end the call for all");
     }
-    refuseAsynchronous(type, method);
+
     ResolvableType parameter =
         count == 0 ? ResolvableType.NONE : resolve(method.getGenericParameterTypes()[0], type);
     ResolvableType result =
@@ -95,6 +97,12 @@ record ListenerSignature(
   }
 
   private static void refuseAsynchronous(Class<?> type, Method method) {
+    if (Arrays.stream(method.getParameterTypes())
+        .anyMatch(parameter -> parameter.getName().equals("kotlin.coroutines.Continuation"))) {
+      throw new IllegalArgumentException(
+          "a listener must not be a suspend function, because its job is done when it returns:"
+              + " remove suspend, and call suspending code in runBlocking { }");
+    }
     Class<?> result = method.getReturnType();
     if (Future.class.isAssignableFrom(result)
         || CompletionStage.class.isAssignableFrom(result)

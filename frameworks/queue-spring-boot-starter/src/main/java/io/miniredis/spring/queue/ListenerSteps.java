@@ -1,10 +1,7 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.Codec;
 import io.miniredis.client.DoNotRetryException;
-import io.miniredis.client.StepSupport;
 import java.lang.reflect.Method;
-import java.lang.reflect.Type;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -12,10 +9,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives the steps of a listener the application's codecs, and keeps them out of transactions: a
- * rollback would undo the work of a step, and leave it stored as done.
+ * Keeps steps out of transactions: a rollback would undo the work of a step, and leave it stored as
+ * done.
  */
-final class ListenerSteps implements StepSupport {
+final class ListenerSteps {
   private static final String ADVICE =
       ", whose rollback would leave its steps stored: begin the transaction inside a step instead";
 
@@ -24,28 +21,21 @@ final class ListenerSteps implements StepSupport {
           "org.springframework.transaction.TransactionDefinition",
           ListenerSteps.class.getClassLoader());
 
-  private final Payloads payloads;
+  private ListenerSteps() {}
 
   /**
    * @param type the class of the bean without the proxy
    * @throws IllegalArgumentException if the method runs in a transaction
    */
-  ListenerSteps(Class<?> type, Method method, Payloads payloads) {
+  static void checkMethod(Class<?> type, Method method) {
     if (HAS_TRANSACTIONS && Transactions.areBegunBy(type, method)) {
       throw new IllegalArgumentException(
           "a listener that takes Steps must not be @Transactional, or run in a transaction"
               + ADVICE);
     }
-    this.payloads = payloads;
   }
 
-  @Override
-  public Codec<?> codec(Type type) {
-    return payloads.codec(type);
-  }
-
-  @Override
-  public void beforeStep(String name) {
+  static void beforeStep(String name) {
     if (HAS_TRANSACTIONS && Transactions.isActive()) {
       throw new DoNotRetryException("step " + name + " is in a transaction" + ADVICE);
     }

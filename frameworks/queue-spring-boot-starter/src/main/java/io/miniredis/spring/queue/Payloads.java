@@ -1,19 +1,16 @@
 package io.miniredis.spring.queue;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.miniredis.client.Codec;
-import io.miniredis.client.JsonCodec;
+import io.miniredis.client.internal.Json;
 import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.json.JsonMapper;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Chooses the codec for a type. JSON follows the application's mapper of Jackson 3 or 2, except
@@ -21,69 +18,38 @@ import tools.jackson.databind.json.JsonMapper;
  * needs it.
  */
 final class Payloads {
-  private final BeanFactory beans;
+  private final SingletonSupplier<Optional<Object>> mapper;
   private final Map<Type, Codec<?>> codecs =
       new ConcurrentHashMap<>(Map.of(String.class, Codec.string(), byte[].class, Codec.bytes()));
 
   Payloads(BeanFactory beans) {
-    this.beans = beans;
+    mapper = SingletonSupplier.of(() -> findMapper(beans));
   }
 
   @SuppressWarnings("unchecked") // each codec is kept under its type
   <T> Codec<T> codec(Type type) {
     Codec<?> codec = codecs.get(type);
     if (codec == null) {
-      codec = json(type);
+      codec = Json.codec(mapper(), type);
       codecs.put(type, codec);
     }
     return (Codec<T>) codec;
   }
 
-  private Codec<Object> json(Type type) {
-    if (ClassUtils.isPresent(
-        "tools.jackson.databind.json.JsonMapper", Payloads.class.getClassLoader())) {
-      Codec<Object> codec = Jackson3.of(beans, type);
-      if (codec != null) {
-        return codec;
-      }
-    }
-    TypeReference<Object> reference =
-        new TypeReference<>() {
-          @Override
-          public Type getType() {
-            return type;
-          }
-        };
-    ObjectMapper mapper = beans.getBeanProvider(ObjectMapper.class).getIfUnique();
-    return mapper == null ? JsonCodec.of(reference) : JsonCodec.of(mapper, reference);
+  /** The application's mapper; null if it has none. */
+  @Nullable Object mapper() {
+    return mapper.obtain().orElse(null);
   }
 
-  /** A class of its own, which is loaded only if Jackson 3 is there. */
-  private record Jackson3(ObjectWriter writer, ObjectReader reader) implements Codec<Object> {
-    static @Nullable Codec<Object> of(BeanFactory beans, Type type) {
-      JsonMapper mapper = beans.getBeanProvider(JsonMapper.class).getIfUnique();
-      return mapper == null
-          ? null
-          : new Jackson3(
-              mapper.writerFor(mapper.constructType(type)),
-              mapper
-                  .readerFor(mapper.constructType(type))
-                  .withoutFeatures(
-                      DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                      DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
-                      DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                      DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                      DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES));
-    }
-
-    @Override
-    public byte[] encode(Object payload) {
-      return writer.writeValueAsBytes(payload);
-    }
-
-    @Override
-    public Object decode(byte[] bytes) {
-      return reader.readValue(bytes);
-    }
+  private static Optional<Object> findMapper(BeanFactory beans) {
+    ClassLoader loader = Payloads.class.getClassLoader();
+    return Stream.of(
+            "tools.jackson.databind.json.JsonMapper", "com.fasterxml.jackson.databind.ObjectMapper")
+        .filter(name -> ClassUtils.isPresent(name, loader))
+        .<Object>flatMap(
+            name ->
+                Stream.ofNullable(
+                    beans.getBeanProvider(ClassUtils.resolveClassName(name, loader)).getIfUnique()))
+        .findFirst();
   }
 }

@@ -4,8 +4,8 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
 import io.miniredis.client.Put;
-import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
+import io.miniredis.client.internal.Framework;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,15 +21,17 @@ import org.springframework.util.ClassUtils;
  * The last interceptor of every put. It gives the jobs their IDs and their trace, and sends them
  * now or after the commit of the caller's transaction. The children of a gather get only the trace.
  */
-final class PutSender implements PutInterceptor {
+final class PutSender implements Framework {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
   private final ObservationRegistry observations;
+  private final Payloads payloads;
   private final Duration timeout;
   private final boolean joinsTransactions;
 
-  PutSender(Environment environment, ObservationRegistry observations) {
+  PutSender(Environment environment, ObservationRegistry observations, Payloads payloads) {
+    this.payloads = payloads;
     this.observations = observations;
     timeout = QueueSettings.get(environment, "put-timeout", Duration.class, DEFAULT_TIMEOUT);
     if (timeout.toMillis() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
@@ -47,13 +49,18 @@ final class PutSender implements PutInterceptor {
   }
 
   @Override
-  public boolean defersPuts() {
-    return true;
+  public void beforeStep(String name) {
+    ListenerSteps.beforeStep(name);
+  }
+
+  @Override
+  public @Nullable Object jsonMapper() {
+    return payloads.mapper();
   }
 
   @Override
   public CompletableFuture<List<String>> intercept(Put original) {
-    Put put = original.withIds();
+    Put put = Framework.withIds(original);
     Duration limit = Objects.requireNonNullElse(put.options().retryFor(), timeout);
     Observation parent = observations.getCurrentObservation();
     Supplier<CompletableFuture<List<String>>> send = () -> send(put, limit, parent);
@@ -61,7 +68,7 @@ final class PutSender implements PutInterceptor {
             && !put.options().isImmediate()
             && TransactionPuts.defer(put, limit, send)
         ? CompletableFuture.completedFuture(put.ids())
-        : send(put.withDefaultWait(limit), limit, parent);
+        : send(Framework.withDefaultWait(put, limit), limit, parent);
   }
 
   private CompletableFuture<List<String>> send(
@@ -81,9 +88,9 @@ final class PutSender implements PutInterceptor {
     observation.start();
     CompletableFuture<List<String>> sent;
     try {
-      PutOptions options = put.options().retryFor(limit);
+      PutOptions options = put.options().withRetryFor(limit);
       for (Map.Entry<String, String> header : headers.entrySet()) {
-        options = options.header(header.getKey(), header.getValue());
+        options = options.withHeader(header.getKey(), header.getValue());
       }
       sent = put.withOptions(options).send();
     } catch (RuntimeException e) {

@@ -4,6 +4,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
+import io.miniredis.client.internal.Framework;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -33,7 +34,7 @@ public class QueueAutoConfiguration {
   @ConditionalOnMissingBean
   MiniRedisQueues miniRedisQueues(Environment environment, ConfigurableListableBeanFactory beans) {
     RedisAddress address = new RedisAddress(environment, beans);
-    return MiniRedisQueues.open(address.uris(), address.tls());
+    return Framework.open(address.uris(), address.tls());
   }
 
   /**
@@ -43,7 +44,8 @@ public class QueueAutoConfiguration {
   static BeanPostProcessor queuePutsPostProcessor(Environment environment, BeanFactory beans) {
     return new BeanPostProcessor() {
       private final Supplier<PutSender> sender =
-          SingletonSupplier.of(() -> new PutSender(environment, observations(beans)));
+          SingletonSupplier.of(
+              () -> new PutSender(environment, observations(beans), new Payloads(beans)));
 
       @Override
       public Object postProcessAfterInitialization(Object bean, String name) {

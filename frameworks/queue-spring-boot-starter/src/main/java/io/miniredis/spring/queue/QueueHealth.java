@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * The result of a health check: up if the server answers, every worker can fetch, and no queue or
  * schedule was refused.
  *
- * @param details for each queue with a listener, its number of waiting jobs or its fault
+ * @param details for each queue with a listener, its number of ready and delayed jobs or its fault
  */
 record QueueHealth(boolean up, Map<String, Object> details) {
   private static final int TIMEOUT_SECONDS = 5;
@@ -37,7 +37,7 @@ record QueueHealth(boolean up, Map<String, Object> details) {
     Map<String, Object> details = new LinkedHashMap<>();
     for (Map.Entry<String, CompletableFuture<Long>> size : sizes.entrySet()) {
       try {
-        details.put(size.getKey(), Map.of("waiting", size.getValue().join()));
+        details.put(size.getKey(), Map.of("size", size.getValue().join()));
       } catch (CompletionException e) {
         up = false;
         details.put(size.getKey(), error(e));

@@ -17,7 +17,10 @@ import java.lang.annotation.Target;
  * value is kept as the job's result. With {@link #batchSize}, the method gets several jobs at once.
  *
  * <p>A further, last parameter may be the {@link io.miniredis.client.Steps} of the job. Such a
- * method must not be {@code @Transactional}, and cannot take batches.
+ * method must not be {@code @Transactional}, and cannot take batches. Flows are experimental.
+ *
+ * <p>The method must not be asynchronous, or a {@code suspend} function of Kotlin: use {@code
+ * runBlocking} in a plain one.
  *
  * <p>All attributes may have placeholders such as <code>${mail.workers}</code>. The properties
  * {@code mini-redis.queue.listeners.QUEUE.*} override them. Times are written as for Spring Boot:
@@ -33,11 +36,11 @@ public @interface QueueListener {
   String value();
 
   /**
-   * The name of a method of the same bean that is called after the last failure of a job, as a
-   * {@link io.miniredis.client.DeadJobHandler} is. It has the listener's parameter, if any, and
-   * then a {@code Throwable}. For batches, it takes one element of the list, or a {@code Job} if
-   * the listener takes a {@code Batch}. Unlike the other attributes, it has no property and no
-   * placeholders.
+   * The name of a method of the same bean that is called after the last failure of a job, as the
+   * hook of {@link io.miniredis.client.WorkerBuilder#onDead} is. It has the listener's parameter,
+   * if any, and then a {@code Throwable}. For batches, it takes one element of the list, or a
+   * {@code Job} if the listener takes a {@code Batch}. Unlike the other attributes, it has no
+   * property and no placeholders.
    */
   String onDead() default "";
 

@@ -1,12 +1,15 @@
 package io.miniredis.spring.queue;
 
 import io.miniredis.client.Codec;
+import io.miniredis.client.JsonCodec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.QueueException;
+import io.miniredis.client.SendResult;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts jobs for {@link QueueListener} methods. It is a bean, and thread-safe.
@@ -16,7 +19,7 @@ import java.util.Optional;
  *
  * <p>A put in a transaction returns its ID at once, is sent after the commit, and is dropped by a
  * rollback. If it then fails, the commit throws a {@link PutAfterCommitException}. {@link
- * PutOptions#immediate} sends it at once instead. All this holds for the puts of {@link #queue}
+ * PutOptions#withImmediate} sends it at once instead. All this holds for the puts of {@link #queue}
  * too.
  */
 public final class QueueTemplate {
@@ -37,17 +40,16 @@ public final class QueueTemplate {
    * @throws QueueException as {@link Queue#put(Object)} does, or if the thread is interrupted
    */
   public String put(String queue, Object payload) {
-    return put(queue, payload, PutOptions.defaults()).orElseThrow();
+    return put(queue, payload, PutOptions.defaults());
   }
 
   /**
    * Puts a job with a delay, an ID or other options; waits as {@link #put(String, Object)} does.
    *
-   * @return the ID of the job; empty if the ID of {@code options} is taken. In a transaction that
-   *     is not known yet, and the ID is always returned
+   * @return the ID of the job, also if a job has the ID of {@code options} already
    * @throws QueueException as {@link Queue#put(Object)} does, or if the thread is interrupted
    */
-  public Optional<String> put(String queue, Object payload, PutOptions options) {
+  public String put(String queue, Object payload, PutOptions options) {
     try {
       return queues.queue(queue, payloads.<Object>codec(payload.getClass())).put(payload, options);
     } catch (InterruptedException e) {
@@ -60,36 +62,45 @@ public final class QueueTemplate {
    * Sends a value to a job, for its {@link io.miniredis.client.Steps#await} of that name. It is
    * encoded like a payload. In a transaction it is sent after the commit, like a put.
    *
-   * @return false if the name had a value already. In a transaction that is not known yet, and the
-   *     result is true
-   * @throws QueueException as {@link Queue#send(String, String, Object)} does; in a transaction, as
-   *     the cause of the commit's {@link PutAfterCommitException}
+   * @return empty in a transaction. If the value then comes too late or finds no job, the commit
+   *     throws a {@link PutAfterCommitException}
+   * @throws QueueException as {@link Queue#send} does; in a transaction, as the cause of the
+   *     commit's {@link PutAfterCommitException}
    */
-  public boolean send(String queue, String id, String name, Object value) {
+  public Optional<SendResult> send(String queue, String id, String name, @Nullable Object value) {
     String description = "the value " + name + " for job " + id + " of queue " + queue;
     byte[] bytes;
     try {
-      bytes = payloads.<Object>codec(value.getClass()).encode(value).clone();
+      bytes = value == null ? null : payloads.<Object>codec(value.getClass()).encode(value).clone();
     } catch (Exception e) {
       throw new QueueCodecException("cannot encode " + description + ": " + e.getMessage(), e);
     }
     Queue<byte[]> target = queues.queue(queue, Codec.bytes());
-    return (joinsTransactions
-            && TransactionPuts.deferValue(description, () -> target.async().send(id, name, bytes)))
-        || target.send(id, name, bytes);
+    boolean deferred =
+        joinsTransactions
+            && TransactionPuts.deferValue(
+                description,
+                () ->
+                    target
+                        .async()
+                        .send(id, name, bytes, Codec.bytes())
+                        .thenAccept(QueueTemplate::requireDelivered));
+    return deferred ? Optional.empty() : Optional.of(target.send(id, name, bytes, Codec.bytes()));
+  }
+
+  /** After a commit, only an exception reaches the caller. */
+  private static void requireDelivered(SendResult result) {
+    if (result != SendResult.ACCEPTED && result != SendResult.ALREADY_SENT) {
+      throw new QueueException("the value was refused: " + result);
+    }
   }
 
   /**
    * Returns a queue with its whole API: batches, cancelling, results, administration. Only its puts
-   * take part in a transaction, and only {@link #send} of this class encodes a value with the
-   * application's mapper.
+   * take part in a transaction. For a generic type, pass a {@link JsonCodec} to the bean {@link
+   * MiniRedisQueues}.
    */
   public <T> Queue<T> queue(String name, Class<T> payloadType) {
-    return queues.queue(name, codec(payloadType));
-  }
-
-  /** Returns the codec of a type, for example to read what {@link Queue#result} returns. */
-  public <T> Codec<T> codec(Class<T> type) {
-    return payloads.codec(type);
+    return queues.queue(name, payloads.<T>codec(payloadType));
   }
 }

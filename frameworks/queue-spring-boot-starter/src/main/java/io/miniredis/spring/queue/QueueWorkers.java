@@ -2,6 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
+import io.miniredis.client.internal.Framework;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
           throw Listener.failure(listener.method(), e);
         }
       }
-      if (finder.queues().hasConnected()) {
+      if (listeners.stream().map(Listener::queue).anyMatch(Framework::hasConnected)) {
         awaitAnswers(declarations);
       }
       return declarations;

@@ -33,8 +33,10 @@ record Schedule(
       throw new IllegalArgumentException("@RepeatingJob needs either cron or every");
     }
     RepeatOptions options =
-        RepeatOptions.defaults().runMissed(job.runMissed()).priority(priority(job, environment));
-    options = text(job.group(), environment).map(options::group).orElse(options);
+        RepeatOptions.defaults()
+            .withRunMissed(job.runMissed())
+            .withPriority(priority(job, environment));
+    options = text(job.group(), environment).map(options::withGroup).orElse(options);
     String zone = environment.resolveRequiredPlaceholders(job.zone());
     if (cron.isEmpty() && !zone.equals("UTC")) {
       throw new IllegalArgumentException("the zone of @RepeatingJob needs cron, not every");
@@ -43,7 +45,7 @@ record Schedule(
         prefix(environment) + (name.isEmpty() ? method : name),
         every,
         cron,
-        zone.equals("UTC") ? options : options.zone(ZoneId.of(zone)),
+        zone.equals("UTC") ? options : options.withZone(ZoneId.of(zone)),
         environment.resolveRequiredPlaceholders(job.payload()));
   }
 
@@ -70,9 +72,11 @@ record Schedule(
     return payload.getBytes(StandardCharsets.UTF_8);
   }
 
-  QueueDefinition<byte[]> addTo(QueueDefinition<byte[]> queue) {
-    return every.isPresent()
-        ? queue.repeat(name, every.get(), bytes(), options)
-        : queue.repeatByCron(name, cron.orElseThrow(), bytes(), options);
+  void addTo(QueueDefinition<byte[]> queue) {
+    if (every.isPresent()) {
+      queue.repeat(name, every.get(), bytes(), options);
+    } else {
+      queue.repeatByCron(name, cron.orElseThrow(), bytes(), options);
+    }
   }
 }

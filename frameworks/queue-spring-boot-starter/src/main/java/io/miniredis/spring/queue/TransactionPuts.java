@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
+import io.miniredis.client.internal.Framework;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class TransactionPuts implements TransactionSynchronization {
       Supplier<? extends CompletableFuture<?>> send) {
     /** A failover may reorder pipelined commands. A value may be for a job that was just put. */
     boolean isOrdered() {
-      return put == null || put.options().group() != null || put.options().replace();
+      return put == null || put.options().group() != null || put.options().isReplace();
     }
   }
 
@@ -75,13 +76,17 @@ final class TransactionPuts implements TransactionSynchronization {
     if (!isInTransaction()) {
       return false;
     }
+    if (Framework.needsReply(put)) {
+      throw new IllegalStateException(
+          "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
+    }
     check(put.options());
     String description = String.join(", ", put.ids()) + " of queue " + put.queue();
     return current().add(new Deferred(put, description, limit, send));
   }
 
   /** Like {@link #defer}, for a value that is sent to a job. */
-  static boolean deferValue(String description, Supplier<CompletableFuture<Boolean>> send) {
+  static boolean deferValue(String description, Supplier<CompletableFuture<?>> send) {
     return isInTransaction() && current().add(new Deferred(null, description, VALUE_LIMIT, send));
   }
 

@@ -7,6 +7,7 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.miniredis.client.Batch;
+import io.miniredis.client.Codec;
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobInterceptor;
@@ -99,7 +100,8 @@ class BatchListenerTest {
 
               Queue<Row> jobs = queue(context, "jobs", Row.class);
               String second = jobs.putAll(ROWS).get(1);
-              assertThat(jobs.result(second, Duration.ofMinutes(1))).contains(new byte[] {'2'});
+              assertThat(jobs.result(second, Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
+                  .isEqualTo(new byte[] {'2'});
 
               queue(context, "short", Row.class).putAll(ROWS);
               assertThat(Calls.next(context)).asString().endsWith("returned 1 results for 2 jobs");
@@ -143,11 +145,11 @@ class BatchListenerTest {
             context -> {
               Queue<Row> rows = queue(context, "rows", Row.class);
               for (Row row : ROWS) {
-                rows.put(row, PutOptions.defaults().header("traceparent", "t" + row.number()));
+                rows.put(row, PutOptions.defaults().withHeader("traceparent", "t" + row.number()));
               }
 
               assertThat(Calls.next(context)).isEqualTo(new Row(2));
-              Await.until("the other job", () -> rows.admin().info().done() == 1);
+              Await.until("the other job", () -> rows.admin().info().totalDone() == 1);
               assertThat(recorder.stopped())
                   .containsExactly(
                       "miniredis.queue.batch - false",

@@ -10,14 +10,16 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
+import io.miniredis.client.Codec;
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.GroupDead;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobState;
-import io.miniredis.client.Order;
+import io.miniredis.client.JsonCodec;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueAdmin;
 import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueOrder;
 import io.miniredis.client.RetryLaterException;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.faults.Fault;
@@ -140,9 +142,9 @@ class QueueListenerTest {
               byte[] result =
                   jobs(context)
                       .queue("lengths", byte[].class)
-                      .result(id, Duration.ofMinutes(1))
+                      .result(id, Codec.bytes(), Duration.ofMinutes(1))
                       .orElseThrow();
-              assertThat(jobs(context).codec(Integer.class).decode(result)).isEqualTo(3);
+              assertThat(JsonCodec.of(Integer.class).decode(result)).isEqualTo(3);
             });
   }
 
@@ -250,28 +252,28 @@ class QueueListenerTest {
             context -> {
               QueueOptions expected =
                   QueueOptions.defaults()
-                      .maxDeliveries(4)
-                      .backoff(Duration.ofSeconds(2), 1.5, Duration.ofMinutes(1))
-                      .jitter(10)
-                      .timeLimit(Duration.ofMinutes(3))
-                      .lease(Duration.ofSeconds(5))
-                      .deadLetter("dead")
-                      .deadAge(Duration.ofDays(7))
-                      .maxDead(6)
-                      .order(Order.PRIORITY)
-                      .rate(100, Duration.ofMinutes(5))
-                      .groupRate(7, Duration.ofHours(1))
-                      .maxLeased(8)
-                      .groupLeased(3)
-                      .dedup(Duration.ofMinutes(9))
-                      .maxSize(11)
-                      .results(Duration.ofHours(12))
-                      .historyBytes(2048);
+                      .withMaxDeliveries(4)
+                      .withBackoff(Duration.ofSeconds(2), 1.5, Duration.ofMinutes(1))
+                      .withJitter(10)
+                      .withTimeLimit(Duration.ofMinutes(3))
+                      .withLease(Duration.ofSeconds(5))
+                      .withDeadLetter("dead")
+                      .withDeadAge(Duration.ofDays(7))
+                      .withMaxDead(6)
+                      .withOrder(QueueOrder.PRIORITY)
+                      .withRate(100, Duration.ofMinutes(5))
+                      .withGroupRate(7, Duration.ofHours(1))
+                      .withMaxLeased(8)
+                      .withGroupLeased(3)
+                      .withDedup(Duration.ofMinutes(9))
+                      .withMaxSize(11)
+                      .withResults(Duration.ofHours(12))
+                      .withHistoryBytes(2048);
               jobs(context).queue("expected", String.class).create(expected);
               assertThat(admin(context, "all").info().options())
                   .isEqualTo(admin(context, "expected").info().options());
-              assertThat(jobs(context).put("all", "", PutOptions.defaults().priority(1)))
-                  .isPresent();
+              assertThat(jobs(context).put("all", "", PutOptions.defaults().withPriority(1)))
+                  .isNotEmpty();
             });
   }
 
@@ -290,7 +292,7 @@ class QueueListenerTest {
         .withBean(Orders.class)
         .run(
             context -> {
-              jobs(context).put("orders", "created", PutOptions.defaults().group("order-7"));
+              jobs(context).put("orders", "created", PutOptions.defaults().withGroup("order-7"));
               assertThat(context.getBean(Orders.class).group.get()).contains("order-7");
               assertThat(admin(context, "orders").info().options().groupDead())
                   .isEqualTo(GroupDead.HOLD);
@@ -337,7 +339,8 @@ class QueueListenerTest {
               QueueAdmin<String> picky = admin(context, "picky");
               String later = jobs(context).put("picky", "later");
               jobs(context).put("picky", "never");
-              Await.until("both", () -> picky.info().delayed() == 1 && picky.info().died() == 1);
+              Await.until(
+                  "both", () -> picky.info().delayed() == 1 && picky.info().totalDead() == 1);
               assertThat(picky.job(later).orElseThrow().deliveries()).isZero();
 
               MeterRegistry meters = context.getBean(MeterRegistry.class);
@@ -580,7 +583,7 @@ class QueueListenerTest {
                   .isOne();
               assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
               assertThat(indicator.health().getDetails())
-                  .isEqualTo(Map.of("emails", Map.of("waiting", 0L)));
+                  .isEqualTo(Map.of("emails", Map.of("size", 0L)));
 
               server.faults().on("Q.LEN").error("ERR broken");
               assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
@@ -651,7 +654,7 @@ class QueueListenerTest {
         .withBean(ObservationRegistry.class, () -> observations)
         .run(
             context -> {
-              jobs(context).put("traced", payload, PutOptions.defaults().header("tenant", "a"));
+              jobs(context).put("traced", payload, PutOptions.defaults().withHeader("tenant", "a"));
 
               assertThat(tracer.received().take()).isEqualTo("00-a\"b=c&d-01");
               assertThat(Calls.next(context))

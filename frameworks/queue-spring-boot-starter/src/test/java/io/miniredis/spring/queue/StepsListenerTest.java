@@ -9,7 +9,10 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
+import io.miniredis.client.Codec;
 import io.miniredis.client.Job;
+import io.miniredis.client.JsonCodec;
+import io.miniredis.client.Outcome;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
@@ -22,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -69,15 +72,18 @@ class StepsListenerTest {
   }
 
   static class Reports {
+    @Autowired QueueTemplate jobs;
+
     private final TransactionTemplate transaction =
         new TransactionTemplate(
             new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:steps")));
 
     @QueueListener("reports")
     String report(Report report, Steps steps) {
-      List<Page> pages = steps.list("plan", Page.class, () -> plan(report));
-      List<Pdf> parts = steps.gather("render", "pages", pages, Pdf.class);
-      String url = steps.run("merge", String.class, () -> transaction.execute(tx -> "" + parts));
+      List<Page> pages = steps.run("plan", JsonCodec.listOf(Page.class), () -> plan(report));
+      List<Pdf> parts =
+          steps.gather("render", jobs.queue("pages", Page.class), pages, JsonCodec.of(Pdf.class));
+      String url = steps.run("merge", Codec.string(), () -> transaction.execute(tx -> "" + parts));
       steps.sleep("cool-off", Duration.ofHours(1));
       return url;
     }
@@ -122,22 +128,23 @@ class StepsListenerTest {
             context -> {
               QueueTemplate jobs = context.getBean(QueueTemplate.class);
               Queue<Report> reports = jobs.queue("reports", Report.class);
-              PutOptions traced = PutOptions.defaults().header("traceparent", "t");
-              String id = reports.put(new Report(2), traced).orElseThrow();
+              PutOptions traced = PutOptions.defaults().withHeader("traceparent", "t");
+              String id = reports.put(new Report(2), traced);
               Await.until(
                   "the sleep",
                   () -> server.execute("Q.STEPS", "reports", id).toString().contains("cool-off"));
 
               server.clock().advance(Duration.ofHours(1));
 
-              assertThat(reports.result(id, MINUTE))
-                  .contains("[Pdf[name=p0], Pdf[name=p1]]".getBytes(StandardCharsets.UTF_8));
+              assertThat(reports.result(id, Codec.bytes(), MINUTE).orElseThrow())
+                  .isEqualTo("[Pdf[name=p0], Pdf[name=p1]]".getBytes(StandardCharsets.UTF_8));
               assertThat(recorder.stopped())
                   .containsExactlyInAnyOrder(
                       "reports process{traceparent=t}null", "pages process{traceparent=t}null");
 
               Queue<String> wrong = jobs.queue("wrong", String.class);
-              assertThatThrownBy(() -> wrong.result(wrong.put(""), MINUTE))
+              assertThatThrownBy(
+                      () -> wrong.result(wrong.put(""), Codec.bytes(), MINUTE).orElseThrow())
                   .hasMessageContaining("step insert is in a transaction");
             });
   }
@@ -145,10 +152,15 @@ class StepsListenerTest {
   record Approval(String approvedBy) {}
 
   static class Orders {
+    @Autowired QueueTemplate jobs;
+
     @QueueListener("orders")
     String order(Steps steps) {
-      Optional<Approval> answer = steps.await("approval", Approval.class, Duration.ofDays(3));
-      return answer + " " + steps.gather("ship", "parcels", List.of("a"), String.class);
+      Outcome<Approval> answer =
+          steps.await("approval", JsonCodec.of(Approval.class), Duration.ofDays(3));
+      return answer.orElseThrow()
+          + " "
+          + steps.gather("ship", jobs.queue("parcels", String.class), List.of("a"), Codec.string());
     }
 
     @QueueListener("parcels")
@@ -160,7 +172,7 @@ class StepsListenerTest {
   @Test
   void valuesUseTheApplicationsMapperAndChildrenItsInterceptors() {
     PutInterceptor interceptor =
-        put -> put.withOptions(put.options().header("to", put.queue())).send();
+        put -> put.withOptions(put.options().withHeader("to", put.queue())).send();
     application
         .withBean(Orders.class)
         .withBean(PutInterceptor.class, () -> interceptor)
@@ -173,9 +185,12 @@ class StepsListenerTest {
               String id = jobs.put("orders", "");
               jobs.send("orders", id, "approval", new Approval("ann"));
 
-              assertThat(jobs.queue("orders", String.class).result(id, MINUTE).orElseThrow())
+              assertThat(
+                      jobs.queue("orders", String.class)
+                          .result(id, Codec.bytes(), MINUTE)
+                          .orElseThrow())
                   .asString(StandardCharsets.UTF_8)
-                  .isEqualTo("Optional[Approval[approvedBy=ann]] [{to=parcels}]");
+                  .isEqualTo("Approval[approvedBy=ann] [{to=parcels}]");
             });
   }
 
@@ -219,19 +234,22 @@ class StepsListenerTest {
                   context.getBean(QueueTemplate.class).queue("payments", String.class);
               payments.put("");
               assertThat(payments.join(MINUTE)).isTrue();
-              assertThat(payments.admin().info().done()).isOne();
+              assertThat(payments.admin().info().totalDone()).isOne();
               assertThat(context.getBean(Payments.class).calls).containsExactly("card", "invoice");
             });
   }
 
   static class LargeReports {
+    @Autowired QueueTemplate jobs;
+
     final AtomicInteger stepsRun = new AtomicInteger();
     final AtomicInteger pagesRun = new AtomicInteger();
 
     @QueueListener("reports")
     void report(Report report, Steps steps) {
       steps.run("charge", stepsRun::incrementAndGet);
-      steps.gather("render", "pages", Reports.plan(report), Pdf.class);
+      steps.gather(
+          "render", jobs.queue("pages", Page.class), Reports.plan(report), JsonCodec.of(Pdf.class));
       steps.run("merge", stepsRun::incrementAndGet);
     }
 
@@ -257,7 +275,7 @@ class StepsListenerTest {
                 jobs.put("plain", "is never refused");
               }
 
-              assertThat(reports.admin().info().done()).isEqualTo(500);
+              assertThat(reports.admin().info().totalDone()).isEqualTo(500);
               assertThat(context.getBean(LargeReports.class).stepsRun).hasValue(1000);
               assertThat(context.getBean(LargeReports.class).pagesRun).hasValue(5000);
             });
@@ -267,7 +285,7 @@ class StepsListenerTest {
   static class Guide {
 
     interface Planner {
-      List<Page> pages(Report report);
+      List<Page> plan(Report report);
     }
 
     interface Renderer {
@@ -286,6 +304,7 @@ class StepsListenerTest {
       void importRows(int first, int count);
     }
 
+    @Autowired QueueTemplate jobs;
     private final Planner planner = report -> List.of(new Page(1), new Page(2));
     private final Renderer renderer = page -> new Pdf("p" + page.number());
     private final Store store = parts -> parts.size() + ".pdf";
@@ -293,9 +312,10 @@ class StepsListenerTest {
 
     @QueueListener("reports")
     String report(Report report, Steps steps) {
-      List<Page> pages = steps.list("plan", Page.class, () -> planner.pages(report));
-      List<Pdf> parts = steps.gather("render", "pages", pages, Pdf.class);
-      String url = steps.run("merge", String.class, () -> store.merge(parts));
+      Queue<Page> pages = jobs.queue("pages", Page.class); // from the QueueTemplate
+      List<Page> plan = steps.run("plan", JsonCodec.listOf(Page.class), () -> planner.plan(report));
+      List<Pdf> parts = steps.gather("render", pages, plan, JsonCodec.of(Pdf.class));
+      String url = steps.run("merge", Codec.string(), () -> store.merge(parts));
       steps.sleep("cool-off", Duration.ofHours(1));
       return mailer.send(report.owner(), url);
     }
@@ -309,9 +329,10 @@ class StepsListenerTest {
     List<Integer> importAll(Integer rows, Steps steps) {
       List<Integer> imported = new ArrayList<>();
       Importer importer = (first, count) -> imported.add(first);
-      for (int row = steps.load("row", Integer.class).orElse(0); row < rows; row += 1000) {
+      Codec<Integer> number = JsonCodec.of(Integer.class);
+      for (int row = steps.load("row", number).orElse(0); row < rows; row += 1000) {
         importer.importRows(row, 1000);
-        steps.save("row", row + 1000);
+        steps.save("row", row + 1000, number);
       }
       return imported;
     }
@@ -331,8 +352,8 @@ class StepsListenerTest {
             context -> {
               QueueTemplate jobs = context.getBean(QueueTemplate.class);
               Queue<Integer> imports = jobs.queue("imports", Integer.class);
-              assertThat(imports.result(imports.put(1500), MINUTE))
-                  .contains("[0,1000]".getBytes(StandardCharsets.UTF_8));
+              assertThat(imports.result(imports.put(1500), Codec.bytes(), MINUTE).orElseThrow())
+                  .isEqualTo("[0,1000]".getBytes(StandardCharsets.UTF_8));
 
               Queue<Report> reports = jobs.queue("reports", Report.class);
               String report = reports.put(new Report(2));
@@ -342,8 +363,8 @@ class StepsListenerTest {
                       server.execute("Q.STEPS", "reports", report).toString().contains("cool-off"));
 
               server.clock().advance(Duration.ofHours(1));
-              assertThat(reports.result(report, MINUTE))
-                  .contains("2.pdf to ann".getBytes(StandardCharsets.UTF_8));
+              assertThat(reports.result(report, Codec.bytes(), MINUTE).orElseThrow())
+                  .isEqualTo("2.pdf to ann".getBytes(StandardCharsets.UTF_8));
 
               Queue<String> trials = jobs.queue("trials", String.class);
               String customer = "ann";
@@ -352,7 +373,8 @@ class StepsListenerTest {
                 Thread.onSpinWait();
               }
               server.clock().advance(Duration.ofDays(30));
-              assertThat(trials.result(id, Duration.ofSeconds(5))).isPresent();
+              assertThat(trials.result(id, Codec.string(), Duration.ofSeconds(5)).isDone())
+                  .isTrue();
             });
   }
 

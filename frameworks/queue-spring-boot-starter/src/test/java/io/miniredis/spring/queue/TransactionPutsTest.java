@@ -10,13 +10,13 @@ import io.miniredis.client.JobInfo;
 import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.JobState;
 import io.miniredis.client.MiniRedisQueues;
-import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.QueueOptions;
+import io.miniredis.client.SendResult;
 import io.miniredis.server.MiniRedis;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -164,10 +164,10 @@ class TransactionPutsTest {
     List<String> batch = List.of("a", "b");
     return Stream.of(
         named("template", () -> List.of(jobs.put("q", "a"))),
-        named("own id", () -> List.of(jobs.put("q", "a", PLAIN.id("own")).orElseThrow())),
-        named("replace", () -> List.of(jobs.put("q", "a", PLAIN.replace("own")).orElseThrow())),
+        named("own id", () -> List.of(jobs.put("q", "a", PLAIN.withId("own")))),
+        named("replace", () -> List.of(jobs.put("q", "a", PLAIN.withReplace("own")))),
         named("put", () -> List.of(queue().put("a"))),
-        named("timeout", () -> List.of(queue().put("a", PLAIN, Duration.ofDays(1)).orElseThrow())),
+        named("timeout", () -> List.of(queue().put("a", PLAIN, Duration.ofDays(1)))),
         named("putNowait", () -> List.of(queue().putNowait("a"))),
         named("putAll", () -> queue().putAll(batch)),
         named("putAllNowait", () -> queue().putAllNowait(batch, PLAIN)),
@@ -228,17 +228,26 @@ class TransactionPutsTest {
   }
 
   @Test
+  void aTransactionDoesNotGuessWhetherAnIdIsFree() {
+    commit(
+        () ->
+            assertThatThrownBy(() -> queue().putIfAbsent("own", "a", PLAIN))
+                .hasMessageContaining("no answer before the commit"));
+    assertThat(ready()).isEmpty();
+  }
+
+  @Test
   void aValueIsSentAfterTheCommitAndAfterThePutOfItsJob() {
-    commit(() -> assertThat(jobs.send("q", jobs.put("q", "job"), "kept", 1)).isTrue());
+    commit(() -> assertThat(jobs.send("q", jobs.put("q", "job"), "kept", 1)).isEmpty());
     String id = ready().get(0).id();
     rollBack(Propagation.REQUIRED, () -> jobs.send("q", id, "dropped", 2));
 
     assertThat(queue().admin().job(id).orElseThrow().sent()).containsExactly("kept");
-    assertThat(jobs.send("q", id, "kept", 3)).isFalse();
+    assertThat(jobs.send("q", id, "kept", 3)).contains(SendResult.ALREADY_SENT);
     assertThatThrownBy(() -> commit(() -> jobs.send("q", "gone", "late", 4)))
         .isInstanceOf(PutAfterCommitException.class)
         .hasMessageContaining("the value late for job gone of queue q")
-        .hasCauseInstanceOf(NoSuchJobException.class);
+        .hasMessageContaining("NO_SUCH_JOB");
   }
 
   @Test
@@ -322,8 +331,8 @@ class TransactionPutsTest {
     List<String> events = new ArrayList<>();
     Runnable work =
         () -> {
-          jobs.put("text", "a", PLAIN.id("lost"));
-          jobs.put("q", "b", PLAIN.group("g"));
+          jobs.put("text", "a", PLAIN.withId("lost"));
+          jobs.put("q", "b", PLAIN.withGroup("g"));
           afterCommit(() -> events.add("a later callback"));
         };
     List<Put> failed = new ArrayList<>();
@@ -355,7 +364,7 @@ class TransactionPutsTest {
         () -> {
           throw new TransactionSystemException("the connection is lost");
         };
-    Runnable work = () -> jobs.put("q", "a", PLAIN.id("unsure"));
+    Runnable work = () -> jobs.put("q", "a", PLAIN.withId("unsure"));
     assertThat(Logs.of(() -> assertThatThrownBy(() -> commit(work)).hasMessageContaining("lost")))
         .contains("ERROR", "unknown whether", "unsure of queue q");
     assertThat(sent()).isEmpty();
@@ -364,9 +373,9 @@ class TransactionPutsTest {
   @Test
   @Tag("slow")
   void aCommitDoesNotWaitForEverAtAFullQueue() {
-    queue().createOrAlter(QueueOptions.defaults().maxSize(1));
+    queue().createOrAlter(QueueOptions.defaults().withMaxSize(1));
     put("a");
-    PutOptions impatient = PLAIN.retryFor(Duration.ofSeconds(1));
+    PutOptions impatient = PLAIN.withRetryFor(Duration.ofSeconds(1));
     assertThatThrownBy(() -> commit(() -> jobs.put("q", "b", impatient)))
         .isInstanceOf(PutAfterCommitException.class)
         .hasMessageContaining("queue q was full");
@@ -374,9 +383,9 @@ class TransactionPutsTest {
 
   @Test
   void aPutWithoutATransactionDoesNotWaitForEverAtAFullQueue() {
-    queue().createOrAlter(QueueOptions.defaults().maxSize(1));
+    queue().createOrAlter(QueueOptions.defaults().withMaxSize(1));
     put("a");
-    assertThatThrownBy(() -> jobs.put("q", "b", PLAIN.retryFor(Duration.ofMillis(200))))
+    assertThatThrownBy(() -> jobs.put("q", "b", PLAIN.withRetryFor(Duration.ofMillis(200))))
         .isInstanceOf(QueueFullException.class);
     assertThat(sent()).containsExactly("a");
   }
@@ -396,11 +405,12 @@ class TransactionPutsTest {
   void aPutThatTheServerWouldRefuseFailsBeforeTheCommit() {
     commit(
         () -> {
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.id("17"))).hasMessageContaining("17");
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.delay(Duration.ofSeconds(-1))))
+          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withId("17")))
+              .hasMessageContaining("17");
+          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withDelay(Duration.ofSeconds(-1))))
               .hasMessageContaining("delay");
-          jobs.put("q", "fits", PLAIN.header("h", "x".repeat(16_379)));
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.header("h", "x".repeat(16_380))))
+          jobs.put("q", "fits", PLAIN.withHeader("h", "x".repeat(16_379)));
+          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withHeader("h", "x".repeat(16_380))))
               .hasMessageContaining("headers");
           assertThatThrownBy(() -> jobs.put("q", new Object())).hasMessageContaining("encode");
         });
@@ -411,7 +421,7 @@ class TransactionPutsTest {
     rollBack(
         Propagation.REQUIRED,
         () -> {
-          jobs.put("q", "a", PLAIN.immediate());
+          jobs.put("q", "a", PLAIN.withImmediate());
           assertThat(sent()).containsExactly("a");
         });
   }
@@ -461,7 +471,7 @@ class TransactionPutsTest {
     TenantListener listener = new TenantListener();
     ThreadLocal<String> tenant = listener.tenant;
     PutInterceptor save =
-        put -> put.withOptions(put.options().header("tenant", tenant.get())).send();
+        put -> put.withOptions(put.options().withHeader("tenant", tenant.get())).send();
     JobInterceptor restore =
         (job, chain) -> {
           tenant.set(job.headers().get("tenant") + job.headers().get("suffix"));
@@ -478,7 +488,7 @@ class TransactionPutsTest {
               application
                   .getBean(MiniRedisQueues.class)
                   .interceptPuts(
-                      put -> put.withOptions(put.options().header("suffix", "!")).send());
+                      put -> put.withOptions(put.options().withHeader("suffix", "!")).send());
               QueueTemplate template = application.getBean(QueueTemplate.class);
               tenant.set("acme");
               run(
@@ -489,13 +499,14 @@ class TransactionPutsTest {
                   });
               commit(
                   () -> {
-                    template.put("tenants", "hello", PLAIN.id("greeting"));
+                    template.put("tenants", "hello", PLAIN.withId("greeting"));
                     tenant.set("another at the commit");
                   });
 
               assertThat(sent()).isEmpty();
               Queue<String> queue = template.queue("tenants", String.class);
-              assertThat(queue.result("greeting", Duration.ofMinutes(1)).orElseThrow())
+              assertThat(
+                      queue.result("greeting", Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
                   .asString(StandardCharsets.UTF_8)
                   .isEqualTo("hello acme!");
             });
