@@ -9,15 +9,17 @@ import io.miniredis.async.streams.StreamReader;
 import io.miniredis.async.streams.StreamWriter;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.BindException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /**
  * Part 17: a small key-value server on streams, for use with netcat. Each request is one line:
  * {@code PUT k v} replies {@code OK}, {@code GET k} replies {@code OK v} or {@code NONE}, {@code
  * DEL k} replies {@code OK}, {@code QUIT} closes the connection, anything else is an {@code ERROR}.
- * A value may contain spaces.
+ * Commands are case-insensitive, and a value may contain spaces.
  *
  * <p>All connections share one map without a lock, because only one coroutine runs at a time.
  */
@@ -32,13 +34,23 @@ public final class KeyValueServerExample implements Example {
     try {
       Async.run(
           () -> {
-            Server server = startServer(this::serve, "127.0.0.1", arguments.port(PORT));
+            Server server = listen(arguments.port(PORT));
             out.println(
                 "listening on port " + server.port() + "; try: nc 127.0.0.1 " + server.port());
             server.serveForever();
           });
     } catch (CancelledError interrupted) {
       out.println("closed");
+    }
+  }
+
+  private Server listen(int port) throws IOException {
+    try {
+      return startServer(this::serve, "127.0.0.1", port);
+    } catch (BindException e) {
+      throw new IllegalArgumentException(
+          "cannot listen on port " + port + " (" + e.getMessage() + "): choose another with --port",
+          e);
     }
   }
 
@@ -59,7 +71,7 @@ public final class KeyValueServerExample implements Example {
   /** Returns the reply to a request, with its newline; empty to close the connection. */
   private String answer(String request) {
     String[] words = request.split(" ", 3);
-    switch (words[0]) {
+    switch (words[0].toUpperCase(Locale.ROOT)) {
       case "PUT":
         if (words.length == 3) {
           store.put(words[1], words[2]);
@@ -86,6 +98,6 @@ public final class KeyValueServerExample implements Example {
       default:
         break;
     }
-    return "ERROR\n";
+    return "ERROR use PUT key value, GET key, DEL key or QUIT\n";
   }
 }

@@ -1,11 +1,14 @@
 package io.miniredis.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.miniredis.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -58,7 +61,7 @@ class KeyValueServerExampleTest {
 
   @Test
   void keysArePutGotAndDeleted() throws IOException {
-    assertThat(session("PUT k v", "GET k", "DEL k", "GET k", "DEL k"))
+    assertThat(session("PUT k v", "get k", "DEL k", "GET k", "DEL k"))
         .containsExactly("OK", "OK v", "OK", "NONE", "OK");
   }
 
@@ -75,9 +78,9 @@ class KeyValueServerExampleTest {
 
   @Test
   void anythingElseIsAnError() throws IOException {
-    assertThat(session("", "HELLO", "put k v", "PUT k", "GET", "GET a b", "DEL", "QUIT now"))
+    assertThat(session("", "HELLO", "set k v", "PUT k", "GET", "GET a b", "DEL", "QUIT now"))
         .hasSize(8)
-        .containsOnly("ERROR");
+        .containsOnly("ERROR use PUT key value, GET key, DEL key or QUIT");
   }
 
   @Test
@@ -91,6 +94,16 @@ class KeyValueServerExampleTest {
       assertThat(session("GET shared", "PUT shared 2")).containsExactly("OK 1", "OK");
       first.getOutputStream().write("GET shared\n".getBytes(StandardCharsets.UTF_8));
       assertThat(answers.readLine()).isEqualTo("OK 2");
+    }
+  }
+
+  @Test
+  void aPortInUseIsAUsageError() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Arguments arguments = Arguments.of("--port", "" + taken.getLocalPort());
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> new KeyValueServerExample().run(System.out, arguments))
+          .withMessageContaining("choose another with --port");
     }
   }
 }

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.miniredis.async.Async;
+import io.miniredis.async.TimeoutError;
+import io.miniredis.client.Codec;
+import io.miniredis.client.Job;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.Queue;
+import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Launcher;
 import java.io.BufferedReader;
@@ -15,6 +23,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
@@ -141,5 +151,43 @@ class GuideProgramsTest {
     long produced = 1 + lines.stream().filter(line -> line.startsWith("produced")).count();
     assertThat(lines).filteredOn(line -> line.contains(" consumed ")).hasSize((int) produced);
     assertThat(lines).last().isEqualTo("all consumed");
+  }
+
+  @Test
+  void theConsumerOfTheGuideFinishesTheJobsOfAServer() throws IOException {
+    String source =
+        Files.readString(Path.of("src/main/java/io/miniredis/examples/guide/JobConsumer.java"));
+    assertThat(Files.readString(Path.of("../docs/guides/async.md")))
+        .contains(source.substring(source.indexOf("import")));
+    try (MiniRedis server = MiniRedis.start()) {
+      server.execute("Q.PUT", "emails", "a");
+      assertThat(program(JobConsumer.class, server.uri()).run().lines())
+          .containsExactly("sending a", "no job for two seconds");
+    }
+  }
+
+  @Test
+  void aTimeoutAroundAGetStrandsNoJob() {
+    try (MiniRedis server = MiniRedis.start();
+        MiniRedisQueues queues = MiniRedisQueues.connect(server.uri())) {
+      Queue<String> queue = queues.queue("q", Codec.string());
+      queue.putAllNowait(Collections.nCopies(100, ""), PutOptions.defaults());
+      Async.run(
+          () -> {
+            long nanos = 100_000; // settles where the reply and the timeout race
+            for (int received = 0; received < 100; ) {
+              try {
+                Job<String> job =
+                    Async.waitFor(Async.wrapFuture(queue.async().get()), Duration.ofNanos(nanos));
+                assertThat(job.deliveries()).isOne();
+                Async.await(Async.wrapFuture(queue.async().taskDone(job)));
+                received++;
+                nanos = nanos / 2 + 1;
+              } catch (TimeoutError e) {
+                nanos *= 2;
+              }
+            }
+          });
+    }
   }
 }

@@ -1,10 +1,10 @@
 package io.miniredis.examples.mail;
 
-import io.miniredis.client.NoResultException;
+import io.miniredis.client.Codec;
 import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.Outcome;
 import io.miniredis.spring.queue.QueueTemplate;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
@@ -34,12 +34,13 @@ class EmailController {
   @GetMapping("/emails/{id}")
   ResponseEntity<String> outcome(@PathVariable("id") String id) throws InterruptedException {
     try {
-      return jobs.queue("emails", Email.class)
-          .result(id, MAX_WAIT)
-          .map(result -> ResponseEntity.ok(new String(result, StandardCharsets.UTF_8)))
-          .orElseGet(() -> ResponseEntity.accepted().body("not done yet"));
-    } catch (NoResultException e) {
-      return ResponseEntity.status(HttpStatus.BAD_GATEWAY).body(e.getMessage());
+      Outcome<String> outcome =
+          jobs.queue("emails", Email.class).result(id, Codec.string(), MAX_WAIT);
+      return switch (outcome.state()) {
+        case DONE -> ResponseEntity.ok(outcome.orElseThrow());
+        case TIMEOUT -> ResponseEntity.accepted().body("not done yet");
+        default -> ResponseEntity.status(HttpStatus.BAD_GATEWAY).body(outcome.toString());
+      };
     } catch (NoSuchJobException e) {
       return ResponseEntity.notFound().build();
     }
