@@ -1,6 +1,7 @@
 package io.miniredis.benchmarks;
 
 import io.miniredis.benchmarks.Rounds.Outcome;
+import io.miniredis.client.Children;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
@@ -25,8 +26,8 @@ public final class QueueFlows {
     try (MiniRedisQueues queues = MiniRedisQueues.connect("redis://127.0.0.1:" + arguments[0])) {
       Queue<byte[]> parents = queues.queue("parents", Codec.bytes());
       Queue<byte[]> children = queues.queue("children", Codec.bytes());
-      parents.createOrAlter(QueueOptions.defaults().results(Duration.ZERO));
-      children.createOrAlter(QueueOptions.defaults().results(Duration.ZERO));
+      parents.createOrAlter(QueueOptions.defaults().withResults(Duration.ZERO));
+      children.createOrAlter(QueueOptions.defaults().withResults(Duration.ZERO));
       Rounds.serve(words -> round(parents, children, words));
     }
   }
@@ -38,20 +39,20 @@ public final class QueueFlows {
         Collections.nCopies(Integer.parseInt(words[1]), new byte[Integer.parseInt(words[3])]);
     int concurrency = Integer.parseInt(words[2]);
     byte[] result = new byte[Integer.parseInt(words[4])];
-    WorkerBuilder ofParents =
+    WorkerBuilder<byte[]> ofParents =
         Worker.builder(
             parents,
             job -> {
               if (result.length == 0) {
-                parents.steps(job).gather("all", children.name(), payloads);
+                job.steps().gather("all", Children.of(children, payloads));
               } else {
-                parents.steps(job).gather("all", children.name(), payloads, byte[].class);
+                job.steps().gather("all", children, payloads, Codec.bytes());
               }
             });
-    WorkerBuilder ofChildren =
+    WorkerBuilder<byte[]> ofChildren =
         result.length == 0
             ? Worker.builder(children, job -> {})
-            : Worker.builder(children, job -> result, Codec.bytes());
+            : Worker.builder(children, Codec.bytes(), job -> result);
     long start = System.nanoTime();
     try (Worker first = ofParents.concurrency(concurrency).start();
         Worker second = ofChildren.concurrency(concurrency).start()) {

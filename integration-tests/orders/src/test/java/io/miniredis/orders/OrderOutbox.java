@@ -27,7 +27,7 @@ class OrderOutbox {
 
   @ApplicationModuleListener // the event stays in the database until this method has succeeded
   void putJob(OrderPlaced order) {
-    jobs.put("orders", order, PutOptions.defaults().id("order-" + order.id()).immediate());
+    jobs.put("orders", order, PutOptions.defaults().withId("order-" + order.id()).withImmediate());
   }
 
   @Scheduled(fixedDelayString = "${outbox.resubmit:1m}")

@@ -51,7 +51,8 @@ class OrdersTest {
             "--mini-redis.queue.defaults.lease=" + (ROUNDS == 1 ? "3s" : "10s"),
             "--mini-redis.queue.listeners.orders.max-deliveries=" + MAX_DELIVERIES);
     try (Deployment started = new Deployment(directory, properties);
-        MiniRedisQueues queues = MiniRedisQueues.open("redis://" + started.addresses())) {
+        MiniRedisQueues queues =
+            MiniRedisQueues.builder("redis://" + started.addresses()).lazyConnect(true).build()) {
       deployment = started;
       orders = queues.queue("orders", Codec.string()).admin();
       ticks = queues.queue("ticks", Codec.string()).admin();
@@ -80,7 +81,7 @@ class OrdersTest {
     deployment.await("the outbox is empty", () -> count("COUNT(*) FROM event_publication") == 0);
     deployment.await("the job is done", () -> holds(orders, info -> info.unfinished() == 0));
     assertThat(count("COUNT(*) FROM runs")).isOne();
-    assertThat(orders.info().put()).isOne();
+    assertThat(orders.info().totalPut()).isOne();
   }
 
   /** Asks for orders up to {@code last}, and injects the fault while they are placed. */
@@ -117,21 +118,22 @@ class OrdersTest {
     deployment.await("all are placed", () -> count("COUNT(*) FROM orders") >= committed.size());
     deployment.await("the outbox is empty", () -> count("COUNT(*) FROM event_publication") == 0);
     deployment.await("all jobs have ended", () -> holds(orders, info -> info.unfinished() == 0));
-    long ticksSoFar = ticks.info().put();
-    deployment.await("the cron still fires", () -> holds(ticks, info -> info.put() > ticksSoFar));
+    long ticksSoFar = ticks.info().totalPut();
+    deployment.await(
+        "the cron still fires", () -> holds(ticks, info -> info.totalPut() > ticksSoFar));
 
     assertThat(ids("SELECT id FROM orders ORDER BY id")).isEqualTo(committed);
     assertThat(ids("SELECT DISTINCT id FROM runs ORDER BY id"))
         .isEqualTo(committed.stream().filter(id -> id != OrderListeners.POISON).toList());
     assertThat(ids("SELECT id FROM runs WHERE found = 0")).as("run before the commit").isEmpty();
-    assertThat(orders.info().put()).as("jobs").isEqualTo(committed.size());
+    assertThat(orders.info().totalPut()).as("jobs").isEqualTo(committed.size());
     assertThat(orders.peek(JobState.DEAD, 0, ORDERS))
         .extracting(JobInfo::id)
         .containsExactly("order-" + OrderListeners.POISON);
     List<Integer> exits = deployment.instances.stream().flatMap(Program::exits).toList();
     assertThat(exits).contains(OrderListeners.POISONED_STATUS).doesNotContain(1);
     List<Long> cronSeconds =
-        ticks.finished(0, 100_000).stream().map(job -> job.put().getEpochSecond()).toList();
+        ticks.finished(0, 100_000).stream().map(job -> job.putAt().getEpochSecond()).toList();
     assertThat(cronSeconds).hasSizeGreaterThan(1).doesNotHaveDuplicates();
 
     log(

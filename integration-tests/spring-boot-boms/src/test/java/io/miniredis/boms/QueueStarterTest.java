@@ -75,7 +75,7 @@ class QueueStarterTest {
     @Autowired Mailer mailer;
 
     void assertAnEmailIsSent() throws InterruptedException {
-      jobs.put("emails", EMAIL, PutOptions.defaults().id("welcome"));
+      jobs.put("emails", EMAIL, PutOptions.defaults().withId("welcome"));
       assertThat(mailer.sent.take()).isEqualTo(EMAIL);
     }
   }
@@ -86,7 +86,7 @@ class QueueStarterTest {
   class OnOneServer extends WithMailer {
     @RepeatedTest(2)
     void aDelayedJobFollowsTheTestClock(MiniRedis server) throws Exception {
-      jobs.put("emails", EMAIL, PutOptions.defaults().delay(Duration.ofHours(1)));
+      jobs.put("emails", EMAIL, PutOptions.defaults().withDelay(Duration.ofHours(1)));
       server.clock().advance(Duration.ofHours(1));
       assertThat(mailer.sent.take()).isEqualTo(EMAIL);
     }

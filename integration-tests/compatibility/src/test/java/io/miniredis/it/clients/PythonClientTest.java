@@ -1,5 +1,6 @@
 package io.miniredis.it.clients;
 
+
 import static io.miniredis.it.PythonPackage.SOURCE;
 import static io.miniredis.it.PythonPackage.newestPython;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,12 +74,12 @@ class PythonClientTest {
         try (Worker java =
             Worker.builder(
                     orders,
+                    json,
                     job -> {
                       seenByJava.add(job.payload());
                       killed.await();
                       return job.payload();
-                    },
-                    json)
+                    })
                 .concurrency(2)
                 .start()) {
           Await.patiently("Java holds a job of Python", () -> !seenByJava.isEmpty());
@@ -99,8 +100,8 @@ class PythonClientTest {
           assertThat(java.fetchFailure()).isEmpty();
         }
         for (int number = 0; number < ids.size(); number++) {
-          byte[] result = orders.result(ids.get(number), Duration.ofMinutes(1)).orElseThrow();
-          assertThat(json.decode(result)).isEqualTo(new Order(number, "Zoë"));
+          Order result = orders.result(ids.get(number), json, Duration.ofMinutes(1)).orElseThrow();
+          assertThat(result).isEqualTo(new Order(number, "Zoë"));
         }
       }
     }

@@ -2,15 +2,17 @@ package io.miniredis.it.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.client.Children;
 import io.miniredis.client.Codec;
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.Job;
+import io.miniredis.client.JsonCodec;
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.Outcome;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
-import io.miniredis.client.QueueDefinition;
+import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueOptions;
-import io.miniredis.client.QueueTimeoutException;
 import io.miniredis.client.RetryLaterException;
 import io.miniredis.client.Steps;
 import io.miniredis.client.Worker;
@@ -66,13 +68,13 @@ public final class RuleWorker {
       case "work" -> work(words);
       case "declare" ->
           queue(words[1])
-              .declare(QueueDefinition.of(QueueOptions.defaults().maxDeliveries(3)))
+              .declare(it -> it.options(QueueOptions.defaults().withMaxDeliveries(3)))
               .applied()
               .join();
       case "put" -> {
         try {
           queue(words[1]).put("any", PutOptions.defaults(), millis(words[2]));
-        } catch (QueueTimeoutException e) {
+        } catch (QueueConnectionException e) {
           return "unreachable";
         }
       }
@@ -96,7 +98,7 @@ public final class RuleWorker {
   private void work(String[] words) {
     Queue<String> queue = queue(words[1]);
     WorkerBuilder builder =
-        Worker.builder(queue, job -> handle(queue, job), Codec.string())
+        Worker.builder(queue, Codec.string(), job -> handle(queue, job))
             .concurrency(Integer.parseInt(words[2]))
             .prefetch(0);
     Worker worker = (words.length > 3 ? builder.timeLimit(millis(words[3])) : builder).start();
@@ -113,7 +115,7 @@ public final class RuleWorker {
   private String handle(Queue<String> queue, Job<String> job) throws Exception {
     try {
       for (String action : job.payload().split(",", -1)) {
-        act(queue.steps(job), action);
+        act(job.steps(), action);
       }
       return "result";
     } finally {
@@ -134,19 +136,24 @@ public final class RuleWorker {
       case "hold" -> hold(action);
       case "charge", "cleanup" -> steps.run(action, () -> count(action));
       case "slow-charge" -> steps.run(action, () -> hold(action));
-      case "unencodable" -> steps.run(action, Unencodable.class, () -> new Unencodable(1));
+      case "unencodable" ->
+          steps.run(action, JsonCodec.of(Unencodable.class), () -> new Unencodable(1));
       case "sleep" -> steps.sleep(action, HOUR);
-      case "await" ->
-          count(
-              steps
-                  .await("approval", Integer.class, HOUR)
-                  .map(value -> "approved-" + value)
-                  .orElse("unanswered"));
+      case "await" -> {
+        Outcome<Integer> answer = steps.await("approval", JsonCodec.of(Integer.class), HOUR);
+        count(answer.isDone() ? "approved-" + answer.orElseThrow() : "unanswered");
+      }
       default -> {
         count(action);
         List<String> words = List.of(action.split("-", -1));
         if (words.getFirst().equals("gather")) {
-          steps.gather("parts", "pages", words.subList(1, words.size()), String.class, HOUR);
+          steps
+              .gatherSettled(
+                  "parts",
+                  Children.of(
+                      queues.queue("pages", Codec.string()), words.subList(1, words.size())),
+                  HOUR)
+              .forEach(Outcome::orElseThrow);
         }
       }
     }
