@@ -101,7 +101,7 @@ class QueueStarterTest {
           });
       transactions.executeWithoutResult(transaction -> jobs.put("emails", EMAIL));
       assertThat(mailer.sent.take()).isEqualTo(EMAIL);
-      assertThat(jobs.queue("emails", Email.class).admin().info().put()).isOne();
+      assertThat(jobs.queue("emails", Email.class).admin().info().totalPut()).isOne();
     }
 
     @RepeatedTest(2)

@@ -63,7 +63,7 @@ class MailApplicationTest {
 
     String sent = post(embedded, "you@example.com");
     assertThat(outcome(embedded, sent)).isEqualTo("200 sent to you@example.com");
-    assertThat(outcome(embedded, post(embedded, "nobody"))).startsWith("502 JOBDEAD");
+    assertThat(outcome(embedded, post(embedded, "nobody"))).startsWith("502").contains("is dead");
     assertThat(get(embedded, "/emails/unknown")).startsWith("404");
     assertThat(get(embedded, "/actuator/health")).startsWith("200").contains("\"queues\"");
     assertThat(get(embedded, "/actuator/metrics/miniredis.worker.jobs")).startsWith("200");

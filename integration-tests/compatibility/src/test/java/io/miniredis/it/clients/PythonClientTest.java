@@ -1,6 +1,5 @@
 package io.miniredis.it.clients;
 
-
 import static io.miniredis.it.PythonPackage.SOURCE;
 import static io.miniredis.it.PythonPackage.newestPython;
 import static org.assertj.core.api.Assertions.assertThat;
