@@ -1,14 +1,11 @@
 package io.miniredis.client;
 
-import io.lettuce.core.RedisURI;
-import io.lettuce.core.SslOptions;
+import io.miniredis.client.internal.ClientBuilder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the queues of a server, a replication group or a cluster. It is thread-safe; a
@@ -28,31 +25,10 @@ import org.slf4j.LoggerFactory;
  * wait from the server. All connections reconnect automatically, and follow failovers and moving
  * slots.
  */
-public final class MiniRedisQueues implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
-  private static final int OPEN_SECONDS = 5;
-
-  private final Connector connector;
-  private final Topology topology;
-  private final SharedConnection link;
-  private final BlockingConnectionPool pool;
-  private final PendingCalls pendingCalls;
-
-  private MiniRedisQueues(Seeds seeds, SslOptions tls) {
-    connector = new Connector(seeds, tls);
-    topology = new Topology(connector, seeds);
-    link = new SharedConnection(connector, topology, this::closeSilent);
-    pool = new BlockingConnectionPool(connector, link::to);
-    pendingCalls =
-        new PendingCalls(new ClientContext(link, pool, connector.delayedExecutor(), topology));
-  }
-
-  private void closeSilent(Node node) {
-    pool.closeSilent(node);
-  }
-
+public interface MiniRedisQueues extends AutoCloseable {
   /**
-   * Connects to a server, a replication group or a cluster.
+   * Connects to a server, a replication group or a cluster. It is short for {@code
+   * builder(uri).build()}.
    *
    * @param uri a URI as for Lettuce: {@code redis://user:password@host:port/database}, or {@code
    *     rediss://} for TLS. Its parameter {@code timeout} is the time limit for replies, by default
@@ -61,118 +37,83 @@ public final class MiniRedisQueues implements AutoCloseable {
    * @throws IllegalArgumentException if the URI is invalid
    * @throws QueueConnectionException if connecting fails
    */
-  public static MiniRedisQueues connect(String uri) {
-    return connect(Seeds.parse(uri));
+  static MiniRedisQueues connect(String uri) {
+    return builder(uri).build();
   }
 
   /**
-   * Parses a URI as {@link #connect(String)} does, for the methods that take a list of nodes.
+   * Returns a builder for a client with further settings.
    *
-   * @return one URI for each node, or one for all Sentinels
-   * @throws IllegalArgumentException if the URI is invalid; unlike that of {@link
-   *     RedisURI#create(String)}, it does not contain the password
+   * @param uri as for {@link #connect}
+   * @throws IllegalArgumentException if the URI is invalid
    */
-  public static List<RedisURI> parseUri(String uri) {
-    return Seeds.parse(uri);
+  static Builder builder(String uri) {
+    return new ClientBuilder(uri);
   }
 
-  /**
-   * Connects to a server, to a cluster by one of its nodes, or to the master that Sentinels name.
-   *
-   * @throws QueueConnectionException if connecting fails
-   */
-  public static MiniRedisQueues connect(RedisURI uri) {
-    return connect(List.of(uri));
-  }
+  /** The settings of a client beyond its URI. Each setter returns this builder. */
+  interface Builder {
+    /**
+     * Sets the credentials, in place of those in the URI.
+     *
+     * @param user null for the default user
+     */
+    Builder credentials(@Nullable String user, String password);
 
-  /**
-   * Connects to a replication group or a cluster by several of its nodes, of which one must answer.
-   * Nodes that are not listed get the credentials and settings of the first URI.
-   *
-   * @throws IllegalArgumentException if the list is empty, or has a Sentinel URI among others
-   * @throws QueueConnectionException if no node answers
-   */
-  public static MiniRedisQueues connect(List<RedisURI> nodes) {
-    return connect(nodes, SslOptions.create());
-  }
+    /**
+     * Like {@link #credentials}, for the Sentinels themselves.
+     *
+     * @throws IllegalStateException if the URI names none
+     */
+    Builder sentinelCredentials(@Nullable String user, String password);
 
-  /**
-   * Like {@link #connect(List)}, with keys and trusted certificates for the URIs that ask for TLS.
-   */
-  public static MiniRedisQueues connect(List<RedisURI> nodes, SslOptions tls) {
-    MiniRedisQueues queues = new MiniRedisQueues(new Seeds(nodes), tls);
-    try {
-      queues.topology.open().join();
-      return queues;
-    } catch (RuntimeException e) {
-      throw queues.closeAfter(Connector.cause(e));
-    }
-  }
+    /**
+     * Sets the trusted certificates, in place of the JVM's.
+     *
+     * @throws IllegalStateException if the URI does not ask for TLS
+     */
+    Builder trustManager(TrustManagerFactory trusted);
 
-  /**
-   * Like {@link #connect(String)}, for a program that may start before its server. If none answers
-   * within five seconds, the client logs a warning and connects later. Until then, workers and
-   * other blocking calls wait, and the rest fails after its timeout.
-   *
-   * @throws QueueConnectionException if a server rejects the client, as for a wrong password
-   */
-  public static MiniRedisQueues open(String uri) {
-    return open(Seeds.parse(uri), SslOptions.create());
-  }
+    /**
+     * Sets the client's certificate and key, for mutual TLS.
+     *
+     * @throws IllegalStateException if the URI does not ask for TLS
+     */
+    Builder keyManager(KeyManagerFactory keys);
 
-  /** Like {@link #open(String)}, with the arguments of {@link #connect(List, SslOptions)}. */
-  public static MiniRedisQueues open(List<RedisURI> nodes, SslOptions tls) {
-    Seeds seeds = new Seeds(nodes);
-    MiniRedisQueues queues = new MiniRedisQueues(seeds, tls);
-    try {
-      queues.topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
-    } catch (CompletionException e) {
-      Throwable cause = Connector.cause(e);
-      if (Connector.isRejection(cause)) {
-        throw queues.closeAfter(cause);
-      }
-      LOG.warn(
-          "cannot connect to {} yet, retrying: {}",
-          seeds.nodes(),
-          cause instanceof TimeoutException ? "no answer" : Connector.describe(cause));
-    }
-    return queues;
-  }
+    /**
+     * Sets whether the program may start before its server; default false. If none answers within
+     * five seconds, the client then logs a warning and connects later. Until then, workers and
+     * other blocking calls wait, and the rest fails after its timeout.
+     */
+    Builder lazyConnect(boolean lazy);
 
-  private QueueConnectionException closeAfter(Throwable problem) {
-    close();
-    return new QueueConnectionException("cannot connect: " + Connector.describe(problem), problem);
-  }
-
-  /** Whether a server has answered this client so far; always true after {@code connect}. */
-  public boolean hasConnected() {
-    return topology.isKnown() || connector.hasConnected();
+    /**
+     * Connects.
+     *
+     * @throws QueueConnectionException if a server rejects the client, as for a wrong password;
+     *     without {@link #lazyConnect}, also if none answers
+     */
+    MiniRedisQueues build();
   }
 
   /**
    * Adds an interceptor to the chain for all puts of this client, unless it is in it already. It
-   * runs after those that were added before, but before any that {@linkplain
-   * PutInterceptor#defersPuts defers puts}.
+   * runs after those that were added before.
    */
-  public void interceptPuts(PutInterceptor interceptor) {
-    pendingCalls.interceptors().addForPuts(interceptor);
-  }
+  void interceptPuts(PutInterceptor interceptor);
 
   /**
    * Adds an interceptor to the chain around the handlers of all workers of this client, unless it
    * is in it already. The one that was added first is the outermost.
    */
-  public void interceptJobs(JobInterceptor interceptor) {
-    pendingCalls.interceptors().addForJobs(interceptor);
-  }
+  void interceptJobs(JobInterceptor interceptor);
 
   /**
    * Returns a queue by its name. Sends no command: the first put or {@link Queue#create} creates
    * the queue.
    */
-  public <T> Queue<T> queue(String name, Codec<T> codec) {
-    return new Queue<>(new AsyncQueue<>(pendingCalls, name, codec, AsyncQueue.LEASE_OF_QUEUE));
-  }
+  <T> Queue<T> queue(String name, Codec<T> codec);
 
   /**
    * Returns a job of the first queue that has one, in the order of {@code queues}; waits while all
@@ -183,33 +124,15 @@ public final class MiniRedisQueues implements AutoCloseable {
    * @throws QueueShutDownException if all queues are shut down and empty
    * @throws InterruptedException if interrupted before a job arrived
    */
-  public <T> Job<T> getFrom(List<Queue<T>> queues) throws InterruptedException {
-    return Queue.awaitInterruptibly(getFromAsync(queues));
-  }
+  <T> Job<T> getFrom(List<Queue<T>> queues) throws InterruptedException;
 
   /** Like {@link #getFrom}, with a future; {@link AsyncQueue} describes its cancellation. */
-  public <T> CompletableFuture<Job<T>> getFromAsync(List<Queue<T>> queues) {
-    if (queues.isEmpty()) {
-      throw new IllegalArgumentException("at least one queue is needed");
-    }
-    AsyncQueue<T> first = queues.get(0).async();
-    if (first.pendingCalls() != pendingCalls) {
-      throw new IllegalArgumentException(first + " belongs to another client");
-    }
-    return first.getFrom(List.copyOf(queues));
-  }
+  <T> CompletableFuture<Job<T>> getFromAsync(List<Queue<T>> queues);
 
   /**
    * Closes all connections. Waiting calls fail with a {@link QueueConnectionException}. Leased jobs
    * are delivered again after their leases have expired; close workers first to avoid that.
    */
   @Override
-  public void close() {
-    pendingCalls.durabilityWarning().awaitAnswer();
-    connector.closing();
-    pool.close();
-    link.close();
-    pendingCalls.workers().close();
-    connector.close();
-  }
+  void close();
 }

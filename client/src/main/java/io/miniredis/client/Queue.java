@@ -3,11 +3,6 @@ package io.miniredis.client;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,50 +15,33 @@ import org.jspecify.annotations.Nullable;
  * lease expires, it is delivered again.
  *
  * <p>An interrupt removes a call that declares {@link InterruptedException} from the server. Other
- * calls end with the server's reply. After a lost connection a call is repeated; a put never makes
- * a second job that way. A call throws a {@link QueueTimeoutException} if no server replied in
- * time, a {@link QueueConnectionException} if the client is closed or the outcome is unknown, and a
- * {@link QueueCommandException} for any other error of the server. An acknowledgement is repeated
- * until it is answered, even after its caller has got a timeout.
+ * calls end with the server's reply. The {@linkplain io.miniredis.client package} has the rules for
+ * timeouts and lost connections. A call throws a {@link QueueConnectionException} if its outcome is
+ * unknown, and a {@link QueueCommandException} for any other error of the server. An
+ * acknowledgement is repeated until it is answered, even after its caller has got that exception.
  *
  * @param <T> the type of the payloads
  */
-public final class Queue<T> {
-  private final AsyncQueue<T> async;
-
-  Queue(AsyncQueue<T> async) {
-    this.async = async;
-  }
+public interface Queue<T> {
 
   /** The same queue with futures. */
-  public AsyncQueue<T> async() {
-    return async;
-  }
+  AsyncQueue<T> async();
 
   /** The key of the queue. */
-  public String name() {
-    return async.name();
-  }
+  String name();
 
   /**
    * Returns the same queue with another lease for the jobs that it delivers.
    *
    * @param lease at least 1 ms, in whole milliseconds
    */
-  public Queue<T> withLease(Duration lease) {
-    if (lease.toMillis() < 1) {
-      throw new IllegalArgumentException("a lease must be at least 1 ms, was " + lease);
-    }
-    return new Queue<>(async.lease(lease.toMillis()));
-  }
+  Queue<T> withLease(Duration lease);
 
   /**
    * Returns the same queue with delivery at most once: the server acknowledges a job when it
    * delivers it. The job is lost if this program or its connection fails before it was processed.
    */
-  public Queue<T> atMostOnce() {
-    return new Queue<>(async.lease(0));
-  }
+  Queue<T> atMostOnce();
 
   /**
    * Creates the queue. Does nothing if it exists with these options.
@@ -71,31 +49,26 @@ public final class Queue<T> {
    * @throws QueueCommandException if it was created with other options, or the key has another type
    * @throws QueueShutDownException if the queue is shut down and has no job left to deliver
    */
-  public void create(QueueOptions options) {
-    await(async.create(options));
-  }
+  void create(QueueOptions options);
 
   /**
    * Creates the queue, or sets these options of the existing one; for programs whose options change
    * with a deployment.
    *
-   * @throws QueueCommandException if the {@link Order} would change while the queue has jobs, or
-   *     the key has another type
+   * @throws QueueCommandException if the {@link QueueOrder} would change while the queue has jobs,
+   *     or the key has another type
    */
-  public void createOrAlter(QueueOptions options) {
-    await(async.createOrAlter(options));
-  }
+  void createOrAlter(QueueOptions options);
 
   /**
    * Gives the queue its options and schedules, now or as soon as a server answers, and again
    * whenever the server has lost them. Returns at once. Call it before starting a worker, which
    * then takes no job before the options are set.
    *
+   * @param definition called at once, as in {@code queue -> queue.options(options)}
    * @throws QueueCodecException if the payload of a schedule cannot be encoded
    */
-  public Declaration declare(QueueDefinition<T> definition) {
-    return async.pendingCalls().declarations().add(async, definition);
-  }
+  Declaration declare(Consumer<QueueDefinition<T>> definition);
 
   /**
    * Puts a job; waits while the queue is full.
@@ -105,30 +78,34 @@ public final class Queue<T> {
    * @throws QueueCodecException if the payload cannot be encoded
    * @throws InterruptedException if interrupted before the job was accepted
    */
-  public String put(T payload) throws InterruptedException {
-    return awaitPut(async.start(payload));
-  }
+  String put(T payload) throws InterruptedException;
 
   /**
    * Like {@link #put(Object)}, with options.
    *
-   * @return the job's ID; empty if nothing was put, because the ID of {@code options} is taken
+   * @return the job's ID, also if nothing was put because a job has the ID of {@code options}
+   *     already
    */
-  public Optional<String> put(T payload, PutOptions options) throws InterruptedException {
-    return awaitPut(async.start(payload, options));
-  }
+  String put(T payload, PutOptions options) throws InterruptedException;
 
   /**
    * Like {@link #put(Object, PutOptions)}, with a limit for the wait.
    *
    * @throws QueueFullException if the queue was full until the timeout
-   * @throws QueueTimeoutException if no server answered within the timeout, or within two seconds
-   *     if that is longer
+   * @throws QueueConnectionException if no server answered within the timeout, or within two
+   *     seconds if that is longer
    */
-  public Optional<String> put(T payload, PutOptions options, Duration timeout)
-      throws InterruptedException {
-    return awaitPut(async.start(payload, options, timeout));
-  }
+  String put(T payload, PutOptions options, Duration timeout) throws InterruptedException;
+
+  /**
+   * Like {@link #put(Object, PutOptions)} with an {@linkplain PutOptions#withId ID}, and reports
+   * whether that was free.
+   *
+   * @return false if nothing was put, because a job has this ID, or had it within {@link
+   *     QueueOptions#dedup()}
+   * @throws IllegalArgumentException if {@code options} have an ID too
+   */
+  boolean putIfAbsent(String id, T payload, PutOptions options) throws InterruptedException;
 
   /**
    * Puts a job without waiting.
@@ -137,14 +114,10 @@ public final class Queue<T> {
    * @throws QueueFullException if the queue is full
    * @throws QueueShutDownException if the queue is shut down
    */
-  public String putNowait(T payload) {
-    return await(async.putNowait(payload));
-  }
+  String putNowait(T payload);
 
-  /** Like {@link #putNowait(Object)}, with options and the result of {@link #put}. */
-  public Optional<String> putNowait(T payload, PutOptions options) {
-    return await(async.putNowait(payload, options));
-  }
+  /** Like {@link #putNowait(Object)}, with options. */
+  String putNowait(T payload, PutOptions options);
 
   /**
    * Puts several jobs at once, in this order; waits until the queue has room for all of them.
@@ -153,15 +126,11 @@ public final class Queue<T> {
    * @throws QueueShutDownException if the queue is shut down, before or during the wait
    * @throws QueueCommandException if there are more jobs than the queue can hold
    */
-  public List<String> putAll(Collection<? extends T> payloads) throws InterruptedException {
-    return putAll(payloads, PutOptions.defaults());
-  }
+  List<String> putAll(Collection<? extends T> payloads) throws InterruptedException;
 
   /** Like {@link #putAll(Collection)}, with options for every job. They must not contain an ID. */
-  public List<String> putAll(Collection<? extends T> payloads, PutOptions options)
-      throws InterruptedException {
-    return awaitPut(async.startAll(payloads, options));
-  }
+  List<String> putAll(Collection<? extends T> payloads, PutOptions options)
+      throws InterruptedException;
 
   /**
    * Puts all jobs or none, without waiting.
@@ -170,9 +139,7 @@ public final class Queue<T> {
    * @throws QueueFullException if the queue has no room for all of them
    * @throws QueueShutDownException if the queue is shut down
    */
-  public List<String> putAllNowait(Collection<? extends T> payloads, PutOptions options) {
-    return await(async.putAllNowait(payloads, options));
-  }
+  List<String> putAllNowait(Collection<? extends T> payloads, PutOptions options);
 
   /**
    * Returns the next job; waits while there is none.
@@ -182,35 +149,27 @@ public final class Queue<T> {
    * @throws QueueCodecException if the payload cannot be decoded; the job counts as failed
    * @throws InterruptedException if interrupted before a job arrived
    */
-  public Job<T> get() throws InterruptedException {
-    return awaitInterruptibly(async.get());
-  }
+  Job<T> get() throws InterruptedException;
 
   /**
    * Like {@link #get()}, with a limit for the wait.
    *
    * @throws QueueEmptyException if no job arrived in time
    */
-  public Job<T> get(Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.get(timeout));
-  }
+  Job<T> get(Duration timeout) throws InterruptedException;
 
   /**
    * Returns one to {@code maxJobs} jobs: waits for the first like {@link #get()}, and adds those
    * that are ready.
    */
-  public List<Job<T>> getBatch(int maxJobs) throws InterruptedException {
-    return awaitInterruptibly(async.getBatch(maxJobs));
-  }
+  List<Job<T>> getBatch(int maxJobs) throws InterruptedException;
 
   /**
    * Like {@link #getBatch(int)}, with a limit for the wait.
    *
    * @throws QueueEmptyException if no job arrived in time
    */
-  public List<Job<T>> getBatch(int maxJobs, Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.getBatch(maxJobs, timeout));
-  }
+  List<Job<T>> getBatch(int maxJobs, Duration timeout) throws InterruptedException;
 
   /**
    * Returns the next job without waiting.
@@ -219,28 +178,20 @@ public final class Queue<T> {
    * @throws QueueShutDownException if the queue is shut down and empty
    * @throws QueueCodecException if the payload cannot be decoded; the job counts as failed
    */
-  public Job<T> getNowait() {
-    return await(async.getNowait());
-  }
+  Job<T> getNowait();
 
   /** Returns up to {@code maxJobs} jobs that are ready, possibly none. */
-  public List<Job<T>> getBatchNowait(int maxJobs) {
-    return await(async.getBatchNowait(maxJobs));
-  }
+  List<Job<T>> getBatchNowait(int maxJobs);
 
   /**
    * Acknowledges a job, which removes it from the queue.
    *
    * @throws NotLeasedException if this delivery has expired, or the job is done already
    */
-  public void taskDone(Job<?> job) {
-    await(async.taskDone(job));
-  }
+  void taskDone(Job<?> job);
 
   /** Like {@link #taskDone(Job)}, and stores a result for {@link #result}. */
-  public void taskDone(Job<?> job, byte[] result) {
-    await(async.taskDone(job, result));
-  }
+  <R> void taskDone(Job<?> job, @Nullable R result, Codec<R> codec);
 
   /**
    * Acknowledges several jobs. If one of them is not leased to the caller, no job of its queue is
@@ -248,9 +199,7 @@ public final class Queue<T> {
    *
    * @throws NotLeasedException in that case, with the IDs of such jobs
    */
-  public void taskDone(Collection<? extends Job<?>> jobs) {
-    await(async.taskDone(jobs));
-  }
+  void taskDone(Collection<? extends Job<?>> jobs);
 
   /**
    * Reports a failed attempt. The job is retried after the queue's backoff, or is dead after the
@@ -259,23 +208,17 @@ public final class Queue<T> {
    * @return the new state of the job
    * @throws NotLeasedException if this delivery has expired, or the job is done already
    */
-  public JobState fail(Job<?> job) {
-    return await(async.fail(job));
-  }
+  JobState fail(Job<?> job);
 
   /** Like {@link #fail(Job)}, with options. */
-  public JobState fail(Job<?> job, FailOptions options) {
-    return await(async.fail(job, options));
-  }
+  JobState fail(Job<?> job, FailOptions options);
 
   /**
    * Returns a job to the head of the queue. The delivery does not count as an attempt.
    *
    * @throws NotLeasedException if this delivery has expired, or the job is done already
    */
-  public void release(Job<?> job) {
-    await(async.release(job));
-  }
+  void release(Job<?> job);
 
   /**
    * Restarts the lease of a job; a heartbeat for long work.
@@ -283,9 +226,7 @@ public final class Queue<T> {
    * @param lease time from now until it expires, in whole milliseconds
    * @throws NotLeasedException if this delivery has expired, or the job is done already
    */
-  public void extend(Job<?> job, Duration lease) {
-    await(async.extend(job, lease));
-  }
+  void extend(Job<?> job, Duration lease);
 
   /**
    * Reports the progress of a job, for {@link #follow}. It does not extend the lease.
@@ -294,45 +235,19 @@ public final class Queue<T> {
    * @param message at most 1024 bytes; may be empty
    * @throws NotLeasedException if this delivery has expired, or the job was cancelled or is done
    */
-  public void progress(Job<?> job, int percent, String message) {
-    await(async.progress(job, percent, message));
-  }
-
-  /**
-   * Returns the steps of a job, with the {@linkplain StepSupport#standard standard codecs}. Call it
-   * in the handler of a {@link Worker}. It sends no command.
-   *
-   * @throws IllegalStateException if this thread does not run the job's handler
-   * @throws DoNotRetryException if the handler takes batches, or the queue has no leases
-   */
-  public Steps steps(Job<?> job) {
-    return steps(job, StepSupport.standard());
-  }
-
-  /** Like {@link #steps(Job)}, with other codecs. The first call for a delivery chooses them. */
-  public Steps steps(Job<?> job, StepSupport support) {
-    return Worker.steps(job, support);
-  }
+  void progress(Job<?> job, int percent, String message);
 
   /**
    * Sends a value to a job, for its {@link Steps#await} of that name. The job keeps a value that it
    * does not wait for yet. The first value counts, so the call is safe to repeat.
    *
-   * @param value encoded by its class, with the {@linkplain StepSupport#standard standard codecs}
-   * @return false if the name had a value already; after a lost connection, that may be this one
-   * @throws NoSuchJobException if the job is unknown, or has finished without such a value
-   * @throws NoSuchQueueException if the queue does not exist
-   * @throws QueueCommandException with the code {@code TIMEDOUT} if the wait has timed out
+   * <p><b>Experimental:</b> flows may change in a minor release.
+   *
+   * @param id the ID of the job
+   * @param codec the one that the job awaits the value with
    * @throws QueueCodecException if the value cannot be encoded
    */
-  public boolean send(String id, String name, Object value) {
-    return await(async.send(id, name, value));
-  }
-
-  /** Like {@link #send(String, String, Object)}, with a codec for the value. */
-  public <V> boolean send(String id, String name, V value, Codec<V> codec) {
-    return await(async.send(id, name, value, codec));
-  }
+  <V> SendResult send(String id, String name, @Nullable V value, Codec<V> codec);
 
   /**
    * Waits until a job is dead or finished, and passes its progress to a listener in the calling
@@ -342,21 +257,7 @@ public final class Queue<T> {
    * @throws NoSuchJobException if the job is unknown, or has ended and is not kept
    * @throws InterruptedException if interrupted before that
    */
-  public JobInfo<T> follow(String id, Consumer<Progress> listener) throws InterruptedException {
-    long seen = 0;
-    while (true) {
-      JobInfo<T> job = awaitInterruptibly(async.follow(id, seen));
-      Progress progress = job.progress().orElse(null);
-      long reports = progress == null ? 0 : progress.reports();
-      if (progress != null && reports != seen) {
-        listener.accept(progress);
-      }
-      if (job.finished().isPresent() || job.state() == JobState.DEAD) {
-        return job;
-      }
-      seen = reports;
-    }
-  }
+  JobInfo<T> follow(String id, Consumer<Progress> listener) throws InterruptedException;
 
   /**
    * Removes a job in any state. A {@link Worker} that runs it interrupts the handler within a
@@ -364,23 +265,17 @@ public final class Queue<T> {
    *
    * @return whether there was such a job
    */
-  public boolean cancel(String id) {
-    return await(async.cancel(id));
-  }
+  boolean cancel(String id);
 
   /**
    * Changes a job that is ready or delayed. It keeps whatever is not given, also its attempts and
    * its backoff.
    *
-   * @param payload null to keep it
-   * @param changes any of {@link PutOptions#delay(Duration)}, counted from now, {@link
-   *     PutOptions#priority(long)} and {@link PutOptions#reset}
+   * @param changes called at once, as in {@code job -> job.payload(newer).priority(1)}
    * @return whether there was such a job; false also while it runs
-   * @throws IllegalArgumentException for any other option, or if there is nothing to change
+   * @throws IllegalArgumentException if there is nothing to change
    */
-  public boolean update(String id, @Nullable T payload, PutOptions changes) {
-    return await(async.update(id, payload, changes));
-  }
+  boolean update(String id, Consumer<JobUpdate<T>> changes);
 
   /**
    * Waits until every job is done or dead.
@@ -388,26 +283,28 @@ public final class Queue<T> {
    * @throws NoSuchQueueException if the queue does not exist, or was deleted during the wait
    * @throws InterruptedException if interrupted before that
    */
-  public void join() throws InterruptedException {
-    awaitInterruptibly(async.join());
-  }
-
-  /** Like {@link #join()}, with a limit for the wait; returns false after a timeout. */
-  public boolean join(Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.join(timeout));
-  }
+  void join() throws InterruptedException;
 
   /**
-   * Waits for the result with which a job is acknowledged.
+   * Like {@link #join()}, with a limit for the wait.
    *
-   * @return the result; empty if the job is not done after the timeout
-   * @throws NoResultException if the job is dead, cancelled, or done without a result
-   * @throws NoSuchJobException if the ID is unknown, or the queue has forgotten the job
-   * @throws QueueTimeoutException if no server answers within ten seconds after the timeout
+   * @return false if jobs are unfinished at the timeout
+   * @throws QueueConnectionException if no server answers within ten seconds after the timeout
    */
-  public Optional<byte[]> result(String id, Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.result(id, timeout));
-  }
+  boolean join(Duration timeout) throws InterruptedException;
+
+  /**
+   * Waits until a job has ended, as in {@code queue.result(id, codec, timeout).orElseThrow()}. The
+   * queue keeps results for {@link QueueOptions#results()}.
+   *
+   * @param codec the one that the {@linkplain Worker#builder(Queue, Codec, ResultHandler) worker}
+   *     encodes results with
+   * @return the result, or that the job is dead, cancelled, or unfinished at the timeout
+   * @throws NoSuchJobException if the ID is unknown, or the queue has forgotten the job
+   * @throws QueueCodecException if the result cannot be decoded
+   * @throws QueueConnectionException if no server answers within ten seconds after the timeout
+   */
+  <R> Outcome<R> result(String id, Codec<R> codec, Duration timeout) throws InterruptedException;
 
   /**
    * Shuts the queue down: new and waiting puts fail with {@link QueueShutDownException}. The
@@ -416,82 +313,11 @@ public final class Queue<T> {
    * @param immediate whether to drop the jobs that were not delivered yet
    * @throws NoSuchQueueException if the queue does not exist
    */
-  public void shutdown(boolean immediate) {
-    await(async.shutdown(immediate));
-  }
+  void shutdown(boolean immediate);
 
   /** The number of ready and delayed jobs; 0 if the queue does not exist. */
-  public long size() {
-    return await(async.size());
-  }
+  long size();
 
   /** Administration and inspection of the queue. */
-  public QueueAdmin<T> admin() {
-    return new QueueAdmin<>(async);
-  }
-
-  static <R> R await(CompletableFuture<R> future) {
-    try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw rethrown(e);
-    }
-  }
-
-  /**
-   * Waits for {@code future}. A result that arrives at the moment of an interrupt is returned, and
-   * the thread stays interrupted.
-   */
-  static <R> R awaitInterruptibly(CompletableFuture<R> future) throws InterruptedException {
-    try {
-      return future.get();
-    } catch (ExecutionException e) {
-      throw rethrown(e);
-    } catch (InterruptedException e) {
-      if (future.cancel(true)) {
-        throw e;
-      }
-      Thread.currentThread().interrupt();
-      return await(future);
-    }
-  }
-
-  /**
-   * Waits for a put. If it succeeds in spite of an interrupt, its ID is returned, and the thread
-   * stays interrupted.
-   */
-  private static <R> R awaitPut(PutFuture<R> putter) throws InterruptedException {
-    try {
-      return putter.get();
-    } catch (ExecutionException e) {
-      throw rethrown(e);
-    } catch (InterruptedException e) {
-      putter.abortWait();
-      R answer;
-      try {
-        answer = putter.join();
-      } catch (CompletionException | CancellationException notPut) {
-        e.addSuppressed(notPut);
-        throw e;
-      }
-      Thread.currentThread().interrupt();
-      return answer;
-    }
-  }
-
-  /** Copies the exception, so that its stack trace is the caller's. */
-  private static RuntimeException rethrown(Exception wrapper) {
-    Throwable cause = wrapper.getCause();
-    if (cause instanceof QueueException problem) {
-      return Replies.copyOf(problem);
-    }
-    return cause instanceof RuntimeException unexpected
-        ? unexpected
-        : new QueueException(String.valueOf(cause), cause);
-  }
-
-  @Override
-  public String toString() {
-    return async.toString();
-  }
+  QueueAdmin<T> admin();
 }

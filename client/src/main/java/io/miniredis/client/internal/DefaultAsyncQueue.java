@@ -1,0 +1,646 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.AsyncQueue;
+import io.miniredis.client.Codec;
+import io.miniredis.client.FailOptions;
+import io.miniredis.client.Job;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobState;
+import io.miniredis.client.JobUpdate;
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.Outcome;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.Queue;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueEmptyException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.SendResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the calls of a queue into requests, and decodes their replies. */
+final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
+  /** The lease that was set when the queue was created. */
+  static final long LEASE_OF_QUEUE = -1;
+
+  private static final Duration LAST_ASK = Duration.ofSeconds(10);
+  private static final Duration MIN_ACK_WAIT = Duration.ofSeconds(30);
+
+  private final PendingCalls pendingCalls;
+  private final SharedConnection link;
+  private final String name;
+  private final byte[] key;
+  private final Codec<T> codec;
+  private final long leaseMillis;
+
+  DefaultAsyncQueue(PendingCalls pendingCalls, String name, Codec<T> codec, long leaseMillis) {
+    this.pendingCalls = pendingCalls;
+    this.link = pendingCalls.context().link();
+    this.name = name;
+    this.key = PendingCalls.key(name);
+    this.codec = codec;
+    this.leaseMillis = leaseMillis;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  static <T> DefaultAsyncQueue<T> of(Queue<T> queue) {
+    return (DefaultAsyncQueue<T>) queue.async();
+  }
+
+  PendingCalls pendingCalls() {
+    return pendingCalls;
+  }
+
+  byte[] key() {
+    return key;
+  }
+
+  Codec<T> codec() {
+    return codec;
+  }
+
+  /**
+   * The lease of this queue's jobs in milliseconds; 0 for none, {@link #LEASE_OF_QUEUE} for the
+   * queue's own.
+   */
+  long leaseMillis() {
+    return leaseMillis;
+  }
+
+  DefaultAsyncQueue<T> lease(long millis) {
+    return new DefaultAsyncQueue<>(pendingCalls, name, codec, millis);
+  }
+
+  @Override
+  public CompletableFuture<Void> create(QueueOptions options) {
+    return toVoid(link.send(QueueCommands.create(key, options)));
+  }
+
+  @Override
+  public CompletableFuture<Void> createOrAlter(QueueOptions options) {
+    return toVoid(
+        link.send(QueueCommands.alter(key, options))
+            .exceptionallyCompose(
+                problem ->
+                    Connector.cause(problem) instanceof NoSuchQueueException
+                        ? link.send(QueueCommands.create(key, options))
+                        : CompletableFuture.failedFuture(problem)));
+  }
+
+  @Override
+  public CompletableFuture<String> put(T payload) {
+    return put(payload, PutOptions.defaults());
+  }
+
+  @Override
+  public CompletableFuture<String> put(T payload, PutOptions options) {
+    return start(payload, options, null);
+  }
+
+  @Override
+  public CompletableFuture<String> put(T payload, PutOptions options, Duration timeout) {
+    return start(payload, options, timeout);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> putIfAbsent(String id, T payload, PutOptions options) {
+    return startIfAbsent(id, payload, options);
+  }
+
+  @Override
+  public CompletableFuture<String> putNowait(T payload) {
+    return start(payload, PutOptions.defaults(), DefaultPut.NOWAIT);
+  }
+
+  @Override
+  public CompletableFuture<String> putNowait(T payload, PutOptions options) {
+    return start(payload, options, DefaultPut.NOWAIT);
+  }
+
+  @Override
+  public CompletableFuture<List<String>> putAll(Collection<? extends T> payloads) {
+    return putAll(payloads, PutOptions.defaults());
+  }
+
+  @Override
+  public CompletableFuture<List<String>> putAll(
+      Collection<? extends T> payloads, PutOptions options) {
+    return startAll(payloads, options);
+  }
+
+  @Override
+  public CompletableFuture<List<String>> putAllNowait(
+      Collection<? extends T> payloads, PutOptions options) {
+    return putAll(payloads, options, DefaultPut.NOWAIT);
+  }
+
+  /**
+   * Begins a put.
+   *
+   * @param wait the limit of the wait for room; null for none
+   */
+  PutFuture<String> start(T payload, PutOptions options, @Nullable Duration wait) {
+    PutFuture<String> outcome = new PutFuture<>();
+    DefaultPut put =
+        new DefaultPut(this, List.of(encodeForPut(payload)), options, false, wait, outcome);
+    outcome.follow(put.send(), outcome::id);
+    return outcome;
+  }
+
+  PutFuture<List<String>> startAll(Collection<? extends T> payloads, PutOptions options) {
+    return putAll(payloads, options, null);
+  }
+
+  PutFuture<Boolean> startIfAbsent(String id, T payload, PutOptions options) {
+    if (options.id() != null) {
+      throw new IllegalArgumentException(
+          "putIfAbsent has the ID " + id + ", so its options must have none, had " + options.id());
+    }
+    PutFuture<Boolean> outcome = new PutFuture<>();
+    outcome.needsReply = true;
+    DefaultPut put =
+        new DefaultPut(
+            this, List.of(encodeForPut(payload)), options.withId(id), false, null, outcome);
+    outcome.follow(put.send(), ids -> !ids.isEmpty());
+    return outcome;
+  }
+
+  private PutFuture<List<String>> putAll(
+      Collection<? extends T> payloads, PutOptions options, @Nullable Duration wait) {
+    PutFuture<List<String>> outcome = new PutFuture<>();
+    if (payloads.isEmpty()) {
+      outcome.complete(List.of());
+    } else {
+      DefaultPut put = new DefaultPut(this, encodeAll(payloads), options, true, wait, outcome);
+      outcome.follow(put.send(), ids -> ids);
+    }
+    return outcome;
+  }
+
+  private List<byte[]> encodeAll(Collection<? extends T> payloads) {
+    List<byte[]> encoded = new ArrayList<>(payloads.size());
+    for (T payload : payloads) {
+      encoded.add(encodeForPut(payload));
+    }
+    return encoded;
+  }
+
+  /** A put that an interceptor defers returns before it is sent: the caller may reuse its array. */
+  private byte[] encodeForPut(T payload) {
+    byte[] encoded = encode(payload);
+    return payload instanceof byte[] && !pendingCalls.interceptors().ofPuts().isEmpty()
+        ? encoded.clone()
+        : encoded;
+  }
+
+  byte[] encode(T payload) {
+    try {
+      return codec.encode(payload);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot encode a payload for queue " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Job<T>> get() {
+    return decoded(pendingCalls.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
+  }
+
+  @Override
+  public CompletableFuture<Job<T>> get(Duration timeout) {
+    return emptyAfter(get(), timeout);
+  }
+
+  @Override
+  public CompletableFuture<List<Job<T>>> getBatch(int maxJobs) {
+    return decoded(
+        pendingCalls.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
+  }
+
+  @Override
+  public CompletableFuture<List<Job<T>>> getBatch(int maxJobs, Duration timeout) {
+    return emptyAfter(getBatch(maxJobs), timeout);
+  }
+
+  @Override
+  public CompletableFuture<Job<T>> getNowait() {
+    return decoded(
+        takeNowait(1),
+        jobs -> {
+          if (jobs.isEmpty()) {
+            throw new QueueEmptyException("no job is ready in queue " + name);
+          }
+          return decode(jobs.get(0));
+        });
+  }
+
+  @Override
+  public CompletableFuture<List<Job<T>>> getBatchNowait(int maxJobs) {
+    return decoded(takeNowait(atLeastOne(maxJobs)), this::decodeAll);
+  }
+
+  /** Gets a job of one of {@code queues}, of which this is the first. */
+  CompletableFuture<Job<T>> getFrom(List<Queue<T>> queues) {
+    List<String> names = namesOf(queues);
+    return decoded(
+        pendingCalls.take(names, leaseMillis, 1),
+        jobs -> of(queues.get(names.indexOf(jobs.get(0).queue()))).decode(jobs.get(0)));
+  }
+
+  /** One command reads all of {@code queues}, with the connection and the lease of this one. */
+  List<String> namesOf(List<Queue<T>> queues) {
+    for (Queue<T> queue : queues) {
+      if (of(queue).pendingCalls != pendingCalls) {
+        throw new IllegalArgumentException(queue + " belongs to another client than " + this);
+      }
+      if (of(queue).leaseMillis != leaseMillis) {
+        throw new IllegalArgumentException(
+            queue + " has another lease than " + this + ": call withLease on all or on none");
+      }
+    }
+    return queues.stream().map(Queue::name).toList();
+  }
+
+  private CompletableFuture<List<RawJob>> takeNowait(int maxJobs) {
+    GetArguments arguments =
+        new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), maxJobs);
+    return link.send(
+        new Request<>(
+            Keyword.GET,
+            arguments,
+            true,
+            (reply, repeated) -> {
+              List<RawJob> jobs = Replies.jobs(reply);
+              if (repeated && jobs.isEmpty()) { // the lost reply may have had the last jobs
+                throw Request.unknown(Keyword.GET, null);
+              }
+              return jobs;
+            }));
+  }
+
+  /**
+   * Decodes the jobs of {@code raw}. Jobs that arrive after the returned future was cancelled are
+   * released.
+   */
+  private <R> CompletableFuture<R> decoded(
+      CompletableFuture<List<RawJob>> raw, Function<List<RawJob>, R> reader) {
+    CompletableFuture<R> decoded = new CompletableFuture<>();
+    raw.whenComplete(
+        (jobs, problem) -> {
+          if (problem != null) {
+            decoded.completeExceptionally(Connector.cause(problem));
+            return;
+          }
+          R read;
+          try {
+            read = reader.apply(jobs);
+          } catch (QueueException e) {
+            decoded.completeExceptionally(e);
+            return;
+          }
+          if (!decoded.complete(read)) {
+            pendingCalls.release(jobs);
+          }
+        });
+    decoded.whenComplete(
+        (read, problem) -> {
+          if (problem != null && !raw.isDone()) {
+            raw.cancel(false);
+          }
+        });
+    return decoded;
+  }
+
+  private List<Job<T>> decodeAll(List<RawJob> raw) {
+    List<Job<T>> jobs = new ArrayList<>(raw.size());
+    QueueCodecException unreadable = null;
+    for (RawJob job : raw) {
+      try {
+        jobs.add(decode(job));
+      } catch (QueueCodecException e) {
+        unreadable = e;
+      }
+    }
+    if (jobs.isEmpty() && unreadable != null) {
+      throw unreadable;
+    }
+    return jobs;
+  }
+
+  /**
+   * Decodes a job. One that cannot be decoded is failed on the server, so that the attempt counts
+   * and the next may run elsewhere.
+   */
+  private Job<T> decode(RawJob job) {
+    try {
+      return job.decode(codec);
+    } catch (QueueCodecException e) {
+      if (!job.isAtMostOnce()) {
+        link.send(
+            Acknowledgements.fail(
+                job.key(),
+                job.id(),
+                job.delivery(),
+                FailOptions.defaults().withError(ErrorText.of(e))));
+      }
+      throw e;
+    }
+  }
+
+  private <R> CompletableFuture<R> emptyAfter(CompletableFuture<R> future, Duration timeout) {
+    Runnable stop =
+        pendingCalls
+            .context()
+            .timer()
+            .after(
+                timeout.toNanos(),
+                () ->
+                    future.completeExceptionally(
+                        new QueueEmptyException(
+                            "no job in queue " + name + " within " + timeout.toMillis() + " ms")));
+    future.whenComplete((read, problem) -> stop.run());
+    return future;
+  }
+
+  private static int atLeastOne(int maxJobs) {
+    if (maxJobs < 1) {
+      throw new IllegalArgumentException("the number of jobs must be at least 1, was " + maxJobs);
+    }
+    return maxJobs;
+  }
+
+  @Override
+  public CompletableFuture<Void> taskDone(Job<?> job) {
+    return taskDone(List.of(job));
+  }
+
+  @Override
+  public <R> CompletableFuture<Void> taskDone(Job<?> job, @Nullable R result, Codec<R> codec) {
+    if (result == null) {
+      return taskDone(job);
+    }
+    byte[] bytes;
+    try {
+      bytes = pendingCalls.codecs().bind(codec).encode(result);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot encode the result of job " + job.id() + ": " + e.getMessage(), e);
+    }
+    return toVoid(
+        link.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
+  }
+
+  @Override
+  public CompletableFuture<Void> taskDone(Collection<? extends Job<?>> jobs) {
+    Map<String, List<Job<?>>> byQueue = new LinkedHashMap<>();
+    for (Job<?> job : jobs) {
+      byQueue.computeIfAbsent(job.queue(), queue -> new ArrayList<>()).add(job);
+    }
+    List<Request<Long>> requests = new ArrayList<>(byQueue.size());
+    byQueue.forEach(
+        (queue, done) ->
+            requests.add(awaited(Acknowledgements.done(PendingCalls.key(queue), done))));
+    if (!requests.isEmpty()) {
+      link.sendAll(requests);
+    }
+    return CompletableFuture.allOf(
+        requests.stream().map(request -> request.result).toArray(CompletableFuture<?>[]::new));
+  }
+
+  @Override
+  public CompletableFuture<JobState> fail(Job<?> job) {
+    return fail(job, FailOptions.defaults());
+  }
+
+  @Override
+  public CompletableFuture<JobState> fail(Job<?> job, FailOptions options) {
+    return link.send(
+            awaited(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
+        .thenApply(QueueCommands::state);
+  }
+
+  @Override
+  public CompletableFuture<Void> release(Job<?> job) {
+    return toVoid(
+        link.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.deliveryId()))));
+  }
+
+  @Override
+  public CompletableFuture<Void> extend(Job<?> job, Duration lease) {
+    return toVoid(
+        link.send(
+            Acknowledgements.extend(keyOf(job), job.id(), job.deliveryId(), lease.toMillis())));
+  }
+
+  @Override
+  public CompletableFuture<Void> progress(Job<?> job, int percent, String message) {
+    if (percent < 0 || percent > 100) {
+      throw new IllegalArgumentException(
+          "the progress of job " + job.id() + " must be from 0 to 100, was " + percent);
+    }
+    return toVoid(
+        link.send(
+            Acknowledgements.progress(keyOf(job), job.id(), job.deliveryId(), percent, message)));
+  }
+
+  @Override
+  public CompletableFuture<JobInfo<T>> follow(String id, long reports) {
+    return waiting(
+        new Request<>(
+            Keyword.FOLLOW,
+            new WaitArguments(job(id).add(reports)),
+            true,
+            reply -> followed(id, reply)));
+  }
+
+  private JobInfo<T> followed(String id, @Nullable Object reply) {
+    if (reply == null) {
+      throw new QueueException("the wait for job " + id + " was aborted");
+    }
+    return ApiAccess.get().jobInfo(new Fields(reply), codec);
+  }
+
+  /** Limits the wait of a caller for an acknowledgement, which is repeated even after that. */
+  private <R> Request<R> awaited(Request<R> acknowledgement) {
+    return acknowledgement.within(Math.max(link.replyTimeoutNanos(), MIN_ACK_WAIT.toNanos()));
+  }
+
+  private static byte[] keyOf(Job<?> job) {
+    return PendingCalls.key(job.queue());
+  }
+
+  private static CompletableFuture<Void> toVoid(CompletableFuture<?> future) {
+    return future.thenApply(ignored -> null);
+  }
+
+  @Override
+  public <V> CompletableFuture<SendResult> send(
+      String id, String name, @Nullable V value, Codec<V> codec) {
+    byte[] bytes;
+    try {
+      bytes = pendingCalls.codecs().encodeValue(codec, value);
+    } catch (Exception e) {
+      throw new QueueCodecException(
+          "cannot encode the value " + name + " for job " + id + ": " + e.getMessage(), e);
+    }
+    return change(Keyword.SEND, job(id).add(PendingCalls.key(name)).add(bytes))
+        .thenApply(accepted -> accepted ? SendResult.ACCEPTED : SendResult.ALREADY_SENT)
+        .exceptionally(DefaultAsyncQueue::notSent);
+  }
+
+  private static SendResult notSent(Throwable problem) {
+    QueueException error = Replies.asQueueException(problem);
+    if (error instanceof NoSuchJobException || error instanceof NoSuchQueueException) {
+      return SendResult.NO_SUCH_JOB;
+    }
+    if (Replies.hasCode(error, "TIMEDOUT")) {
+      return SendResult.TOO_LATE;
+    }
+    throw error;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> cancel(String id) {
+    return change(Keyword.CANCEL, job(id));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> update(String id, Consumer<JobUpdate<T>> changes) {
+    DefaultJobUpdate<T> update = new DefaultJobUpdate<>(this::encode);
+    changes.accept(update);
+    if (update.isEmpty()) {
+      throw new IllegalArgumentException("the update of job " + id + " changes nothing");
+    }
+    return change(Keyword.UPDATE, update.addTo(job(id)));
+  }
+
+  private CommandArgs<byte[], byte[]> job(String id) {
+    return Request.arguments().addKey(key).add(PendingCalls.key(id));
+  }
+
+  private CompletableFuture<Boolean> change(
+      Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return link.send(QueueCommands.flag(keyword, arguments));
+  }
+
+  @Override
+  public CompletableFuture<Void> join() {
+    CompletableFuture<Boolean> wait = waiting(QueueCommands.join(key));
+    CompletableFuture<Void> joined = toVoid(wait);
+    joined.whenComplete((nothing, problem) -> wait.cancel(false)); // only if it is still waiting
+    return joined;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> join(Duration timeout) {
+    CompletableFuture<Boolean> wait = waiting(QueueCommands.join(key), timeout, false);
+    CompletableFuture<Boolean> joined =
+        wait.thenCompose(ended -> ended ? CompletableFuture.completedFuture(true) : isFinished());
+    joined.whenComplete((ended, problem) -> wait.cancel(false));
+    return joined;
+  }
+
+  /** The reply to a wait may be lost, and only a server can say "not finished". */
+  private CompletableFuture<Boolean> isFinished() {
+    return link.send(QueueCommands.info(key).within(LAST_ASK.toNanos()))
+        .handle(
+            (info, problem) -> {
+              if (problem != null && !Replies.hasCode(problem, "NOPERM")) {
+                throw Replies.asQueueException(problem);
+              }
+              return problem == null && info.unfinished() == 0;
+            });
+  }
+
+  @Override
+  public <R> CompletableFuture<Outcome<R>> result(String id, Codec<R> codec, Duration timeout) {
+    CompletableFuture<Optional<byte[]>> wait =
+        waiting(QueueCommands.result(key, id, false), timeout, Optional.empty());
+    // The wait may not have reached a server, and only a server can say "not finished".
+    CompletableFuture<Outcome<R>> result =
+        wait.thenCompose(
+                found ->
+                    found.isPresent()
+                        ? CompletableFuture.completedFuture(found)
+                        : link.send(QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())))
+            .handle(
+                (found, problem) ->
+                    problem == null
+                        ? outcome(id, codec, found)
+                        : withoutResult(id, Replies.asQueueException(problem)));
+    result.whenComplete((found, problem) -> wait.cancel(false));
+    return result;
+  }
+
+  private <R> Outcome<R> outcome(String id, Codec<R> codec, Optional<byte[]> found) {
+    if (found.isEmpty()) {
+      return DefaultOutcome.of(name, id, Outcome.State.TIMEOUT, null, null);
+    }
+    R result = pendingCalls.codecs().decodeResult(codec, found.get(), name, id);
+    return DefaultOutcome.of(name, id, Outcome.State.DONE, result, null);
+  }
+
+  /** Reads the end of a job from an error such as {@code JOBDEAD the job is dead: why}. */
+  private <R> Outcome<R> withoutResult(String id, QueueException error) {
+    if (!(error instanceof QueueCommandException reply) || !reply.code().startsWith("JOB")) {
+      throw error;
+    }
+    Outcome.State state =
+        Fields.constant(reply.code().substring("JOB".length()), Outcome.State.UNKNOWN);
+    String[] parts = String.valueOf(reply.getMessage()).split(": ", 2);
+    return DefaultOutcome.of(
+        name, id, state, null, state == Outcome.State.DEAD && parts.length > 1 ? parts[1] : null);
+  }
+
+  private <R> CompletableFuture<R> waiting(Request<R> request) {
+    BlockingCommand<R> wait = BlockingCommand.start(pendingCalls.context(), request);
+    CompletableFuture<R> answer = wait.result().copy();
+    answer.whenComplete((read, problem) -> wait.cancel());
+    return answer;
+  }
+
+  private <R> CompletableFuture<R> waiting(Request<R> request, Duration timeout, R late) {
+    CompletableFuture<R> answer = waiting(request);
+    return answer.completeOnTimeout(late, timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public CompletableFuture<Long> size() {
+    return link.send(QueueCommands.number(Keyword.LEN, Request.arguments().addKey(key)));
+  }
+
+  @Override
+  public CompletableFuture<QueueInfo> info() {
+    return link.send(QueueCommands.info(key));
+  }
+
+  @Override
+  public CompletableFuture<Void> shutdown(boolean immediate) {
+    return toVoid(link.send(QueueCommands.shutdown(key, immediate)));
+  }
+
+  @Override
+  public String toString() {
+    return "queue " + name;
+  }
+}

@@ -1,0 +1,215 @@
+package io.miniredis.client.internal;
+
+import io.miniredis.client.Codec;
+import io.miniredis.client.Declaration;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueShutDownException;
+import io.miniredis.client.RepeatInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies a definition once, and then restores what is missing in each pass. */
+final class DefaultDeclaration implements Declaration {
+  private static final Logger LOG = LoggerFactory.getLogger(Declaration.class);
+
+  private final SharedConnection link;
+  private final String queue;
+  private final byte[] key;
+  private final List<Step> steps = new ArrayList<>();
+  private final CompletableFuture<Void> applied = new CompletableFuture<>();
+  private volatile Runnable onClose = () -> {};
+  private volatile boolean closed;
+  private volatile @Nullable QueueException failure;
+  private @Nullable CompletableFuture<Void> running;
+  private @Nullable CompletableFuture<Void> following;
+
+  /** One part of the definition. A part that was applied is never applied again, only restored. */
+  private static final class Step {
+    final String subject;
+    final Supplier<CompletableFuture<?>> apply;
+    final Supplier<CompletableFuture<Boolean>> restore;
+    volatile boolean isApplied;
+    volatile boolean hasWarned;
+
+    /**
+     * @param restore its result says whether the part was missing
+     */
+    Step(
+        String subject,
+        Supplier<CompletableFuture<?>> apply,
+        Supplier<CompletableFuture<Boolean>> restore) {
+      this.subject = subject;
+      this.apply = apply;
+      this.restore = restore;
+    }
+  }
+
+  <T> DefaultDeclaration(DefaultAsyncQueue<T> queue, DefaultQueueDefinition<T> definition) {
+    this.link = queue.pendingCalls().context().link();
+    this.queue = queue.name();
+    this.key = queue.key();
+    QueueOptions options = definition.options();
+    steps.add(new Step("queue " + queue.name(), () -> setOptions(options), () -> create(options)));
+    for (Schedule<T> schedule : definition.schedules()) {
+      byte[] payload = schedule.encodePayload(queue.codec());
+      steps.add(
+          new Step(
+              "schedule " + schedule.name() + " of queue " + queue.name(),
+              () -> send(schedule.request(key, payload, false)),
+              () -> send(schedule.request(key, payload, true))));
+    }
+    if (definition.ownsSchedules()) {
+      steps.add(
+          new Step(
+              "the dropped schedules of queue " + queue.name(),
+              () -> removeDropped(definition),
+              () -> CompletableFuture.completedFuture(false)));
+    }
+  }
+
+  private CompletableFuture<Boolean> create(QueueOptions options) {
+    return send(QueueCommands.createIfMissing(key, options));
+  }
+
+  /** A full server refuses Q.CREATE even for a queue that it has, but accepts Q.ALTER. */
+  private CompletableFuture<?> setOptions(QueueOptions options) {
+    if (options.equals(QueueOptions.defaults())) {
+      return create(options);
+    }
+    return create(options)
+        .handle((created, problem) -> problem)
+        .thenCompose(
+            problem ->
+                problem == null || Replies.hasCode(problem, "OOM")
+                    ? send(QueueCommands.alter(key, options))
+                    : CompletableFuture.failedFuture(problem));
+  }
+
+  private CompletableFuture<?> removeDropped(DefaultQueueDefinition<?> definition) {
+    return send(QueueCommands.repeats(key, Codec.bytes()))
+        .thenCompose(
+            stored ->
+                CompletableFuture.allOf(
+                    stored.stream()
+                        .map(RepeatInfo::name)
+                        .filter(definition::hasDropped)
+                        .map(name -> send(QueueCommands.unrepeat(key, name)))
+                        .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private <R> CompletableFuture<R> send(Request<R> request) {
+    return link.send(request.within(Request.FOREVER));
+  }
+
+  @Override
+  public CompletableFuture<Void> applied() {
+    return applied.copy();
+  }
+
+  @Override
+  public Optional<QueueException> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    onClose.run();
+  }
+
+  void onClose(Runnable action) {
+    onClose = action;
+  }
+
+  /** Goes through the steps, after a pass that is under way. The future does not fail. */
+  CompletableFuture<Void> pass() {
+    CompletableFuture<Void> done;
+    synchronized (this) {
+      if (running != null) {
+        following = following == null ? new CompletableFuture<>() : following;
+        return following;
+      }
+      done = new CompletableFuture<>();
+      running = done;
+    }
+    run(0, null, done);
+    return done;
+  }
+
+  private void run(int index, @Nullable QueueException refusal, CompletableFuture<Void> done) {
+    if (closed || index == steps.size()) {
+      end(refusal, done);
+      return;
+    }
+    Step step = steps.get(index);
+    CompletableFuture<?> outcome =
+        step.isApplied
+            ? step.restore.get().thenAccept(wasMissing -> logRestored(step, wasMissing))
+            : step.apply.get();
+    outcome.whenComplete(
+        (nothing, problem) -> {
+          QueueException refused = null;
+          if (problem == null) {
+            step.isApplied = true;
+            step.hasWarned = false;
+          } else {
+            refused = failed(step, Replies.asQueueException(problem));
+          }
+          run(index + 1, refusal == null ? refused : refusal, done);
+        });
+  }
+
+  private static void logRestored(Step step, boolean wasMissing) {
+    if (wasMissing) {
+      LOG.warn("the server had lost {}, which is declared again", step.subject);
+    }
+  }
+
+  /** Returns the problem if it will not pass by itself. */
+  private static @Nullable QueueException failed(Step step, QueueException problem) {
+    boolean passes =
+        problem instanceof NoSuchQueueException
+            || Replies.hasCode(problem, "OOM")
+            || Refusal.of(String.valueOf(problem.getMessage()), true) != null
+            || (problem instanceof QueueShutDownException && step.isApplied);
+    boolean isClosed = problem instanceof QueueConnectionException;
+    if (!step.hasWarned && !isClosed && !(passes && step.isApplied)) {
+      step.hasWarned = true;
+      LOG.warn("cannot declare {}, retrying: {}", step.subject, problem.getMessage());
+    }
+    return passes ? null : problem;
+  }
+
+  private void end(@Nullable QueueException refusal, CompletableFuture<Void> done) {
+    CompletableFuture<Void> next;
+    synchronized (this) {
+      next = following;
+      running = next;
+      following = null;
+    }
+    failure = refusal;
+    if (refusal == null) {
+      applied.complete(null);
+    } else {
+      applied.completeExceptionally(refusal);
+    }
+    done.complete(null);
+    if (next != null) {
+      run(0, null, next);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "declaration of queue " + queue;
+  }
+}

@@ -1,0 +1,126 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.SslOptions;
+import io.miniredis.client.Codec;
+import io.miniredis.client.Job;
+import io.miniredis.client.JobInterceptor;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.PutInterceptor;
+import io.miniredis.client.Queue;
+import io.miniredis.client.QueueConnectionException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Owns the connections of a client. */
+final class DefaultMiniRedisQueues implements MiniRedisQueues {
+  private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
+  private static final int OPEN_SECONDS = 5;
+
+  private final Connector connector;
+  private final Topology topology;
+  private final SharedConnection link;
+  private final BlockingConnectionPool pool;
+  private final PendingCalls pendingCalls;
+
+  private DefaultMiniRedisQueues(Seeds seeds, SslOptions tls) {
+    connector = new Connector(seeds, tls);
+    topology = new Topology(connector, seeds);
+    link = new SharedConnection(connector, topology, this::closeSilent);
+    pool = new BlockingConnectionPool(connector, link::to);
+    pendingCalls =
+        new PendingCalls(new ClientContext(link, pool, connector.delayedExecutor(), topology));
+  }
+
+  private void closeSilent(Node node) {
+    pool.closeSilent(node);
+  }
+
+  static MiniRedisQueues connect(List<RedisURI> nodes, SslOptions tls) {
+    DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(new Seeds(nodes), tls);
+    try {
+      queues.topology.open().join();
+      return queues;
+    } catch (RuntimeException e) {
+      throw queues.closeAfter(Connector.cause(e));
+    }
+  }
+
+  static MiniRedisQueues open(List<RedisURI> nodes, SslOptions tls) {
+    Seeds seeds = new Seeds(nodes);
+    DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(seeds, tls);
+    try {
+      queues.topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      Throwable cause = Connector.cause(e);
+      if (Connector.isRejection(cause)) {
+        throw queues.closeAfter(cause);
+      }
+      LOG.warn(
+          "cannot connect to {} yet, retrying: {}",
+          seeds.nodes(),
+          cause instanceof TimeoutException ? "no answer" : Connector.describe(cause));
+    }
+    return queues;
+  }
+
+  private QueueConnectionException closeAfter(Throwable problem) {
+    close();
+    return new QueueConnectionException("cannot connect: " + Connector.describe(problem), problem);
+  }
+
+  @Override
+  public void interceptPuts(PutInterceptor interceptor) {
+    pendingCalls.interceptors().addForPuts(interceptor);
+    if (interceptor instanceof Framework framework) {
+      pendingCalls.codecs().framework = framework;
+    }
+  }
+
+  @Override
+  public void interceptJobs(JobInterceptor interceptor) {
+    pendingCalls.interceptors().addForJobs(interceptor);
+  }
+
+  @Override
+  public <T> Queue<T> queue(String name, Codec<T> codec) {
+    return new DefaultQueue<>(
+        new DefaultAsyncQueue<>(
+            pendingCalls,
+            name,
+            pendingCalls.codecs().bind(codec),
+            DefaultAsyncQueue.LEASE_OF_QUEUE));
+  }
+
+  @Override
+  public <T> Job<T> getFrom(List<Queue<T>> queues) throws InterruptedException {
+    return DefaultQueue.awaitInterruptibly(getFromAsync(queues));
+  }
+
+  @Override
+  public <T> CompletableFuture<Job<T>> getFromAsync(List<Queue<T>> queues) {
+    if (queues.isEmpty()) {
+      throw new IllegalArgumentException("at least one queue is needed");
+    }
+    DefaultAsyncQueue<T> first = DefaultAsyncQueue.of(queues.get(0));
+    if (first.pendingCalls() != pendingCalls) {
+      throw new IllegalArgumentException(first + " belongs to another client");
+    }
+    return first.getFrom(List.copyOf(queues));
+  }
+
+  @Override
+  public void close() {
+    pendingCalls.durabilityWarning().awaitAnswer();
+    connector.closing();
+    pool.close();
+    link.close();
+    pendingCalls.workers().close();
+    connector.close();
+  }
+}

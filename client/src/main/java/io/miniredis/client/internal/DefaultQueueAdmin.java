@@ -1,0 +1,279 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.ConsumerInfo;
+import io.miniredis.client.GroupInfo;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobState;
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.QueueAdmin;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.RepeatInfo;
+import io.miniredis.client.RepeatOptions;
+import io.miniredis.client.StepInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the administrative commands of a queue. */
+final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
+  private static final int PAGE = 1000;
+
+  private final SharedConnection link;
+  private final byte[] key;
+  private final Codec<T> codec;
+
+  DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
+    this.link = queue.pendingCalls().context().link();
+    this.key = PendingCalls.key(queue.name());
+    this.codec = queue.codec();
+  }
+
+  private CommandArgs<byte[], byte[]> arguments() {
+    return Request.arguments().addKey(key);
+  }
+
+  @Override
+  public QueueInfo info() {
+    return DefaultQueue.await(link.send(QueueCommands.info(key)));
+  }
+
+  @Override
+  public void pause() {
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.PAUSE, arguments())));
+  }
+
+  @Override
+  public void pause(Duration duration) {
+    DefaultQueue.await(link.send(QueueCommands.pause(key, null, duration)));
+  }
+
+  @Override
+  public void resume() {
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.RESUME, arguments())));
+  }
+
+  @Override
+  public List<JobInfo<T>> peek(JobState state, int start, int count) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add("STATE").add(state.name()).add(start).add(count);
+    return DefaultQueue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+  }
+
+  private List<JobInfo<T>> jobs(@Nullable Object reply) {
+    List<JobInfo<T>> jobs = new ArrayList<>();
+    for (Object job : Replies.list(reply)) {
+      jobs.add(ApiAccess.get().jobInfo(new Fields(job), codec));
+    }
+    return jobs;
+  }
+
+  @Override
+  public List<JobInfo<T>> finished(int start, int count) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add("STATE").add("FINISHED").add(start).add(count);
+    return DefaultQueue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+  }
+
+  @Override
+  public List<ConsumerInfo> consumers() {
+    return DefaultQueue.await(
+        link.send(
+            new Request<>(
+                Keyword.INFO,
+                arguments().add("CONSUMERS"),
+                true,
+                reply ->
+                    Replies.list(reply).stream()
+                        .map(map -> ApiAccess.get().consumerInfo(new Fields(map)))
+                        .toList())));
+  }
+
+  @Override
+  public Optional<JobInfo<T>> job(String id) {
+    return DefaultQueue.await(
+        link.send(
+            new Request<>(
+                Keyword.JOB, arguments().add(PendingCalls.key(id)), true, reply -> job(reply))));
+  }
+
+  private Optional<JobInfo<T>> job(@Nullable Object reply) {
+    return reply == null
+        ? Optional.empty()
+        : Optional.of(ApiAccess.get().jobInfo(new Fields(reply), codec));
+  }
+
+  @Override
+  public List<StepInfo> steps(String id) {
+    return DefaultQueue.await(
+        link.send(
+            new Request<>(
+                Keyword.STEPS,
+                arguments().add(PendingCalls.key(id)),
+                true,
+                reply -> steps(id, reply))));
+  }
+
+  private List<StepInfo> steps(String id, @Nullable Object reply) {
+    if (reply == null) {
+      throw new NoSuchJobException("queue " + Replies.text(key) + " has no job " + id);
+    }
+    return Replies.list(reply).stream()
+        .map(map -> ApiAccess.get().stepInfo(new Fields(map)))
+        .toList();
+  }
+
+  @Override
+  public boolean retry(String id) {
+    return DefaultQueue.await(
+            link.send(QueueCommands.once(Keyword.RETRY, arguments().add(PendingCalls.key(id)))))
+        > 0;
+  }
+
+  @Override
+  public boolean retryFrom(String id, String step) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add(PendingCalls.key(id)).add("FROM").add(PendingCalls.key(step));
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments))) > 0;
+  }
+
+  @Override
+  public long retryAll() {
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add("ALL"))));
+  }
+
+  @Override
+  public long retryAllFrom(String step) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add("ALL").add("FROM").add(PendingCalls.key(step));
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments)));
+  }
+
+  @Override
+  public long purge() {
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.PURGE, arguments())));
+  }
+
+  @Override
+  public long purge(JobState state) {
+    return DefaultQueue.await(
+        link.send(QueueCommands.once(Keyword.PURGE, arguments().add("STATE").add(state.name()))));
+  }
+
+  @Override
+  public GroupInfo group(String name) {
+    return DefaultQueue.await(
+        link.send(
+            new Request<>(
+                Keyword.INFO,
+                ofGroup(name),
+                true,
+                map -> ApiAccess.get().groupInfo(new Fields(map)))));
+  }
+
+  @Override
+  public Stream<GroupInfo> groups() {
+    return scan(Keyword.GROUPS, null).map(map -> ApiAccess.get().groupInfo(new Fields(map)));
+  }
+
+  @Override
+  public Stream<String> jobsOfGroup(String name) {
+    return scan(Keyword.PEEK, Objects.requireNonNull(name)).map(Replies::text);
+  }
+
+  private Stream<@Nullable Object> scan(Keyword keyword, @Nullable String group) {
+    return Stream.iterate(
+            Optional.of(page(keyword, "0", group)),
+            Optional::isPresent,
+            last ->
+                last.map(Page::cursor)
+                    .filter(next -> !next.equals("0"))
+                    .map(next -> page(keyword, next, group)))
+        .flatMap(page -> page.orElseThrow().elements.stream());
+  }
+
+  private record Page(String cursor, List<@Nullable Object> elements) {}
+
+  private Page page(Keyword keyword, String cursor, @Nullable String group) {
+    CommandArgs<byte[], byte[]> arguments =
+        keyword == Keyword.PEEK ? arguments().add("CURSOR") : arguments();
+    arguments.add(cursor).add("COUNT").add(PAGE);
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    List<@Nullable Object> reply =
+        DefaultQueue.await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
+    return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
+  }
+
+  @Override
+  public void pauseGroup(String name) {
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.PAUSE, ofGroup(name))));
+  }
+
+  @Override
+  public void pauseGroup(String name, Duration duration) {
+    DefaultQueue.await(link.send(QueueCommands.pause(key, Objects.requireNonNull(name), duration)));
+  }
+
+  @Override
+  public void resumeGroup(String name) {
+    DefaultQueue.await(link.send(QueueCommands.text(Keyword.RESUME, ofGroup(name))));
+  }
+
+  @Override
+  public long purgeGroup(String name) {
+    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name))));
+  }
+
+  @Override
+  public long purgeGroup(String name, JobState state) {
+    return DefaultQueue.await(
+        link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name).add("STATE").add(state.name()))));
+  }
+
+  /** A null name must not select the whole queue. */
+  private CommandArgs<byte[], byte[]> ofGroup(String name) {
+    return QueueCommands.arguments(key, Objects.requireNonNull(name, "the name of the job group"));
+  }
+
+  @Override
+  public void repeat(String name, Duration every, T payload) {
+    repeat(name, every, payload, RepeatOptions.defaults());
+  }
+
+  @Override
+  public void repeat(String name, Duration every, T payload, RepeatOptions options) {
+    store(Schedule.every(name, every, payload, options));
+  }
+
+  @Override
+  public void repeatByCron(String name, String cron, T payload) {
+    repeatByCron(name, cron, payload, RepeatOptions.defaults());
+  }
+
+  @Override
+  public void repeatByCron(String name, String cron, T payload, RepeatOptions options) {
+    store(Schedule.byCron(name, cron, payload, options));
+  }
+
+  private void store(Schedule<T> schedule) {
+    DefaultQueue.await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
+  }
+
+  @Override
+  public List<RepeatInfo<T>> repeats() {
+    return DefaultQueue.await(link.send(QueueCommands.repeats(key, codec)));
+  }
+
+  @Override
+  public boolean unrepeat(String name) {
+    return DefaultQueue.await(
+        link.send(QueueCommands.flag(Keyword.UNREPEAT, arguments().add(PendingCalls.key(name)))));
+  }
+}

@@ -1,0 +1,67 @@
+package io.miniredis.client.internal;
+
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueFullException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The outcome of a put for its caller, who can end the wait for room. */
+final class PutFuture<R> extends CompletableFuture<R> {
+  /** Whether the caller asks if the ID is taken. */
+  boolean needsReply;
+
+  /** The ID, as the interceptors have left it, if another job has it. */
+  volatile @Nullable String takenId;
+
+  private volatile boolean aborted;
+  private volatile Runnable endWait = () -> {};
+
+  /** Completes with the outcome of {@code put}. */
+  void follow(CompletableFuture<List<String>> put, Function<List<String>, R> result) {
+    put.thenApply(result)
+        .whenComplete(
+            (answer, problem) -> {
+              if (problem == null) {
+                complete(answer);
+              } else {
+                completeExceptionally(Connector.cause(problem));
+              }
+            });
+  }
+
+  /** Returns the ID of the job that was put, or that was there already. */
+  String id(List<String> ids) {
+    String id = ids.isEmpty() ? takenId : ids.get(0);
+    if (id == null) {
+      throw new QueueException("nothing was put: an interceptor has returned no ID");
+    }
+    return id;
+  }
+
+  void onAbort(Runnable action) {
+    endWait = action;
+    if (aborted) {
+      action.run();
+    }
+  }
+
+  /**
+   * Ends the wait. The future completes soon: with the reply if the put succeeded after all, else
+   * with a {@link QueueFullException}.
+   */
+  void abortWait() {
+    aborted = true;
+    endWait.run();
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterruptIfRunning) {
+    boolean cancelled = super.cancel(mayInterruptIfRunning);
+    if (cancelled) {
+      abortWait();
+    }
+    return cancelled;
+  }
+}

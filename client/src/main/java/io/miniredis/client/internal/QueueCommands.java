@@ -1,0 +1,179 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.JobState;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.RepeatInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the commands for the queue as a whole. */
+final class QueueCommands {
+  private QueueCommands() {}
+
+  static Request<String> create(byte[] key, QueueOptions options) {
+    return text(Keyword.CREATE, options(key, options));
+  }
+
+  static Request<String> alter(byte[] key, QueueOptions options) {
+    return text(Keyword.ALTER, options(key, options));
+  }
+
+  private static CommandArgs<byte[], byte[]> options(byte[] key, QueueOptions options) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    ApiAccess.get()
+        .values(options)
+        .forEach((name, value) -> arguments.add(name).add(PendingCalls.key(value)));
+    return arguments;
+  }
+
+  /** Creates the queue unless it was created before; the result says whether it was missing. */
+  static Request<Boolean> createIfMissing(byte[] key, QueueOptions options) {
+    return new Request<>(
+        Keyword.CREATE, options(key, options).add("NX"), true, reply -> reply != null);
+  }
+
+  static Request<QueueInfo> info(byte[] key) {
+    return new Request<>(
+        Keyword.INFO,
+        Request.arguments().addKey(key),
+        true,
+        map -> ApiAccess.get().queueInfo(new Fields(map)));
+  }
+
+  static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {
+    return new Request<>(
+        Keyword.REPEATS,
+        Request.arguments().addKey(key),
+        true,
+        reply ->
+            Replies.list(reply).stream()
+                .map(each -> ApiAccess.get().repeatInfo(new Fields(each), codec))
+                .toList());
+  }
+
+  /** For a declaration, which ignores the reply. */
+  static Request<Long> unrepeat(byte[] key, String name) {
+    return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(PendingCalls.key(name)));
+  }
+
+  /** Returns false if the wait was cancelled. */
+  static Request<Boolean> join(byte[] key) {
+    return new Request<>(
+        Keyword.JOIN,
+        new WaitArguments(Request.arguments().addKey(key)),
+        true,
+        reply -> reply != null);
+  }
+
+  static Request<Optional<byte[]>> result(byte[] key, String id, boolean nowait) {
+    CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(PendingCalls.key(id));
+    return new Request<>(
+        Keyword.RESULT,
+        nowait ? job.add("NOWAIT") : new WaitArguments(job),
+        true,
+        reply -> reply == null ? Optional.empty() : Optional.of(Replies.bytes(reply)));
+  }
+
+  /** Pauses a job group, or the queue if that is null. */
+  static Request<String> pause(byte[] key, @Nullable String group, Duration duration) {
+    return text(Keyword.PAUSE, arguments(key, group).add("FOR").add(duration.toMillis()));
+  }
+
+  /** The key, and the option GROUP unless the group is null. */
+  static CommandArgs<byte[], byte[]> arguments(byte[] key, @Nullable String group) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    return group == null ? arguments : arguments.add("GROUP").add(PendingCalls.key(group));
+  }
+
+  static Request<String> shutdown(byte[] key, boolean immediate) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    return text(Keyword.SHUTDOWN, immediate ? arguments.add("IMMEDIATE") : arguments);
+  }
+
+  static Request<String> text(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(keyword, arguments, true, Replies::text);
+  }
+
+  static Request<Long> number(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(keyword, arguments, true, Replies::number);
+  }
+
+  static JobState state(String word) {
+    return Fields.constant(word, JobState.UNKNOWN);
+  }
+
+  /**
+   * An idempotent write that replies whether it has found something to change. It is repeated after
+   * a lost reply, but a "no" may then be the work of the first attempt.
+   */
+  static Request<Boolean> flag(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(
+        keyword,
+        arguments,
+        true,
+        (reply, repeated) -> {
+          boolean changed = Replies.number(reply) > 0;
+          if (repeated && !changed) {
+            throw Request.unknown(keyword, null);
+          }
+          return changed;
+        });
+  }
+
+  /**
+   * A write that is not repeated after a lost reply, since it would change and count other jobs.
+   */
+  static Request<Long> once(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(keyword, arguments, false, Replies::number);
+  }
+
+  /** Appends the options to a command, except for the ID. */
+  static void addPutOptions(CommandArgs<byte[], byte[]> arguments, PutOptions options) {
+    Long priority = options.priority();
+    if (priority != null) {
+      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
+      arguments.add("PRIORITY").add(priority.longValue());
+    }
+    addMillis(arguments, "DELAY", options.delay());
+    addMillis(arguments, "MAXDELAY", options.maxDelay());
+    Instant at = options.readyAt();
+    if (at != null) {
+      arguments.add("AT").add(at.toEpochMilli());
+    }
+    Integer maxDeliveries = options.maxDeliveries();
+    if (maxDeliveries != null) {
+      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
+    }
+    addMillis(arguments, "TIMELIMIT", options.timeLimit());
+    addMillis(arguments, "TTL", options.ttl());
+    String group = options.group();
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    options
+        .headers()
+        .forEach(
+            (name, value) ->
+                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
+    if (options.isReplace()) {
+      arguments.add("REPLACE");
+    }
+    if (options.isReset()) {
+      arguments.add("RESET");
+    }
+  }
+
+  private static void addMillis(
+      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
+    if (time != null) {
+      arguments.add(option).add(time.toMillis());
+    }
+  }
+}
