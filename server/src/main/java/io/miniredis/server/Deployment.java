@@ -67,8 +67,8 @@ public sealed interface Deployment extends AutoCloseable
 
   /**
    * Asserts that a client has connected since the start, to any node. The test's own {@link
-   * #execute} and TEST.* commands do not count. The JUnit integrations call this after a test
-   * class. It also works after the server has stopped.
+   * #execute} and TEST.* commands do not count. Most clients connect lazily, so call it after all
+   * tests that share the server. It also works after the server has stopped.
    *
    * @throws AssertionError if none has, unless the server has the setting {@code allow-unused yes}
    */

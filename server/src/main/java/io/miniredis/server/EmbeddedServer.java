@@ -12,6 +12,7 @@ import io.miniredis.server.faults.Faults;
 import io.miniredis.server.testserver.ConnectionPolicy;
 import io.miniredis.server.testserver.ServerState;
 import io.miniredis.server.testserver.TestSupport;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import io.miniredis.server.tls.SelfSignedCertificate;
 import io.miniredis.server.wiring.Server;
 import java.util.Arrays;
@@ -24,7 +25,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the public API on a {@link Server}. */
-sealed class EmbeddedServer implements MiniRedis permits EmbeddedNode {
+sealed class EmbeddedServer implements MiniRedis, ClientUsage.Source permits EmbeddedNode {
   private final Supplier<Server> server; // that of a node changes with each outage
   private final @Nullable ReplicationLag lag;
   private final ServerClock clock;
@@ -158,6 +159,7 @@ sealed class EmbeddedServer implements MiniRedis permits EmbeddedNode {
   }
 
   Reply execute(int database, List<byte[]> words) {
+    clientUsage().executed();
     return Reply.of(tests().execute(database, words));
   }
 
@@ -186,6 +188,11 @@ sealed class EmbeddedServer implements MiniRedis permits EmbeddedNode {
   @Override
   public FaultCheck checkFaults() {
     return tests().context().faultTracker().openCheck();
+  }
+
+  @Override
+  public ClientUsage clientUsage() {
+    return tests().context().usage();
   }
 
   @Override

@@ -62,11 +62,7 @@ public final class Journal {
     return new Journal(view.where(command -> condition.test(new JournalEntry(command))));
   }
 
-  /**
-   * The commands, the oldest first, without handshakes.
-   *
-   * @throws AssertionError if no client has ever had the name of this {@linkplain #client view}
-   */
+  /** The commands, the oldest first, without handshakes. */
   public List<JournalEntry> entries() {
     return view.entries().stream().map(JournalEntry::new).toList();
   }
@@ -89,9 +85,7 @@ public final class Journal {
   /**
    * Asserts that no command matches a pattern.
    *
-   * @throws AssertionError also if the journal has {@linkplain #dropped dropped} commands, or if no
-   *     client has ever {@linkplain MiniRedis#assertUsed connected}, or had the name of this
-   *     {@linkplain #client view}
+   * @throws AssertionError also if the journal has {@linkplain #dropped dropped} commands
    */
   public void assertNever(String pattern) {
     assertCount(0, pattern);

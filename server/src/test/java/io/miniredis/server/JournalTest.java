@@ -339,16 +339,12 @@ class JournalTest {
   }
 
   @Test
-  void aViewOfAClientThatNeverExistedProvesNothing() {
+  void aViewOfAClientThatHasNotConnectedYetIsEmpty() {
     server.reset();
-    assertThatThrownBy(() -> server.journal().client("shpo").entries())
-        .hasMessageContaining("no client has had such a name");
-
-    server.journal().client("shop").assertNever("*");
-    assertThatThrownBy(() -> server.journal().client("shpo").assertNever("KEYS"))
-        .isInstanceOf(AssertionError.class)
-        .hasMessageEndingWith(
-            "no client has had such a name. The names so far (CLIENT SETNAME): [shop]");
+    assertThat(server.journal().client("lazy").entries()).isEmpty();
+    server.journal().client("lazy").assertNever("KEYS");
+    assertThatThrownBy(() -> server.journal().client("shpo").assertCount(1, "GET"))
+        .hasMessageEndingWith("The client names so far (CLIENT SETNAME): [shop]");
   }
 
   @Test

@@ -33,9 +33,10 @@ class UnusedServerTest {
   }
 
   @Test
-  void aNegativeAssertionNeedsAClientAtAnyTimeBefore() {
+  void aMissingClientExplainsAFailedAssertionButFailsNone() {
     server.execute("SET", "k", "v");
-    assertThatThrownBy(() -> server.journal().assertNever("SET"))
+    server.journal().assertNever("SET");
+    assertThatThrownBy(() -> server.journal().assertCount(1, "SET"))
         .isInstanceOf(AssertionError.class)
         .hasMessageContainingAll(UNUSED, "another address", "allow-unused yes");
     assertThatThrownBy(server::assertUsed).hasMessageContaining(UNUSED);
@@ -50,7 +51,7 @@ class UnusedServerTest {
   void aControlConnectionIsNoClientUntilItWorksOnData() {
     try (TestClient control = new TestClient(server.port())) {
       control.pipeline("HELLO 2", "INFO", "TEST.RESET", "PING");
-      assertThat(control.pipeline("TEST.ASSERTUSED", "TEST.JOURNAL ASSERTCOUNT 0 SET"))
+      assertThat(control.pipeline("TEST.ASSERTUSED", "TEST.JOURNAL ASSERTCOUNT 1 SET"))
           .allMatch(reply -> reply.startsWith("-ASSERTION") && reply.contains(UNUSED));
 
       control.send("DEL", "a", "b");
@@ -120,8 +121,8 @@ class UnusedServerTest {
     try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).journal().start()) {
       FaultCheck check = group.checkFaults();
       group.leader().takeDown();
-      assertThatThrownBy(check::close).hasMessageStartingWith("No client met the outage");
-      assertThatThrownBy(() -> group.journal().assertNever("SET")).hasMessageContaining(UNUSED);
+      check.close(); // a client meets this outage on any node, so only the whole run is judged
+      assertThatThrownBy(group::assertUsed).hasMessageContaining(UNUSED);
 
       ping(group.leader());
       group.nodes().forEach(MiniRedis::assertUsed);

@@ -9,6 +9,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.blocking.BlockedClients;
 import io.miniredis.server.engine.blocking.ObservedKeys;
+import io.miniredis.server.engine.blocking.StreamListeners;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.changelog.Durability;
@@ -129,6 +130,7 @@ public final class Engine {
   private final SlowCommandRecorder slowCommandRecorder;
   private final MonitorClients monitorClients;
   private final CommandListener commandListener;
+  private final @Nullable StreamListeners streamListeners;
   private final VersionGate version = new VersionGate(conditions);
   private final Randomness randomness;
   private final HotKeys hotKeys;
@@ -185,6 +187,7 @@ public final class Engine {
     this.slowCommandRecorder = new SlowCommandRecorder(config, clock);
     this.commandListener = serverControl.commandListener(identity.runId(), commands);
     conditions.update(ServerConditions.LISTENING, () -> commandListener != CommandListener.NONE);
+    this.streamListeners = serverControl.supportsTests() ? new StreamListeners() : null;
     this.randomness = new Randomness(config, environment.random());
     this.hotKeys = new HotKeys(clock, environment.random(), conditions);
     this.writeRefusal = new WriteRefusal(config, conditions);
@@ -548,6 +551,9 @@ public final class Engine {
     watchedKeys.unwatch(session);
     clientSideCaching.ended(session);
     commandListener.ended(session);
+    if (streamListeners != null) {
+      streamListeners.ended(session);
+    }
   }
 
   /** Subscriptions to channels and patterns. */
@@ -701,6 +707,11 @@ public final class Engine {
   /** The version of Redis that clients see. */
   public VersionGate version() {
     return version;
+  }
+
+  /** Null for a server that tests cannot reset. */
+  public @Nullable StreamListeners streamListeners() {
+    return streamListeners;
   }
 
   /** The source of the random choices of commands. */

@@ -56,6 +56,11 @@ public interface ServerControl {
     return CommandListener.NONE;
   }
 
+  /** Whether tests can reset the server, and inject faults. */
+  default boolean supportsTests() {
+    return false;
+  }
+
   /** The clock that tests move; null for an engine without one. */
   default @Nullable AdjustableClock adjustableClock() {
     return null;

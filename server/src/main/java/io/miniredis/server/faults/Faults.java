@@ -38,8 +38,9 @@ public interface Faults {
   FaultScope on(String... commands);
 
   /**
-   * Selects all commands, also those with which clients set up a connection (HELLO, AUTH, CLIENT
-   * SETINFO). {@code onAny().key("*")} selects all commands with a key.
+   * Selects all commands but the handshake with which a client sets up a connection (HELLO, AUTH,
+   * CLIENT SETINFO and the like), which {@link #on} selects by name. {@code onAny().key("*")}
+   * selects all commands with a key.
    */
   FaultScope onAny();
 

@@ -2,6 +2,7 @@ package io.miniredis.server.testserver;
 
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.EndlessWait;
+import io.miniredis.server.engine.blocking.StreamListeners;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.Session;
@@ -131,10 +132,16 @@ public final class EngineReset {
   public void replaceState(Set<EndlessWait> kept, Runnable change) {
     engine.changeExclusively(
         () -> {
+          StreamListeners listeners = engine.streamListeners();
+          if (listeners != null) {
+            listeners.reset();
+          }
           for (Session session : engine.sessionRegistry().all()) {
             EndlessWait wait = EndlessWait.of(session);
             if (wait == null || !kept.contains(wait)) {
               engine.blockedClients().unblock(session, false);
+            } else if (listeners != null) {
+              listeners.staysBlocked(session);
             }
           }
           // The first deliveries of the next test must not get the numbers of earlier ones.

@@ -53,8 +53,7 @@ public record TestContext(
   /** Throws an {@link AssertionError} if no client has ever connected. */
   public void assertUsed() {
     if (usage.isMissing()) {
-      throw new AssertionError(
-          "No client has ever connected to the test server." + ClientUsage.ADVICE);
+      throw new AssertionError(ClientUsage.UNUSED);
     }
   }
 }

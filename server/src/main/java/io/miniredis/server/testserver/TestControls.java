@@ -191,6 +191,11 @@ public final class TestControls {
     return server.journal();
   }
 
+  /** See {@link TestSupport#changes}. */
+  public long changes() {
+    return server.changes();
+  }
+
   /** The keys and the last commands, for a person. */
   public String report() {
     return server.report();

@@ -2,7 +2,9 @@ package io.miniredis.server.testserver;
 
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.stats.CommandTotals;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.testserver.journal.CommandJournal;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Event loops must not call it, since it waits for them.
  */
 public final class TestSupport {
+  private static final List<String> RECONFIGURING =
+      List.of("CONFIG SET", "ACL SETUSER", "ACL DELUSER", "ACL LOAD");
+
   private final ServerParts parts;
   private final Engine engine;
   private final NetworkServer network;
@@ -101,6 +106,18 @@ public final class TestSupport {
           "a server that may not serve reads has no snapshot: " + refusal);
     }
     return ServerState.of(engine, withData, parts.scripting());
+  }
+
+  /** A counter that rises with each change of data, settings or users, until the next reset. */
+  public long changes() {
+    long changes = engine.changes();
+    CommandTotals stats = engine.commandStats();
+    for (CommandTable.Row row : engine.commands().builtRows()) {
+      if (RECONFIGURING.contains(row.spec().name())) {
+        changes += stats.sum(part -> part.calls(row.id()));
+      }
+    }
+    return changes;
   }
 
   /** Throws {@link IllegalArgumentException} if this server cannot take the state. */

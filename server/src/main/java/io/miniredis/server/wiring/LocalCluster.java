@@ -23,7 +23,6 @@ import io.miniredis.server.testserver.ServerState;
 import io.miniredis.server.testserver.TestContext;
 import io.miniredis.server.testserver.TestSupport;
 import io.miniredis.server.testserver.journal.JournalView;
-import io.miniredis.server.testserver.usage.ClientUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -279,20 +278,11 @@ public final class LocalCluster {
   /** Ends the server of a node as a crash does. */
   public void takeDown(Node node) {
     requireOpen();
-    expectClient();
+    testContext.usage().assertedAbsence(); // the run must have a client, on any node
     int index = node.index;
     network.setConnected(List.of(addresses.get(index)), false);
     closeKeepingPorts(index);
     converge();
-  }
-
-  /** A client meets the outage of one node on any other, and also after the failover. */
-  private void expectClient() {
-    testContext
-        .faultTracker()
-        .expectAtEnd(
-            "No client met the outage: none has ever connected to any node." + ClientUsage.ADVICE,
-            () -> !testContext.usage().isMissing());
   }
 
   /** Ends the server of a node, and frees its ports. */
@@ -349,7 +339,7 @@ public final class LocalCluster {
     if (minority.isEmpty()) {
       throw new IllegalArgumentException("partition needs the nodes to cut off");
     }
-    expectClient();
+    testContext.usage().assertedAbsence(); // the run must have a client, on any node
     network.setConnected(minority.stream().map(node -> addresses.get(node.index)).toList(), false);
     converge();
   }

@@ -109,7 +109,7 @@ public final class Server implements ServerControl, AutoCloseable {
       engine.commands().buildAll(); // a server for production lets no client wait for classes
     }
     interceptor =
-        options.supportsTests()
+        supportsTests()
             ? new FaultInjector(engine, testContext.usage())
             : new ConnectionInterceptor.None();
     network = new NetworkServer(engine, options.config.get(Settings.TRANSPORT), interceptor);
@@ -283,6 +283,11 @@ public final class Server implements ServerControl, AutoCloseable {
   private boolean hasPeers() {
     ClusterNode node = MemberMode.node(parts);
     return node != null && node.topology().nodes().size() > 1;
+  }
+
+  @Override
+  public boolean supportsTests() {
+    return options.supportsTests();
   }
 
   @Override

@@ -76,7 +76,7 @@ final class ClientTrackingSubcommands {
               "<ON | OFF> [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN]"
                   + " [OPTOUT] [NOLOOP]")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
-          .perConnection()
+          .handshake()
           .docs(
               "6.0.0",
               "O(1); some options cost more with many prefixes",

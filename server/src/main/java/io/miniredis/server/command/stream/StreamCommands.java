@@ -5,20 +5,22 @@ import static io.miniredis.server.engine.CommandDefinition.command;
 import static io.miniredis.server.engine.CommandDefinition.container;
 
 import io.miniredis.server.engine.CommandDefinition;
+import io.miniredis.server.engine.blocking.StreamListeners;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The stream commands. */
 public final class StreamCommands {
   private StreamCommands() {}
 
   /** All of them. */
-  public static List<CommandDefinition> all() {
+  public static List<CommandDefinition> all(@Nullable StreamListeners listeners) {
     return List.of(
         command(XAck.XACK, new XAck()),
         command(XAckDel.XACKDEL, new XAckDel()),
-        command(XAdd.XADD, new XAdd()),
+        command(XAdd.XADD, new XAdd(listeners)),
         command(XAutoClaim.XAUTOCLAIM, new XAutoClaim()),
         command(XCfgSet.XCFGSET, new XCfgSet()),
         command(XClaim.XCLAIM, new XClaim()),
@@ -49,7 +51,7 @@ public final class StreamCommands {
         command(XNack.XNACK, new XNack()),
         command(XPending.XPENDING, new XPending()),
         command(StreamRange.XRANGE, StreamRange::xrange),
-        command(XRead.XREAD, new XRead()),
+        command(XRead.XREAD, new XRead(listeners)),
         command(XReadGroup.XREADGROUP, new XReadGroup()),
         command(StreamRange.XREVRANGE, StreamRange::xrevrange),
         command(XSetId.XSETID, new XSetId()),

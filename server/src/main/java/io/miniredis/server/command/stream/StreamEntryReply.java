@@ -20,6 +20,8 @@ final class StreamEntryReply {
   private final Slice value = new Slice();
   private boolean lacksMemory;
   private long written; // entries
+  private long lastMs;
+  private long lastSeq;
   private long maxEntries = Long.MAX_VALUE;
   private long maxEnd = Long.MAX_VALUE; // the size of the reply at which no further entry begins
 
@@ -62,9 +64,16 @@ final class StreamEntryReply {
   }
 
   void id(long ms, long seq) {
+    lastMs = ms;
+    lastSeq = seq;
     int at = UnsignedLongs.write(ms, text, 0);
     text[at++] = '-';
     reply.bulk(text, 0, UnsignedLongs.write(seq, text, at));
+  }
+
+  /** The id that was written last. */
+  StreamId lastId() {
+    return new StreamId(lastMs, lastSeq);
   }
 
   void bulk(Slice s) {

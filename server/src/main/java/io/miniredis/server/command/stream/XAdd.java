@@ -2,6 +2,7 @@ package io.miniredis.server.command.stream;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.blocking.StreamListeners;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -45,6 +46,12 @@ final class XAdd implements Command {
               "5.0.0",
               "O(1), and O(N) for N entries that are trimmed",
               "Adds an entry to a stream.");
+
+  private final @Nullable StreamListeners listeners;
+
+  XAdd(@Nullable StreamListeners listeners) {
+    this.listeners = listeners;
+  }
 
   @Override
   public void execute(Call call) {
@@ -107,19 +114,28 @@ final class XAdd implements Command {
     return true;
   }
 
-  private static void add(
+  private void add(
       Call call,
       @Nullable StreamValue found,
       NewEntryId newEntryId,
       Fields fields,
       XTrimOptions trim,
       @Nullable IdempotentMessage message) {
-    StreamId id = newEntryId.choose(found == null ? StreamId.MIN : found.lastId(), call.time());
+    StreamId last = found == null ? StreamId.MIN : found.lastId();
+    boolean isGenerated = newEntryId == NewEntryId.AUTOMATIC;
+    StreamId floor =
+        listeners != null && isGenerated
+            ? listeners.floor(call.database(), call.arg(1), last)
+            : last;
+    StreamId id = newEntryId.choose(floor, call.time());
     if (fields.bytes() > StreamValue.MAX_ENTRY) {
       throw TOO_LARGE;
     }
     StreamValue stream = found == null ? call.findOrCreate(1, StreamValue.TYPE) : found;
     stream.add(id, fields);
+    if (listeners != null) {
+      listeners.added(call.database(), call.arg(1), last, id, isGenerated);
+    }
     if (message != null) {
       StreamProducers producers = stream.getOrCreateProducers();
       if (call.isReplayed()) {

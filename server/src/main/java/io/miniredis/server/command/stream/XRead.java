@@ -5,6 +5,7 @@ import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.blocking.StreamListeners;
 import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -45,13 +46,28 @@ final class XRead implements Command {
               "O(log(N)+M) for each stream, for M entries of N",
               "Returns the entries of streams with ids greater than the given ones.");
 
+  private final @Nullable StreamListeners listeners;
+
+  XRead(@Nullable StreamListeners listeners) {
+    this.listeners = listeners;
+  }
+
   @Override
   public void execute(Call call) {
     XReadOptions options = new XReadOptions(call, false);
     StreamId[] ids = new StreamId[options.streams];
+    if (listeners != null) {
+      listeners.beginRead(call.session());
+    }
     for (int i = 0; i < ids.length; i++) {
       StreamValue stream = call.find(options.firstKey + i, StreamValue.TYPE);
       ids[i] = id(call, options.firstKey + ids.length + i, stream);
+      if (listeners != null) {
+        StreamId last = stream == null ? StreamId.MIN : stream.lastId();
+        ids[i] =
+            listeners.resume(
+                call.session(), call.database(), call.arg(options.firstKey + i), ids[i], last);
+      }
     }
     if (serve(call, options, ids)) {
       return;
@@ -87,7 +103,7 @@ final class XRead implements Command {
   }
 
   /** Replies with the entries after the ids; false, without a reply, if there are none. */
-  private static boolean serve(Call call, XReadOptions options, StreamId[] ids) {
+  private boolean serve(Call call, XReadOptions options, StreamId[] ids) {
     XReadReply reply = new XReadReply(call, options);
     for (int i = 0; i < ids.length && !reply.isFull(); i++) {
       int key = options.firstKey + i;
@@ -96,7 +112,11 @@ final class XRead implements Command {
       if (stream != null && stream.size() > 0 && start != null) {
         StreamCursor cursor = stream.cursor(start, StreamId.MAX, false);
         if (stream.lastEntryId().isAfter(ids[i])) {
-          reply.stream(key).entries(cursor, options.count);
+          StreamEntryReply entries = reply.stream(key);
+          entries.entries(cursor, options.count);
+          if (listeners != null) {
+            listeners.delivered(call.session(), call.database(), call.arg(key), entries.lastId());
+          }
         }
       }
     }

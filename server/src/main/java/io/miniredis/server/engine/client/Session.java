@@ -53,6 +53,7 @@ public final class Session implements Subscriber {
   private ReplyMode replyMode = ReplyMode.ON;
   private boolean noEvict;
   private boolean noTouch;
+  private boolean pastHandshake;
   private volatile User user;
   private volatile boolean closing;
   private long lastMillis;
@@ -138,7 +139,13 @@ public final class Session implements Subscriber {
   public void lastCommand(@Nullable CommandSpec spec) {
     if (lastCommand != spec) { // spares the garbage collector's write barrier
       lastCommand = spec;
+      pastHandshake |= spec != null && !spec.isHandshake();
     }
+  }
+
+  /** Whether it has sent a command other than those that set up a connection. */
+  public boolean isPastHandshake() {
+    return pastHandshake;
   }
 
   public @Nullable CommandSpec lastCommand() {

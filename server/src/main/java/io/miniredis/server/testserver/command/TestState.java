@@ -9,9 +9,9 @@ import io.miniredis.server.testserver.ConnectionPolicy;
 import io.miniredis.server.testserver.TestControls;
 
 /**
- * TEST.RESET, TEST.ASSERTUSED, TEST.REPORT and the subcommands of TEST.SNAPSHOT and TEST.OUTAGE.
- * Each checks {@code enable-test-commands} first, then its arguments, then whether this server can
- * do it.
+ * TEST.RESET, TEST.ASSERTUSED, TEST.CHANGES, TEST.REPORT and the subcommands of TEST.SNAPSHOT and
+ * TEST.OUTAGE. Each checks {@code enable-test-commands} first, then its arguments, then whether
+ * this server can do it.
  */
 final class TestState {
   private static final long MAX_OUTAGE_MILLIS = 86_400_000;
@@ -46,6 +46,16 @@ final class TestState {
   void assertUsed(Call call) {
     access.require(call);
     access.run(call, TestControls::assertUsed);
+  }
+
+  static final CommandSpec TEST_CHANGES =
+      TestAccess.spec("TEST.CHANGES", 1, "")
+          .docs("0.1.0", "O(1)", "Returns a counter of the changes to data, settings and users.");
+
+  void changes(Call call) {
+    access.require(call);
+    long changes = access.offload(call, TestControls::changes);
+    call.reply().integer(changes);
   }
 
   static final CommandSpec TEST_REPORT =

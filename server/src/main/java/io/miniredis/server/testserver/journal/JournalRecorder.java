@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * at once, when a blocked or held command ends, or when EXEC runs a queued one. The server's own
  * commands, TEST.* and the acknowledgements of replicas, are not recorded.
  *
- * <p>The handshake of a connection is marked: the commands that set it up before its first other
- * command, unless they fail, and the probes that client libraries send regardless of the reply.
+ * <p>The commands of a {@link Handshake} are marked, unless they fail.
  */
 public final class JournalRecorder implements CommandListener {
   static final String QUEUED = "QUEUED";
@@ -43,7 +42,6 @@ public final class JournalRecorder implements CommandListener {
     volatile @Nullable Pending current; // another thread may serve a blocked client
     final Queue<Pending> queued = new ArrayDeque<>();
     String name = "";
-    boolean isPastHandshake;
     boolean failedByFault; // the current command has its reply
     boolean queuedHadSecrets; // so the reply of EXEC has them too
   }
@@ -95,21 +93,12 @@ public final class JournalRecorder implements CommandListener {
     if (!session.isInTransaction()) {
       client.queued.clear();
     }
-    boolean isProbe = !queueing && isProbe(args);
-    client.isPastHandshake |= !isProbe && (spec == null || !spec.isHandshake());
     client.current =
         add(
             session,
             queueing ? Origin.TRANSACTION : Origin.CLIENT,
             args,
-            isProbe || !client.isPastHandshake);
-  }
-
-  /** By name, since Redis itself lacks some of these, and so do older versions. */
-  private static boolean isProbe(Arguments args) {
-    return args.argc() > 1
-        && args.argIs(0, "CLIENT")
-        && (args.argIs(1, "SETINFO") || args.argIs(1, "MAINT_NOTIFICATIONS"));
+            Handshake.includes(session, spec, args));
   }
 
   /** Records a command that a fault keeps from the server. */
@@ -212,7 +201,7 @@ public final class JournalRecorder implements CommandListener {
         journal.add(command),
         spec,
         IntStream.range(0, args.argc()).anyMatch(secret),
-        isProbe(args));
+        Handshake.isProbe(args));
   }
 
   /** Returns whether the reply had to be masked. */

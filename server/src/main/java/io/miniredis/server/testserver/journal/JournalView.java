@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ public final class JournalView {
   private final ClientUsage usage;
   private final String scope; // for messages
   private final Predicate<RecordedCommand> filter;
-  private final List<String> clientPatterns;
+  private final boolean isByClient;
   private final boolean needsKey;
 
   private JournalView(
@@ -34,11 +33,11 @@ public final class JournalView {
       ClientUsage usage,
       String scope,
       Predicate<RecordedCommand> filter,
-      List<String> clientPatterns,
+      boolean isByClient,
       boolean needsKey) {
     this.usage = usage;
     this.needsKey = needsKey;
-    this.clientPatterns = clientPatterns;
+    this.isByClient = isByClient;
     this.journal = journal;
     this.commands = commands;
     this.scope = scope;
@@ -51,7 +50,7 @@ public final class JournalView {
       throw new IllegalStateException(
           "the journal is off: call journal() on the builder, or set journal-max-len");
     }
-    return new JournalView(journal, commands, usage, "", entry -> true, List.of(), false);
+    return new JournalView(journal, commands, usage, "", entry -> true, false, false);
   }
 
   /** Returns the view of one node of a cluster. */
@@ -66,7 +65,7 @@ public final class JournalView {
         usage,
         scope + " from client " + namePattern,
         filter.and(entry -> CommandPattern.matchesClient(namePattern, entry.clientName())),
-        Stream.concat(clientPatterns.stream(), Stream.of(namePattern)).toList(),
+        true,
         needsKey);
   }
 
@@ -77,7 +76,7 @@ public final class JournalView {
         usage,
         scope + " on key " + keyPattern,
         filter.and(entry -> CommandPattern.matchesKey(keyPattern, entry)),
-        clientPatterns,
+        isByClient,
         true);
   }
 
@@ -87,21 +86,26 @@ public final class JournalView {
 
   private JournalView only(String words, Predicate<RecordedCommand> condition) {
     return new JournalView(
-        journal, commands, usage, scope + words, filter.and(condition), clientPatterns, needsKey);
+        journal, commands, usage, scope + words, filter.and(condition), isByClient, needsKey);
   }
 
   public List<RecordedCommand> entries() {
-    requireKnownClients("Expected commands" + scope);
-    return withoutHandshakes(entries(journal.contents()));
+    return noteIfEmpty(withoutHandshakes(entries(journal.contents())));
   }
 
   public List<RecordedCommand> entries(String pattern) {
-    requireKnownClients("Expected commands" + scope);
-    return entries(journal.contents()).stream().filter(parse(pattern)).toList();
+    return noteIfEmpty(entries(journal.contents()).stream().filter(parse(pattern)).toList());
   }
 
   private List<RecordedCommand> entries(CommandJournal.Contents contents) {
     return contents.commands().stream().filter(filter).toList();
+  }
+
+  private List<RecordedCommand> noteIfEmpty(List<RecordedCommand> result) {
+    if (result.isEmpty()) {
+      usage.assertedAbsence();
+    }
+    return result;
   }
 
   private static List<RecordedCommand> withoutHandshakes(List<RecordedCommand> entries) {
@@ -132,8 +136,9 @@ public final class JournalView {
     if (contents.dropped() > 0) {
       throw new AssertionError(claim + ", but cannot count it." + incompleteness(contents));
     }
-    requireUse(claim);
-    requireKnownClients(claim);
+    if (expected == 0) {
+      usage.assertedAbsence();
+    }
     if (found.size() < expected) {
       List<RecordedCommand> similar = all.stream().filter(wanted::matchesName).toList();
       throw new AssertionError(
@@ -143,7 +148,8 @@ public final class JournalView {
                   : ", but found it " + times(found.size()))
               + (similar.isEmpty()
                   ? ". The last commands:" + lines(withoutHandshakes(all))
-                  : ". Commands of that name:" + lines(similar)));
+                  : ". Commands of that name:" + lines(similar))
+              + likelyCause());
     }
   }
 
@@ -156,26 +162,16 @@ public final class JournalView {
     return pattern;
   }
 
-  private void requireUse(String claim) {
+  /** Why a command may be missing. It decides nothing, since it depends on earlier tests. */
+  private String likelyCause() {
     if (usage.isMissing()) {
-      throw new AssertionError(
-          claim + ", but no client has ever connected to the test server." + ClientUsage.ADVICE);
+      return "\n" + ClientUsage.UNUSED;
     }
-  }
-
-  /** The view of a misspelled name is empty, so "never" would always hold. */
-  private void requireKnownClients(String claim) {
     Set<String> names = journal.clientNames();
-    for (String pattern : clientPatterns) {
-      if (names != null
-          && !CommandPattern.matchesClient(pattern, "")
-          && names.stream().noneMatch(name -> CommandPattern.matchesClient(pattern, name))) {
-        throw new AssertionError(
-            claim
-                + ", but no client has had such a name. The names so far (CLIENT SETNAME): "
-                + names.stream().sorted().limit(MAX_SHOWN_COMMANDS).toList());
-      }
-    }
+    return !isByClient || names == null || !entries(journal.contents()).isEmpty()
+        ? ""
+        : "\nThe client names so far (CLIENT SETNAME): "
+            + names.stream().sorted().limit(MAX_SHOWN_COMMANDS).toList();
   }
 
   public void assertOrder(List<String> texts) {
@@ -187,21 +183,21 @@ public final class JournalView {
       found += found < patterns.size() && patterns.get(found).test(entry) ? 1 : 0;
     }
     if (found < patterns.size()) {
-      requireUse("Expected '" + texts.get(found) + "'" + scope);
       List<RecordedCommand> similar =
           all.stream().filter(e -> patterns.stream().anyMatch(p -> p.matchesName(e))).toList();
       throw new AssertionError(
           String.format(
-              Locale.ROOT,
-              "Expected the order %s%s, but found no '%s'%s.%s %s",
-              texts.stream().collect(joining("', '", "'", "'")),
-              scope,
-              texts.get(found),
-              found == 0 ? "" : " after '" + texts.get(found - 1) + "'",
-              incompleteness(contents),
-              similar.isEmpty()
-                  ? "The last commands:" + lines(withoutHandshakes(all))
-                  : "Commands of these names:" + lines(similar)));
+                  Locale.ROOT,
+                  "Expected the order %s%s, but found no '%s'%s.%s %s",
+                  texts.stream().collect(joining("', '", "'", "'")),
+                  scope,
+                  texts.get(found),
+                  found == 0 ? "" : " after '" + texts.get(found - 1) + "'",
+                  incompleteness(contents),
+                  similar.isEmpty()
+                      ? "The last commands:" + lines(withoutHandshakes(all))
+                      : "Commands of these names:" + lines(similar))
+              + likelyCause());
     }
   }
 

@@ -13,6 +13,7 @@ import io.miniredis.server.engine.PermissionCheck;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.KeyFinder;
+import io.miniredis.server.testserver.journal.Handshake;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
@@ -39,6 +40,10 @@ record FaultContext(Session session, CommandTable.Row row, Call call) {
       return null;
     }
     return new FaultContext(session, row, call);
+  }
+
+  boolean isHandshake() {
+    return Handshake.includes(session, row.spec(), call);
   }
 
   boolean hasKey(String glob) {

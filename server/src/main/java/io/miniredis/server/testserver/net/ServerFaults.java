@@ -66,7 +66,7 @@ final class ServerFaults implements Faults {
 
   @Override
   public FaultScope onAny() {
-    return new CommandFaultScope(this, "any command", null, command -> true);
+    return new CommandFaultScope(this, "any command", null, command -> !command.isHandshake());
   }
 
   @Override

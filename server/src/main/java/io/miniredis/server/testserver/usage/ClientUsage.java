@@ -18,9 +18,19 @@ public final class ClientUsage {
           + " server's address before it reads its configuration. If the test needs no client, add"
           + " the setting 'allow-unused yes'. See docs/reference/testing.md#unused-servers";
 
+  /** The message for a server without clients. */
+  public static final String UNUSED = "No client has ever connected to the test server." + ADVICE;
+
+  /** An embedded server, as the JUnit integration sees it. */
+  public interface Source {
+    ClientUsage clientUsage();
+  }
+
   private final boolean isRequired;
   private final AtomicLong clients = new AtomicLong();
   private volatile boolean hasSeenData;
+  private volatile boolean hasExecuted;
+  private volatile boolean hasAssertedAbsence;
 
   public ClientUsage(Config config) {
     isRequired = !config.isOn(Settings.ALLOW_UNUSED);
@@ -46,8 +56,33 @@ public final class ClientUsage {
     return isRequired;
   }
 
+  /** Notes a call of {@code MiniRedis.execute}. */
+  public void executed() {
+    hasExecuted = true;
+  }
+
+  public boolean hasExecuted() {
+    return hasExecuted;
+  }
+
+  /**
+   * Notes a negative assertion or the outage of a node: such a test also passes if the application
+   * uses another server.
+   */
+  public void assertedAbsence() {
+    hasAssertedAbsence = true;
+  }
+
+  public boolean hasAssertedAbsence() {
+    return hasAssertedAbsence;
+  }
+
+  public boolean hasHadClient() {
+    return hasSeenData || clients.get() > 0;
+  }
+
   /** Whether a client is required, and there has been none. */
   public boolean isMissing() {
-    return isRequired && !hasSeenData && clients.get() <= 0;
+    return isRequired && !hasHadClient();
   }
 }

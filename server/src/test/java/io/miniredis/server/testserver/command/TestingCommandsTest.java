@@ -41,6 +41,7 @@ class TestingCommandsTest {
           "TEST.OUTAGE START 1",
           "TEST.OUTAGE STOP",
           "TEST.ASSERTUSED",
+          "TEST.CHANGES",
           "TEST.REPORT",
           "TEST.RESET",
           "TEST.SNAPSHOT SAVE a",
@@ -96,6 +97,18 @@ class TestingCommandsTest {
     assertThat(server.client().pipeline("SETEX k 60 v", "TEST.CLOCK ADVANCE 61000", "DBSIZE"))
         .containsExactly("+OK", ":" + (TestServer.START + 61_000), ":0");
     assertThat(waiter.read()).startsWith("nil");
+  }
+
+  @Test
+  void onlyChangesOfTheStateAreCounted() {
+    TestClient client = server.client();
+    for (String change :
+        List.of("SET k v", "XGROUP CREATE s g $ MKSTREAM", "CONFIG SET hz 11", "ACL SETUSER app")) {
+      List<String> replies =
+          client.pipeline("TEST.CHANGES", "GET k", "TEST.CHANGES", change, "TEST.CHANGES");
+
+      assertThat(replies.get(0)).as(change).isEqualTo(replies.get(2)).isNotEqualTo(replies.get(4));
+    }
   }
 
   @Test

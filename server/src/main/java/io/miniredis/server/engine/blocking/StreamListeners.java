@@ -1,0 +1,176 @@
+package io.miniredis.server.engine.blocking;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.stream.StreamId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the XREAD loops of clients working across the resets of a test server. Thread-safe.
+ *
+ * <p>A reset removes entries and turns the clock back, so a listener's position may be above the
+ * IDs of all new entries. Such a position is <i>stale</i>: a generated ID that ended an XREAD reply
+ * before the reset, or any ID after which the client was waiting at the reset.
+ *
+ * <p>At the reset, a listener between two reads looks like a client that never reads again, and its
+ * next read may use another connection. So nothing changes until a client reads from a stale
+ * position, or stays blocked at one. That read gets the entries that were added since the reset,
+ * whatever their IDs, and until the next reset, the stream's generated IDs are above that position.
+ */
+public final class StreamListeners {
+  private static final int MAX_REMEMBERED = 4096;
+  private static final int MAX_KEY_BYTES = 256; // a longer key is known by its start and its hash
+
+  private record Key(int database, String start, int hash) {
+    static Key of(int database, Slice name) {
+      String text = new String(name.array(), name.offset(), name.length(), ISO_8859_1);
+      return new Key(
+          database, text.substring(0, Math.min(text.length(), MAX_KEY_BYTES)), text.hashCode());
+    }
+  }
+
+  private record Position(Key key, StreamId id) {}
+
+  /** What has happened to a stream since the last reset. */
+  private static final class History {
+    @Nullable StreamId lastBeforeAdds;
+    StreamId floor = StreamId.MIN;
+    boolean generatesIds;
+
+    void raiseFloor(StreamId id) {
+      if (id.isAfter(floor) && !id.isMax()) {
+        floor = id;
+      }
+    }
+  }
+
+  /** The positions of one client. */
+  private static final class Reader {
+    final List<Position> ofLastRead = new ArrayList<>();
+    final List<Position> atReset = new ArrayList<>();
+  }
+
+  private final Map<Key, History> histories = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Position, Long> delivered = new LinkedHashMap<>(16, 0.75f, true); // in epoch
+  private final Map<Session, Reader> readers = new HashMap<>();
+  private long epoch; // the number of resets
+
+  /** The ID above which the next generated one must be, given the stream's last one. */
+  public synchronized StreamId floor(int database, Slice name, StreamId last) {
+    StreamId floor = history(Key.of(database, name)).floor;
+    return floor.isAfter(last) ? floor : last;
+  }
+
+  /** Notes a new entry, which follows the ID {@code last}. */
+  public synchronized void added(
+      int database, Slice name, StreamId last, StreamId id, boolean isGenerated) {
+    Key key = Key.of(database, name);
+    History history = history(key);
+    if (history.lastBeforeAdds == null) {
+      history.lastBeforeAdds = last;
+    }
+    history.generatesIds = isGenerated;
+    delivered.remove(new Position(key, id)); // a frozen clock repeats IDs
+  }
+
+  /** Begins an XREAD, which then calls {@link #resume} for each of its streams. */
+  public synchronized void beginRead(Session session) {
+    Reader reader = readers.get(session);
+    if (reader != null) {
+      reader.ofLastRead.clear();
+    } else if (session.id() != 0) {
+      readers.put(session, new Reader());
+    }
+  }
+
+  /**
+   * Returns the ID after which a read continues: the requested one, unless that is stale.
+   *
+   * @param last the stream's last ID
+   */
+  public synchronized StreamId resume(
+      Session session, int database, Slice name, StreamId requested, StreamId last) {
+    Position position = new Position(Key.of(database, name), requested);
+    Reader reader = readers.get(session);
+    boolean isStale = delivered.getOrDefault(position, epoch) < epoch;
+    if (reader != null && reader.ofLastRead.size() < MAX_REMEMBERED) {
+      reader.ofLastRead.add(position);
+      isStale |= reader.atReset.contains(position);
+    }
+    if (!isStale) {
+      return requested;
+    }
+    History history = history(position.key);
+    StreamId start = history.lastBeforeAdds == null ? last : history.lastBeforeAdds;
+    if (!requested.isAfter(start)) {
+      return requested; // an entry of the baseline
+    }
+    history.raiseFloor(requested);
+    return start;
+  }
+
+  /** Notes the last entry of a stream in the reply to an XREAD. */
+  public synchronized void delivered(Session session, int database, Slice name, StreamId id) {
+    Key key = Key.of(database, name);
+    Reader reader = readers.get(session);
+    if (reader != null) {
+      reader.atReset.removeIf(position -> position.key.equals(key));
+    }
+    if (history(key).generatesIds) {
+      delivered.put(new Position(key, id), epoch);
+      trim(delivered);
+    }
+  }
+
+  /** Forgets a client whose connection is closed. */
+  public synchronized void ended(Session session) {
+    readers.remove(session);
+  }
+
+  /** Begins a reset, before it unblocks any client. All shards are locked. */
+  public synchronized void reset() {
+    epoch++;
+    histories.clear();
+    readers.forEach(
+        (session, reader) -> {
+          if (isBlockedInRead(session)) {
+            reader.atReset.clear();
+            reader.atReset.addAll(reader.ofLastRead);
+          }
+        });
+  }
+
+  /** Notes a client that the reset leaves blocked, so that it sends no new read. */
+  public synchronized void staysBlocked(Session session) {
+    Reader reader = readers.get(session);
+    if (reader != null && isBlockedInRead(session)) {
+      reader.atReset.forEach(position -> history(position.key).raiseFloor(position.id));
+    }
+  }
+
+  private static boolean isBlockedInRead(Session session) {
+    return session.waiter() instanceof BlockedClient client
+        && !client.isCompleted()
+        && client.command.spec().name().equals("XREAD");
+  }
+
+  private History history(Key key) {
+    History history = histories.computeIfAbsent(key, absent -> new History());
+    trim(histories);
+    return history;
+  }
+
+  /** Drops the least recently used entry of a full map. */
+  private static void trim(Map<?, ?> map) {
+    if (map.size() > MAX_REMEMBERED) {
+      map.remove(map.keySet().iterator().next());
+    }
+  }
+}
