@@ -39,6 +39,7 @@ class GuideTest {
         "docs/README.md",
         "docs/guides/clock.md",
         "docs/guides/embedded.md",
+        "docs/guides/fault-sweep.md",
         "docs/guides/faults.md",
         "docs/guides/journal.md",
         "docs/guides/junit.md",
