@@ -1,6 +1,5 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.Deployment;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,14 +97,6 @@ final class AnnotationExtension extends LifecycleCallbacks
       return Optional.of(new ApplicationServer(own.descriptor, own.running(context)));
     }
     return Optional.empty();
-  }
-
-  /** As {@link Provider#requireUse}, for a deployment that outlives the class of the test. */
-  static void requireUseOfShared(ExtensionContext test, Deployment deployment) {
-    OfAnnotation nearest = declared(test).get(0);
-    if (!nearest.descriptor.isInherited()) {
-      UsageCheck.of(nearest.owner).require(nearest, deployment);
-    }
   }
 
   /** The annotations that apply to a class or a test, the nearest first. */
@@ -210,11 +201,6 @@ final class AnnotationExtension extends LifecycleCallbacks
     }
 
     @Override
-    public void requireUse(ExtensionContext test) {
-      UsageCheck.of(owner).require(this, running(test).deployment());
-    }
-
-    @Override
     public void endTest(ExtensionContext test) {
       if (descriptor.scope() == Scope.CLASS) {
         running(test).recover();
@@ -235,11 +221,6 @@ final class AnnotationExtension extends LifecycleCallbacks
     @Override
     public RunningDeployment running(ExtensionContext context) {
       return ContextServerLookup.of(user);
-    }
-
-    @Override
-    public void requireUse(ExtensionContext test) {
-      requireUseOfShared(test, running(test).deployment());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -21,6 +22,12 @@ public final class ApplicationServer {
   ApplicationServer(AnnotationDescriptor descriptor, RunningDeployment running) {
     this.descriptor = descriptor;
     this.running = running;
+    RunUsage.addInjected(running.deployment());
+  }
+
+  /** Includes the server of a test without an annotation in the check for unused servers. */
+  public static void addToRun(Deployment deployment) {
+    RunUsage.addInjected(deployment);
   }
 
   /**
@@ -146,11 +153,6 @@ public final class ApplicationServer {
                 + framework.guide());
       }
       return server.running;
-    }
-
-    @Override
-    public void requireUse(ExtensionContext test) {
-      AnnotationExtension.requireUseOfShared(test, running(test).deployment());
     }
 
     @Override

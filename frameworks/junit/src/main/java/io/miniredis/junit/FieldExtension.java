@@ -1,12 +1,10 @@
 package io.miniredis.junit;
 
 import io.miniredis.server.Deployment;
-import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
@@ -14,9 +12,6 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.platform.commons.support.AnnotationSupport;
-import org.junit.platform.commons.support.ModifierSupport;
 
 /**
  * An extension in a field, with its deployment. Several classes may use it, also concurrently. The
@@ -130,36 +125,6 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
     @Override
     public RunningDeployment running(ExtensionContext context) {
       return current();
-    }
-
-    /** A static field has a lease in its class. An instance field is a new one for each test. */
-    @Override
-    public void requireUse(ExtensionContext test) {
-      List<ExtensionContext> classes = Baselines.classesOf(test);
-      for (ExtensionContext owner : classes) {
-        if (owner.getStore(NAMESPACE).get(this) != null) {
-          if (!untilTheEnd
-              || hasField(
-                  owner, field -> field.getDeclaringClass() == owner.getRequiredTestClass())) {
-            UsageCheck.of(owner).require(this, current().deployment());
-          }
-          return;
-        }
-      }
-      ExtensionContext owner =
-          classes.stream()
-              .filter(each -> hasField(each, ModifierSupport::isNotStatic))
-              .findFirst()
-              .orElse(classes.get(classes.size() - 1));
-      UsageCheck.of(owner).require(type(), current().deployment());
-    }
-
-    private static boolean hasField(ExtensionContext testClass, Predicate<Field> condition) {
-      return AnnotationSupport.findAnnotatedFields(
-              testClass.getRequiredTestClass(), RegisterExtension.class)
-          .stream()
-          .filter(field -> FieldExtension.class.isAssignableFrom(field.getType()))
-          .anyMatch(condition);
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.lang.reflect.Constructor;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -30,7 +29,6 @@ abstract class LifecycleCallbacks
         BeforeEachCallback,
         AfterTestExecutionCallback,
         AfterEachCallback,
-        AfterAllCallback,
         ParameterResolver {
 
   /** The providers for a class or a test. A parameter comes from the first one that fits. */
@@ -68,34 +66,16 @@ abstract class LifecycleCallbacks
   @Override
   public void afterTestExecution(ExtensionContext context) {
     reportFailure(context);
-    if (context.getExecutionException().isEmpty()) {
-      providers(context).forEach(provider -> provider.requireUse(context));
-    }
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
     reportFailure(context);
-    boolean hasPassed = false;
-    try {
-      endTest(context);
-      hasPassed = context.getExecutionException().isEmpty();
-    } finally {
-      UsageCheck.record(context, hasPassed);
-    }
-  }
-
-  private void endTest(ExtensionContext context) {
     try {
       FaultChecks.of(context).verify(context);
     } finally {
       providers(context).forEach(provider -> provider.endTest(context));
     }
-  }
-
-  @Override
-  public void afterAll(ExtensionContext context) {
-    UsageCheck.of(context).close();
   }
 
   private void reportFailure(ExtensionContext context) {

@@ -45,6 +45,7 @@ final class MiniRedisContextCustomizer implements ContextCustomizer {
 
   private void add(RunningDeployment running, ConfigurableApplicationContext context) {
     Deployment deployment = running.deployment();
+    RunUsage.addInjected(deployment);
     var beans = context.getBeanFactory();
     String kind = descriptor.name().replaceAll("^@MiniRedis(Test)?", "");
     beans.registerSingleton(BEAN + kind, deployment);

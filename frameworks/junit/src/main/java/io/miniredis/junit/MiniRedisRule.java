@@ -2,18 +2,10 @@ package io.miniredis.junit;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.faults.FaultCheck;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.Ignore;
-import org.junit.Test;
 import org.junit.rules.TestRule;
 import org.junit.runner.Description;
-import org.junit.runners.model.FrameworkMethod;
 import org.junit.runners.model.Statement;
-import org.junit.runners.model.TestClass;
 
 /**
  * Starts and stops a test's server in JUnit 4.
@@ -26,14 +18,12 @@ import org.junit.runners.model.TestClass;
  * state after {@code @BeforeClass}. With {@code @ClassRule} alone, the tests share their data, as
  * they do in a container. With {@code @Rule} alone, each test has a new server.
  *
- * <p>A fault that never fires fails the test, or without {@code @Rule} the class. A class rule also
- * fails the class if {@linkplain MiniRedis#assertUsed no client has connected}, unless only some of
- * its tests were selected. The tests that share a rule must not run concurrently.
+ * <p>A fault that never fires fails the test, or without {@code @Rule} the class. The tests that
+ * share a rule must not run concurrently.
  */
 public final class MiniRedisRule implements TestRule {
   private final MiniRedis.Builder builder;
   private volatile @Nullable MiniRedis deployment;
-  private boolean hasUnfinishedTest;
 
   /** Creates a rule for a server on a free port, with a journal. */
   public MiniRedisRule() {
@@ -89,7 +79,7 @@ public final class MiniRedisRule implements TestRule {
       @Override
       public void evaluate() throws Throwable {
         if (deployment == null) {
-          runOnNewServer(tests, description);
+          runOnNewServer(tests);
         } else if (description.isTest()) {
           reset();
           run(tests);
@@ -100,15 +90,12 @@ public final class MiniRedisRule implements TestRule {
     };
   }
 
-  private void runOnNewServer(Statement tests, Description description) throws Throwable {
+  private void runOnNewServer(Statement tests) throws Throwable {
     MiniRedis started = builder.start();
     deployment = started;
-    hasUnfinishedTest = false;
+    RunUsage.add(started);
     try {
       run(tests);
-      if (description.isSuite() && !hasUnfinishedTest && hasAllTests(description)) {
-        started.assertUsed();
-      }
     } finally {
       deployment = null;
       started.close();
@@ -129,29 +116,8 @@ public final class MiniRedisRule implements TestRule {
     try (check) {
       tests.evaluate();
     } catch (Throwable failure) {
-      hasUnfinishedTest = true;
       failure.addSuppressed(new AssertionError(FailureReport.textOf(running())));
       throw failure;
     }
-  }
-
-  /** A description lacks the tests that a filter has removed. */
-  private static boolean hasAllTests(Description suite) {
-    Set<String> selected = methodsOf(suite).collect(Collectors.toSet());
-    Class<?> testClass = suite.getTestClass();
-    List<FrameworkMethod> all = new TestClass(testClass).getAnnotatedMethods(Test.class);
-    return !all.isEmpty()
-        && all.stream()
-            .allMatch(
-                test ->
-                    test.getAnnotation(Ignore.class) != null || selected.contains(test.getName()));
-  }
-
-  /** The names of the test methods, without their parameters. */
-  private static Stream<String> methodsOf(Description description) {
-    return description.isTest()
-        ? Stream.ofNullable(description.getMethodName())
-            .map(name -> name.replaceFirst("(?s)[\\[(].*", ""))
-        : description.getChildren().stream().flatMap(MiniRedisRule::methodsOf);
   }
 }

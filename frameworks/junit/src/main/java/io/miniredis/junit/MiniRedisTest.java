@@ -16,8 +16,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * each test. Tests, constructors and life-cycle methods can take a {@code MiniRedis} or a {@link
  * MiniRedisAddress} as a parameter.
  *
- * <p>The class fails if all of its tests have passed, but no client has connected to the server.
- * {@code config = "allow-unused yes"} permits that.
+ * <p>A test run in which no client has connected to any server ends with a warning, or fails if it
+ * is known to be complete. {@code config = "allow-unused yes"} permits that.
  *
  * <p>Subclasses inherit the annotation and get their own server each. Nested classes share the
  * server of the enclosing class unless they have the annotation themselves. It works as a

@@ -16,10 +16,5 @@ interface Provider {
   /** The deployment of a class or a test that has begun. */
   RunningDeployment running(ExtensionContext context);
 
-  /**
-   * Adds the deployment of a running test to the {@link UsageCheck} of the class that asked for it.
-   */
-  void requireUse(ExtensionContext test);
-
   void endTest(ExtensionContext test);
 }

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
@@ -70,13 +71,13 @@ final class RunProperties {
    *
    * @throws IllegalArgumentException if one is invalid, or would be ignored
    */
-  List<Supplier<AutoCloseable>> starters(DataFiles files) {
+  List<Supplier<Deployment>> starters(DataFiles files) {
     if (values.containsKey("enabled") && !flag("enabled")) {
       return List.of();
     }
     unused.addAll(values.keySet());
     unused.remove("enabled");
-    List<Supplier<AutoCloseable>> starters = new ArrayList<>();
+    List<Supplier<Deployment>> starters = new ArrayList<>();
     if (values.containsKey("port")) {
       starters.add(withCommonOptions(server(files))::start);
     }

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.Deployment;
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ final class RunServers {
 
   private final Supplier<RunProperties> properties;
   private final boolean untilExit;
-  private final List<AutoCloseable> running = new ArrayList<>();
+  private final List<Deployment> running = new ArrayList<>();
   private final DataFiles files = new DataFiles();
   private int runs; // one may contain another: TestNG on the JUnit Platform
 
@@ -38,6 +39,7 @@ final class RunServers {
     if (running.isEmpty()) {
       try {
         properties.get().starters(files).forEach(starter -> running.add(starter.get()));
+        running.forEach(RunUsage::addInjected); // they are at the application's own address
       } catch (RuntimeException e) {
         stop();
         throw new IllegalStateException(

@@ -26,6 +26,7 @@ final class RunningDeployment {
     try {
       starter = factory.starter().apply(dataFiles);
       deployment = starter.get();
+      RunUsage.add(deployment);
     } catch (RuntimeException e) {
       dataFiles.close();
       throw e;
@@ -119,6 +120,7 @@ final class RunningDeployment {
       deployment.close(); // returns when a SHUTDOWN has finished, and the ports are free
     } finally {
       deployment = starter.get();
+      RunUsage.add(deployment);
     }
   }
 

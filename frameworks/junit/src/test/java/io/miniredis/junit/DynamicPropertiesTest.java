@@ -16,8 +16,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 @SpringJUnitConfig(DynamicPropertiesTest.class)
 class DynamicPropertiesTest {
   @RegisterExtension
-  static final MiniRedisExtension redis =
-      MiniRedisExtension.builder().config("allow-unused yes").shared().build();
+  static final MiniRedisExtension redis = MiniRedisExtension.builder().shared().build();
 
   @DynamicPropertySource
   static void properties(DynamicPropertyRegistry registry) {

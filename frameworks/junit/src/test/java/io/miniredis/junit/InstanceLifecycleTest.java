@@ -79,21 +79,21 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = URL)
   static class AnnotatedServer extends OneInstance {
     AnnotatedServer(MiniRedis server, MiniRedisAddress address) {
       super(server, address);
     }
   }
 
-  @MiniRedisCluster(masters = 2, systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisCluster(masters = 2, systemProperties = URL)
   static class AnnotatedCluster extends OneInstance {
     AnnotatedCluster(EmbeddedCluster cluster, MiniRedisAddress address) {
       super(cluster, address);
     }
   }
 
-  @MiniRedisReplicationGroup(nodes = 1, systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisReplicationGroup(nodes = 1, systemProperties = URL)
   static class AnnotatedGroup extends OneInstance {
     AnnotatedGroup(EmbeddedReplicationGroup group, MiniRedisAddress address) {
       super(group, address);
@@ -103,7 +103,7 @@ class InstanceLifecycleTest {
   static class ServerInAField extends OneInstance {
     @RegisterExtension
     static final MiniRedisExtension redis =
-        MiniRedisExtension.builder().config("allow-unused yes").systemProperties(URL).build();
+        MiniRedisExtension.builder().systemProperties(URL).build();
 
     ServerInAField() {
       super(redis.server(), new MiniRedisAddress(redis.host(), redis.port(), redis.uri()));
@@ -113,11 +113,7 @@ class InstanceLifecycleTest {
   static class ClusterInAField extends OneInstance {
     @RegisterExtension
     static final MiniRedisClusterExtension redis =
-        MiniRedisClusterExtension.builder()
-            .config("allow-unused yes")
-            .masters(1)
-            .systemProperties(URL)
-            .build();
+        MiniRedisClusterExtension.builder().masters(1).systemProperties(URL).build();
 
     ClusterInAField(MiniRedisAddress address) {
       super(redis.cluster(), address);
@@ -128,7 +124,6 @@ class InstanceLifecycleTest {
     @RegisterExtension
     static final MiniRedisReplicationGroupExtension redis =
         MiniRedisReplicationGroupExtension.builder()
-            .config("allow-unused yes")
             .nodes(1)
             .systemProperty("instance.url", EmbeddedReplicationGroup::uri)
             .build();
@@ -140,9 +135,7 @@ class InstanceLifecycleTest {
 
   @TestInstance(Lifecycle.PER_CLASS)
   static class FieldOfTheOneInstance {
-    @RegisterExtension
-    final MiniRedisExtension redis =
-        MiniRedisExtension.builder().config("allow-unused yes").build();
+    @RegisterExtension final MiniRedisExtension redis = MiniRedisExtension.builder().build();
 
     @BeforeAll
     void setUp() {
@@ -155,7 +148,7 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = URL)
   static class NestedWithItsOwn {
     private final MiniRedis outer;
 
@@ -164,7 +157,7 @@ class InstanceLifecycleTest {
     }
 
     @Nested
-    @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
+    @MiniRedisTest(systemProperties = URL)
     @TestInstance(Lifecycle.PER_CLASS)
     class Inner {
       private final String url = System.getProperty("instance.url");
@@ -183,12 +176,10 @@ class InstanceLifecycleTest {
   }
 
   static class AnnotationWithinAField {
-    @RegisterExtension
-    static final MiniRedisExtension redis =
-        MiniRedisExtension.builder().config("allow-unused yes").build();
+    @RegisterExtension static final MiniRedisExtension redis = MiniRedisExtension.builder().build();
 
     @Nested
-    @MiniRedisTest(password = "secret", config = "allow-unused yes")
+    @MiniRedisTest(password = "secret")
     class Inner {
       @Test
       void hasItsOwnServer(MiniRedis server) {
@@ -198,7 +189,7 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = URL)
   static class InstanceForEachTest {
     static {
       URI url = URI.create(System.getProperty("instance.url"));
@@ -234,18 +225,14 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisTest(scope = Scope.METHOD, systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisTest(scope = Scope.METHOD, systemProperties = URL)
   static class ServerForEachTest extends DeploymentForEachTest {
     ServerForEachTest(MiniRedis server) {
       assertThat(sign(server, "constructor")).isEqualTo("constructor");
     }
   }
 
-  @MiniRedisCluster(
-      masters = 1,
-      scope = Scope.METHOD,
-      systemProperties = URL,
-      config = "allow-unused yes")
+  @MiniRedisCluster(masters = 1, scope = Scope.METHOD, systemProperties = URL)
   static class ClusterForEachTest extends DeploymentForEachTest {
     ClusterForEachTest(EmbeddedCluster cluster) {
       assertThat(sign(cluster, "constructor")).isEqualTo("constructor");
@@ -254,9 +241,7 @@ class InstanceLifecycleTest {
 
   @SpringJUnitConfig(FieldUnderSpring.Application.class)
   static class FieldUnderSpring {
-    @RegisterExtension
-    static final MiniRedisExtension redis =
-        MiniRedisExtension.builder().config("allow-unused yes").build();
+    @RegisterExtension static final MiniRedisExtension redis = MiniRedisExtension.builder().build();
 
     @Configuration
     static class Application {
@@ -309,7 +294,7 @@ class InstanceLifecycleTest {
     void neverRuns() {}
   }
 
-  @MiniRedisTest(systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = URL)
   static class BrokenForEachTest extends Broken {
     BrokenForEachTest(MiniRedis server) {
       super(server);
@@ -323,7 +308,7 @@ class InstanceLifecycleTest {
     }
   }
 
-  @MiniRedisCluster(masters = 1, systemProperties = URL, config = "allow-unused yes")
+  @MiniRedisCluster(masters = 1, systemProperties = URL)
   @TestInstance(Lifecycle.PER_CLASS)
   static class BrokenOnACluster extends Broken {
     BrokenOnACluster(EmbeddedCluster cluster) {

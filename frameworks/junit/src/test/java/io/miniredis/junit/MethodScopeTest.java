@@ -45,8 +45,7 @@ class MethodScopeTest {
     private static final Set<MiniRedis> SEEN = ConcurrentHashMap.newKeySet();
 
     @RegisterExtension
-    final MiniRedisExtension redis =
-        MiniRedisExtension.builder().config("allow-unused yes").password("secret").build();
+    final MiniRedisExtension redis = MiniRedisExtension.builder().password("secret").build();
 
     @RepeatedTest(2)
     void eachTestHasItsOwn(MiniRedis server) {

@@ -8,11 +8,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-@MiniRedisCluster(
-    masters = 2,
-    replicas = 1,
-    systemProperties = "shop.nodes={nodes}",
-    config = "allow-unused yes")
+@MiniRedisCluster(masters = 2, replicas = 1, systemProperties = "shop.nodes={nodes}")
 class MiniRedisClusterTest {
   private final EmbeddedCluster cluster;
 
@@ -37,7 +33,7 @@ class MiniRedisClusterTest {
   }
 
   @Nested
-  @MiniRedisCluster(masters = 1, config = "allow-unused yes")
+  @MiniRedisCluster(masters = 1)
   class WithAnnotation {
     @Test
     void hasItsOwn(EmbeddedCluster own) {

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 @MiniRedisReplicationGroup(
-    systemProperties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"},
-    config = "allow-unused yes")
+    systemProperties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"})
 class MiniRedisReplicationGroupTest {
   @BeforeAll
   static void fill(EmbeddedReplicationGroup group) {
@@ -39,7 +38,7 @@ class MiniRedisReplicationGroupTest {
   }
 
   @Nested
-  @MiniRedisCluster(masters = 1, config = "allow-unused yes")
+  @MiniRedisCluster(masters = 1)
   class WithACluster {
     @Test
     void hasItsOwnNodes(EmbeddedCluster cluster) {

@@ -10,7 +10,6 @@ import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.jupiter.api.Test;
 import org.junit.runner.JUnitCore;
-import org.junit.runner.Request;
 import org.junit.runner.Result;
 import org.junit.runner.notification.Failure;
 
@@ -69,9 +68,11 @@ public class MiniRedisRuleTest {
   }
 
   @Test
-  void anUnusedServerFailsTheClassButNoSelectedTest() {
-    assertThat(failureOf(Unused.class).getMessage()).startsWith("No client has ever connected");
-    assertThat(new JUnitCore().run(Request.method(Unused.class, "one")).getFailures()).isEmpty();
+  void anUnusedServerIsLeftToTheEndOfTheRun() {
+    Runnable run = () -> assertThat(JUnitCore.runClasses(Unused.class).getFailures()).isEmpty();
+
+    assertThat(RunUsage.judge(UsageCheckTest.serversOf(run), true))
+        .isEqualTo(RunUsage.Verdict.FAIL);
   }
 
   private static Failure failureOf(Class<?> testClass) {

@@ -31,7 +31,7 @@ class ModulePathTest {
         import org.junit.platform.launcher.core.*;
         import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-        @MiniRedisTest(config = {"databases 4", "allow-unused yes"})
+        @MiniRedisTest(config = "databases 4")
         class Main {
           @org.junit.jupiter.api.Test
           void test(MiniRedis server) {

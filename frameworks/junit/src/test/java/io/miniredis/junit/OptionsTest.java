@@ -112,7 +112,7 @@ class OptionsTest {
       seed = 42,
       journal = 5,
       heapLimit = "8mb",
-      config = {"hz 11", "allow-unused yes"},
+      config = "hz 11",
       systemProperties = "options.tls={tlsPort} {tlsUri} ${kept}")
   class OfAServer {
     @Test
@@ -137,7 +137,7 @@ class OptionsTest {
       stack = true,
       seed = 42,
       journal = 5,
-      config = {"hz 11", "allow-unused yes"})
+      config = "hz 11")
   class OfACluster {
     @Test
     void allHaveTheirEffect(EmbeddedCluster cluster, MiniRedisAddress address) {
@@ -162,7 +162,7 @@ class OptionsTest {
       stack = true,
       seed = 42,
       journal = 5,
-      config = {"hz 11", "allow-unused yes"})
+      config = "hz 11")
   class OfAReplicationGroup {
     @Test
     void allHaveTheirEffect(EmbeddedReplicationGroup group, MiniRedisAddress address) {

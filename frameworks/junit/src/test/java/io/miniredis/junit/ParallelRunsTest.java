@@ -71,7 +71,7 @@ class ParallelRunsTest {
     assertThat(results.testEvents().succeeded().count()).isEqualTo(5 * TIMES);
   }
 
-  @MiniRedisTest(systemProperties = "parallel.port={port}", config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = "parallel.port={port}")
   static class OneWithAProperty {
     @RepeatedTest(TIMES)
     void seesItsOwn(MiniRedis server) {
@@ -79,7 +79,7 @@ class ParallelRunsTest {
     }
   }
 
-  @MiniRedisTest(systemProperties = "parallel.port={port}", config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = "parallel.port={port}")
   static class AnotherWithAProperty {
     @RepeatedTest(TIMES)
     void seesItsOwn(MiniRedis server) {

@@ -42,9 +42,7 @@ class ServerLifecycleTest {
     return List.copyOf(PORTS);
   }
 
-  @MiniRedisTest(
-      systemProperties = {"life.url={uri}", "life.host = {host}", "life.new=yes"},
-      config = "allow-unused yes")
+  @MiniRedisTest(systemProperties = {"life.url={uri}", "life.host = {host}", "life.new=yes"})
   static class OfAClass {
     @Test
     void runs(MiniRedis server) {
@@ -76,7 +74,7 @@ class ServerLifecycleTest {
     }
   }
 
-  @MiniRedisTest(scope = Scope.METHOD, config = "allow-unused yes")
+  @MiniRedisTest(scope = Scope.METHOD)
   static class OfATest {
     @Test
     void runs(MiniRedis server) {
@@ -159,7 +157,7 @@ class ServerLifecycleTest {
     assertThat(portsOf(EndedByATest.class)).hasSize(1).noneMatch(ServerLifecycleTest::listens);
   }
 
-  @MiniRedisCluster(masters = 2, config = "allow-unused yes")
+  @MiniRedisCluster(masters = 2)
   static class ClusterEndedByATest {
     @RepeatedTest(2)
     void stopsIt(EmbeddedCluster cluster) {
@@ -168,7 +166,7 @@ class ServerLifecycleTest {
     }
   }
 
-  @MiniRedisReplicationGroup(nodes = 1, config = "allow-unused yes")
+  @MiniRedisReplicationGroup(nodes = 1)
   static class GroupEndedByATest {
     @RepeatedTest(2)
     void stopsIt(EmbeddedReplicationGroup group) {

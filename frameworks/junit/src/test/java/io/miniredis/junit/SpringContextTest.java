@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
-import org.junit.platform.testkit.engine.Event;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
@@ -181,10 +179,7 @@ class SpringContextTest {
   }
 
   @SpringJUnitConfig(Application.class)
-  @MiniRedisCluster(
-      masters = 1,
-      springProperties = "app.redis.url={uri}",
-      config = "allow-unused yes")
+  @MiniRedisCluster(masters = 1, springProperties = "app.redis.url={uri}")
   static class OnACluster {
     @Test
     void hasItsAddress(
@@ -196,29 +191,6 @@ class SpringContextTest {
   @Test
   void aClusterHasPropertiesAndAnAddressToo() {
     assertThat(TestLauncher.failures(TestLauncher.inTurn(OnACluster.class))).isEmpty();
-  }
-
-  @SpringJUnitConfig
-  @MiniRedisTest
-  static class WithAServerOfItsOwn {
-    @Configuration
-    static class Embedding {
-      @Bean
-      MiniRedis miniRedis() {
-        return MiniRedis.start();
-      }
-    }
-
-    @Test
-    void runs() {}
-  }
-
-  @Test
-  void aSecondServerInTheContextLeavesOursUnused() {
-    Event failure =
-        TestLauncher.inTurn(WithAServerOfItsOwn.class).allEvents().failed().list().get(0);
-    assertThat(failure.getRequiredPayload(TestExecutionResult.class).getThrowable().orElseThrow())
-        .hasStackTraceContaining("No client has ever connected");
   }
 
   @Nested

@@ -27,7 +27,7 @@ final class TestLauncher {
         .execute();
   }
 
-  private static EngineTestKit.Builder jupiter(Class<?>... classes) {
+  static EngineTestKit.Builder jupiter(Class<?>... classes) {
     return EngineTestKit.engine("junit-jupiter")
         .selectors(Arrays.stream(classes).map(c -> selectClass(c)).toArray(ClassSelector[]::new));
   }

@@ -1,29 +1,29 @@
 package io.miniredis.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import io.miniredis.junit.RunUsage.Verdict;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
+import java.util.List;
+import java.util.Properties;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.testkit.engine.EngineExecutionResults;
-import org.junit.platform.testkit.engine.EngineTestKit;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
-/** A class fails if its application has talked to a decoy, which stands for a real Redis. */
+/** A complete run fails if its application has talked to a decoy, which stands for a real Redis. */
 class UsageCheckTest {
   private static MiniRedis decoy;
 
@@ -42,6 +42,7 @@ class UsageCheckTest {
     void writes(MiniRedis server) {
       server.execute("SET", "seed", "1");
       RespClient.say(decoy, "SET k v");
+      server.journal().assertNever("DEL");
     }
 
     @RepeatedTest(2)
@@ -107,23 +108,11 @@ class UsageCheckTest {
         Cluster.class,
         FieldBesideSpring.class
       })
-  void anUnusedServerFailsItsClass(Class<?> testClass) {
-    EngineExecutionResults results = TestLauncher.inTurn(testClass);
+  void anUnusedServerFailsOnlyACompleteRun(Class<?> testClass) {
+    List<Predicate<String>> servers = run(testClass);
 
-    assertThat(results.testEvents().failed().count()).isZero();
-    assertThat(
-            results
-                .containerEvents()
-                .failed()
-                .map(
-                    event ->
-                        event
-                            .getRequiredPayload(TestExecutionResult.class)
-                            .getThrowable()
-                            .orElseThrow()))
-        .singleElement()
-        .satisfies(
-            failure -> assertThat(failure).hasStackTraceContaining("No client has ever connected"));
+    assertThat(RunUsage.judge(servers, true)).isEqualTo(Verdict.FAIL);
+    assertThat(RunUsage.judge(servers, false)).isEqualTo(Verdict.WARN);
   }
 
   static class MendedSpring extends FieldBesideSpring {
@@ -140,59 +129,74 @@ class UsageCheckTest {
     }
   }
 
-  static class UsedInANestedClass extends Annotated {
-    @Nested
-    class Inner {
-      @Test
-      void connects(MiniRedis server) {
-        RespClient.say(server, "PING");
-      }
-    }
+  @Test
+  void oneClientOfAnyServerIsEnoughInAnyOrder() {
+    assertThat(verdict(Annotated.class, OneOfManyServers.class)).isEqualTo(Verdict.PASS);
+    assertThat(verdict(MendedSpring.class, Annotated.class)).isEqualTo(Verdict.PASS);
   }
-
-  static class Aborted extends Annotated {
-    @Test
-    void wouldConnect() {
-      Assumptions.abort();
-    }
-  }
-
-  static class InheritsASharedField extends SharedField {}
-
-  static class InheritsAContext extends InAContext {}
 
   @MiniRedisTest(config = "allow-unused yes")
   static class Allowed extends OwnAddress {}
 
-  @ParameterizedTest
-  @ValueSource(
-      classes = {
-        MendedSpring.class,
-        OneOfManyServers.class,
-        UsedInANestedClass.class,
-        Aborted.class,
-        InheritsASharedField.class,
-        InheritsAContext.class,
-        Allowed.class
-      })
-  void aUsedOrExemptServerDoesNot(Class<?> testClass) {
-    EngineExecutionResults results = TestLauncher.inTurn(testClass);
-
-    assertThat(TestLauncher.failures(results)).isEmpty();
-    assertThat(results.testEvents().succeeded().count()).isPositive();
+  @Test
+  void theSettingExemptsOnlyItsOwnServer() {
+    assertThat(verdict(Allowed.class)).isEqualTo(Verdict.PASS);
+    assertThat(verdict(Allowed.class, Annotated.class)).isEqualTo(Verdict.FAIL);
   }
 
-  @Test
-  void selectedTestsNeverFailByIt() {
-    EngineExecutionResults results =
-        EngineTestKit.engine("junit-jupiter")
-            .selectors(
-                selectMethod(Annotated.class, "computes"),
-                selectMethod(UsedInANestedClass.class, "computes"),
-                selectMethod(UsedInANestedClass.class, "writes", MiniRedis.class.getName()))
-            .execute();
+  @MiniRedisTest
+  static class Script {
+    @Test
+    void runs(MiniRedis server) {
+      server.execute("EVAL", "return 1", "0");
+    }
+  }
 
-    assertThat(TestLauncher.failures(results)).isEmpty();
-    assertThat(results.testEvents().succeeded().count()).isEqualTo(5);
+  @SpringJUnitConfig(Empty.class)
+  @MiniRedisTest(seed = 81)
+  @DirtiesContext
+  static class Injected {
+    @Test
+    void contextLoads() {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Script.class, Injected.class})
+  void aPlausibleRunOnlyWarnsUnlessItHasANegativeAssertion(Class<?> testClass) {
+    assertThat(verdict(testClass)).isEqualTo(Verdict.WARN);
+    assertThat(verdict(testClass, Annotated.class)).isEqualTo(Verdict.FAIL);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "requestedTest, '', true",
+    "excludes0, **/*$*, true",
+    "requestedTest, CartTest, false",
+    "excludegroups, slow, false",
+    "junit.excludes.scan.list, **/Cart*, false",
+    "forkTestSet, java.lang.Class|CartTest, false",
+    "preferTestsFromInStream, true, false"
+  })
+  void aSelectionOrASecondForkIsNoCompleteRun(String name, String value, boolean isComplete) {
+    Properties run = new Properties();
+    run.setProperty("preferTestsFromInStream", "false");
+    run.setProperty(name, value);
+
+    assertThat(SurefireFork.hasAllTests(run)).isEqualTo(isComplete);
+  }
+
+  private static Verdict verdict(Class<?>... classes) {
+    return RunUsage.judge(run(classes), true);
+  }
+
+  private static List<Predicate<String>> run(Class<?>... classes) {
+    return serversOf(
+        () -> assertThat(TestLauncher.failures(TestLauncher.inTurn(classes))).isEmpty());
+  }
+
+  static List<Predicate<String>> serversOf(Runnable run) {
+    int before = RunUsage.SERVERS.size();
+    run.run();
+    return List.copyOf(RunUsage.SERVERS).stream().skip(before).toList();
   }
 }

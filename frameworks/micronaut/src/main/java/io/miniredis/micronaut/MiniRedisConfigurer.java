@@ -37,16 +37,19 @@ public final class MiniRedisConfigurer implements ApplicationContextConfigurer {
       return;
     }
     Class<?> testClass = context.getProperty(TEST_CLASS, Class.class).orElse(null);
+    boolean hasJupiter =
+        ClassUtils.isPresent("org.junit.jupiter.api.Test", getClass().getClassLoader());
     Optional<ApplicationServer> annotated =
-        ClassUtils.isPresent("org.junit.jupiter.api.Test", getClass().getClassLoader())
-            ? ApplicationServer.ofCurrentTest(testClass)
-            : Optional.empty();
+        hasJupiter ? ApplicationServer.ofCurrentTest(testClass) : Optional.empty();
     if (annotated.isPresent()) {
       connect(context, annotated.get()::instance, annotated.get().address());
     } else if (testClass != null) {
       stopUnusedServers();
       MiniRedis server = MiniRedis.builder().journal().start();
       OWN_SERVERS.put(context, server);
+      if (hasJupiter) {
+        ApplicationServer.addToRun(server);
+      }
       connect(context, () -> server, MiniRedisAddress.of(server));
       FaultCheckListener.register(context, server);
     }

@@ -12,7 +12,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /** The example of a baseline that is taken again. */
 @SpringJUnitConfig(LazyBeanTest.Shipping.class)
-@MiniRedisTest(config = "allow-unused yes")
+@MiniRedisTest
 class LazyBeanTest {
   @Lazy
   static class Shipping {

@@ -36,11 +36,15 @@ final class ContextServer {
     this.environment = environment;
   }
 
+  private static boolean hasJUnitIntegration() {
+    ClassLoader loader = ContextServer.class.getClassLoader();
+    return ClassUtils.isPresent("org.junit.jupiter.api.Test", loader)
+        && ClassUtils.isPresent("io.miniredis.junit.ApplicationServer", loader);
+  }
+
   /** Called on the thread that starts the context. A second server would fail no assertion. */
   synchronized void joinCallingTest() {
-    ClassLoader loader = ContextServer.class.getClassLoader();
-    if (ClassUtils.isPresent("org.junit.jupiter.api.Test", loader)
-        && ClassUtils.isPresent("io.miniredis.junit.ApplicationServer", loader)) {
+    if (hasJUnitIntegration()) {
       Optional<ApplicationServer> annotated = ApplicationServer.ofCallingTest();
       ofAnnotation = annotated.isPresent() ? annotated.get().instance() : null;
     }
@@ -83,6 +87,9 @@ final class ContextServer {
       builder.load(file(new DefaultResourceLoader().getResource(location)));
     }
     MiniRedis started = builder.start();
+    if (hasJUnitIntegration()) {
+      ApplicationServer.addToRun(started);
+    }
     LOG.info(
         "Mini-Redis listens on {}:{} until this Spring context is closed, in place of the Redis of"
             + " spring.data.redis.*; mini-redis.enabled=false turns that off. Its data is {}",

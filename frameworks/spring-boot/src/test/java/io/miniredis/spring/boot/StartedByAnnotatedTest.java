@@ -72,7 +72,7 @@ class StartedByAnnotatedTest {
   }
 
   @Nested
-  @MiniRedisCluster(masters = 1, config = "allow-unused yes")
+  @MiniRedisCluster(masters = 1)
   class WithACluster {
     @Test
     void theApplicationIsRefused() {

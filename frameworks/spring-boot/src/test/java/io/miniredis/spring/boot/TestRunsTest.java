@@ -139,25 +139,6 @@ class TestRunsTest {
         .hasMessageContaining("'SETEX' never fired");
   }
 
-  @SpringBootTest(classes = Empty.class, properties = "shop=with-a-field")
-  static class WithAField {
-    @RegisterExtension static final MiniRedisExtension redis = new MiniRedisExtension();
-
-    @Test
-    void usesRedis(@Autowired Environment environment) {
-      assertThat(environment.getProperty("spring.data.redis.port")).isNotNull();
-    }
-  }
-
-  @Test
-  void anExtensionWhoseServerTheApplicationDoesNotUseFailsTheClass() {
-    assertThat(run(WithAField.class).getFailures())
-        .singleElement()
-        .extracting(failure -> failure.getException().getMessage())
-        .asString()
-        .contains("No client has ever connected");
-  }
-
   @SpringBootTest(classes = Empty.class, properties = "mini-redis.enabled=false")
   static class WithAFieldOnly {
     @RegisterExtension

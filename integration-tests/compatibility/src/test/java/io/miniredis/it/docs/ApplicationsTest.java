@@ -126,6 +126,21 @@ class ApplicationsTest {
             "docs/guides/kotest.md");
   }
 
+  @Test
+  void aCompleteRunFailsIfTheApplicationReadsTheWrongSetting() throws Exception {
+    copy("junit");
+    String strict = "-Dmaven.test.failure.ignore=false";
+
+    Build complete = build("mini-redis-junit", "test", strict);
+    Build withASkip = build("mini-redis-junit", "surefire:test", strict, "-Dshop.skip");
+
+    assertThat(complete.passed).as(complete.output).hasSize(2);
+    assertThat(complete.output).contains("BUILD FAILURE", "No client has ever connected");
+    assertThat(withASkip.output).contains("BUILD SUCCESS", "Mini-Redis warning: no client");
+    decoy.journal().assertCount(2, "SET name");
+    decoy.reset();
+  }
+
   private static void assertCommonFailures(Build build) {
     assertThat(build.failures.get("FailingTest.withAReport"))
         .contains("the server after the failure", "cart:anna");
