@@ -102,11 +102,16 @@ def test_a_missing_program_says_how_to_install_it(monkeypatch, variable):
 def test_a_project_gets_its_settings_its_baseline_and_reports(tmp_path):
     (tmp_path / "pytest.ini").write_text("[pytest]\nmini_redis_args = --requirepass secret\n")
     (tmp_path / "test_project.py").write_text("""
+import pytest
+
+@pytest.fixture(scope="module", autouse=True)
+def seed(mini_redis_server):
+    mini_redis_server.client().set("seed", 1)
+
 def test_baseline(mini_redis):
     assert ":secret@" in mini_redis.url
-    mini_redis.client().set("seed", 1)
-    mini_redis.set_baseline()
     mini_redis.client().set("other", 1)
+    mini_redis.set_baseline()  # ends with the test
 
 def test_idle_fault(mini_redis):
     assert mini_redis.client().keys() == [b"seed"]

@@ -23,6 +23,7 @@ def cache(mini_redis, monkeypatch):
         ("", ["tests"], True, True),
         ("", ["tests/test_one.py"], False, True),
         ("", ["-k", "test_one"], False, True),
+        ("python_files = test_*.py skipped.py", [], False, True),
         ("mini_redis_env = REDIS_URL={url}/1", [], False, False),
     ],
 )
@@ -32,6 +33,7 @@ def test_only_a_whole_run_fails(mini_redis, tmp_path, setting, arguments, fails,
     (tmp_path / "tests").mkdir()
     for name in ("test_one.py", "test_other.py"):
         (tmp_path / "tests" / name).write_text("def test(cache): cache.set('k', 'v')")
+    (tmp_path / "skipped.py").write_text("import pytest\ndef test(): pytest.skip()")
 
     run = subprocess.run(
         [sys.executable, "-m", "pytest", *arguments],
@@ -43,5 +45,6 @@ def test_only_a_whole_run_fails(mini_redis, tmp_path, setting, arguments, fails,
 
     assert run.returncode == fails, run.stdout + run.stderr
     assert ("No client has ever connected" in run.stdout) == fails
+    assert ("Mini-Redis warning" in run.stdout) == (reaches_decoy and not fails)
     assert ("2 passed, 1 error" in run.stdout) == fails
     assert mini_redis.client().exists("k") == reaches_decoy

@@ -40,6 +40,11 @@ def everything_in(error):
     return own + everything_in(error.__cause__) + everything_in(error.__context__)
 
 
+def accept(words):
+    """redis-py 8 asks for RESP3, and checks the reply."""
+    return b"%1\r\n+proto\r\n:3\r\n" if words[0] == b"HELLO" else b"+OK\r\n"
+
+
 @contextlib.asynccontextmanager
 async def fake_server(reply, tls=None):
     """Yields its port, and the commands that it has received."""
@@ -152,7 +157,7 @@ async def test_tls_checks_the_host_name_unless_the_url_opts_out(
 ):
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(certificate)
-    async with fake_server(lambda words: b"+OK\r\n", tls) as (port, received):
+    async with fake_server(accept, tls) as (port, received):
         url = f"rediss://:SECRET@{host}:{port}?{options.format(certificate)}"
         if connects:
             await put(url)

@@ -10,9 +10,12 @@ from typing import Any
 import pytest
 import redis
 
+from ._scopes import Layer, Scopes
 from .testing import MiniRedis
 
-_SERVER = pytest.StashKey[MiniRedis]()
+_SCOPES = pytest.StashKey[Scopes]()
+_LOST = pytest.StashKey[dict[str, str]]()  # the error of each fixture whose changes cannot last
+_IS_IN_TEST = pytest.StashKey[bool]()
 _PASSED = pytest.StashKey[bool]()
 
 
@@ -34,8 +37,9 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    if not config.option.help and _SERVER not in config.stash:  # a conftest.py has loaded us
+    if not config.option.help and _SCOPES not in config.stash:  # a conftest.py has loaded us
         _set_environment(config)
+    config.stash[_LOST] = {}
     config.pluginmanager.register(_Run())
 
 
@@ -57,38 +61,93 @@ def _set_environment(config: pytest.Config) -> None:
 
 
 def _server_of(config: pytest.Config) -> MiniRedis:
-    if _SERVER not in config.stash:
-        config.stash[_SERVER] = MiniRedis(*config.getini("mini_redis_args"))
-        config.add_cleanup(config.stash[_SERVER].close)
-    return config.stash[_SERVER]
+    if _SCOPES not in config.stash:
+        server = MiniRedis(*config.getini("mini_redis_args"))
+        config.add_cleanup(server.close)
+        config.stash[_SCOPES] = Scopes(server)
+    return config.stash[_SCOPES].server
 
 
 @pytest.fixture(scope="session")
 def mini_redis_server(pytestconfig: pytest.Config) -> MiniRedis:
-    """The server of this test run, without a reset: for fixtures with a wider scope."""
+    """The server, for fixtures with a wider scope. What they set up lasts as long as they do."""
     try:
-        return _server_of(pytestconfig)
+        server = _server_of(pytestconfig)
     except (FileNotFoundError, RuntimeError) as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
+    scopes = pytestconfig.stash[_SCOPES]
+    if pytestconfig.stash.get(_IS_IN_TEST, False):  # by getfixturevalue
+        scopes.begin_test()
+    scopes.remove_leftovers()
+    return server
 
 
 @pytest.fixture
-def mini_redis(mini_redis_server: MiniRedis, request: pytest.FixtureRequest) -> Iterator[MiniRedis]:
-    """An empty server with real time. A fault or an outage that no client meets fails the test."""
+def mini_redis(mini_redis_server: MiniRedis) -> MiniRedis:
+    """The server, with real time, no faults, and only the data of imports and wider fixtures."""
+    return mini_redis_server
+
+
+@pytest.fixture(autouse=True)
+def _mini_redis_test(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Once a server runs, any test may reach it through the application, without our fixtures."""
     __tracebackhide__ = True
-    with contextlib.suppress(redis.RedisError):  # the reset would end a wider fixture's faults
-        mini_redis_server.faults.check()
-    mini_redis_server.reset()
-    request.node.stash[_SERVER] = mini_redis_server
-    yield mini_redis_server
+    stash = request.config.stash
+    _refuse_lost_fixtures(request)
+    if _SCOPES in stash:
+        stash[_SCOPES].begin_test()
+    stash[_IS_IN_TEST] = True
+    yield
+    stash[_IS_IN_TEST] = False
     try:
-        with contextlib.suppress(redis.RedisError):  # the test may have shut the server down
-            mini_redis_server._send("TEST.FAULT", "CLEAR")  # for the fixtures that end later
-            mini_redis_server._send("TEST.OUTAGE", "STOP")
-            mini_redis_server.faults.check()
+        if _SCOPES in stash:
+            stash[_SCOPES].end_test()
     except AssertionError:
         if request.node.stash.get(_PASSED, False):
             raise
+    _refuse_lost_fixtures(request)  # those of getfixturevalue
+
+
+def _refuse_lost_fixtures(request: pytest.FixtureRequest) -> None:
+    for name, error in request.config.stash[_LOST].items():
+        if name in request.fixturenames:
+            pytest.fail(error, pytrace=False)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, None]:
+    """Gives each fixture with a wider scope its layer. Those that it depends on are set up."""
+    if request.scope == "function":
+        yield
+        return
+    name, stash = fixturedef.argname, request.config.stash
+    layer = Layer(f"the {request.scope} fixture '{name}'", request.scope)
+
+    def end() -> None:
+        stash[_LOST].pop(name, None)
+        if _SCOPES in stash:
+            stash[_SCOPES].pop(layer)
+
+    def remove_leftovers() -> None:
+        if _SCOPES in stash:
+            with contextlib.suppress(RuntimeError):  # each test reports an unusable server
+                stash[_SCOPES].remove_leftovers()
+
+    remove_leftovers()
+    start = stash[_SCOPES].mark() if _SCOPES in stash else None
+    request.addfinalizer(end)  # finalizers run in reverse, so ours enclose the fixture's teardown
+    outcome = yield
+    request.addfinalizer(remove_leftovers)
+    if _SCOPES not in stash:
+        return
+    if outcome.excinfo:
+        end()
+    elif below := stash[_SCOPES].push(layer, start):
+        stash[_LOST][name] = (
+            f"Mini-Redis cannot keep what {layer.name} has set up: it was first used after"
+            f" {below} had changed the server, and those changes end earlier. Add '{name}' to the"
+            f" parameters of {below}, or declare it with autouse=True. See docs/guides/python.md"
+        )
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -96,27 +155,36 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report = (yield).get_result()
     if report.when == "call":
         item.stash[_PASSED] = report.passed
-    if report.failed and _SERVER in item.stash:
+    if report.failed and _SCOPES in item.config.stash:
         with contextlib.suppress(redis.RedisError):
-            report.sections.append(("Mini-Redis after the failure", item.stash[_SERVER].report()))
+            text = item.config.stash[_SCOPES].server.report()
+            report.sections.append(("Mini-Redis after the failure", text))
 
 
 class _Run:
     """Fails a complete run that has passed although no client has connected to any of its servers.
 
-    Each worker of pytest-xdist has a server, and sends its findings to the controller.
+    Any other such run gets a warning. Each worker of pytest-xdist has a server, and sends its
+    findings to the controller.
     """
 
     def __init__(self) -> None:
         self.findings: dict[str, Any] = {}  # only what is true, so that they merge by update
+        self.warns = False
 
     def pytest_deselected(self, items: list[pytest.Item]) -> None:
         if items:
-            self.findings["selected"] = True
+            self.findings["partial"] = True
+
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        if report.skipped:
+            self.findings["partial"] = True
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if report.when == "call" and report.passed:
-            self.findings["passed"] = True
+        if report.skipped:
+            self.findings["partial"] = True
+        if report.skipped or report.when == "call":
+            self.findings["ran"] = True
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_testnodedown(self, node: Any) -> None:
@@ -124,10 +192,10 @@ class _Run:
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
         config = session.config
-        if _SERVER in config.stash:
+        if _SCOPES in config.stash:
             try:
                 with contextlib.suppress(redis.RedisError):  # a client has shut it down
-                    config.stash[_SERVER].assert_used()
+                    config.stash[_SCOPES].server.assert_used()
                 self.findings["used"] = True
             except AssertionError as error:
                 self.findings["unused"] = str(error)
@@ -135,7 +203,7 @@ class _Run:
             config.workeroutput["mini_redis"] = self.findings
         elif (
             session.exitstatus == pytest.ExitCode.OK
-            and self.findings.keys() == {"passed", "unused"}
+            and self.findings.keys() == {"ran", "unused"}
             and _has_all_files(config)
         ):
             session.exitstatus = pytest.ExitCode.TESTS_FAILED
@@ -144,6 +212,17 @@ class _Run:
                 f"{self.findings['unused']}\nIn pytest.ini, 'mini_redis_env = REDIS_URL={{url}}'"
                 " hands over the address in time, and 'mini_redis_args = --allow-unused yes' is"
                 " the setting.",
+            )
+        elif self.findings.keys() - {"partial"} == {"ran", "unused"}:
+            self.warns = True
+
+    def pytest_terminal_summary(self, terminalreporter: Any) -> None:
+        if self.warns:  # no Python warning, which a filter may turn into an error
+            terminalreporter.write_line(
+                "Mini-Redis warning: no client has connected to a test server in this run. If these"
+                " tests should use Redis, check the application's address. See"
+                " docs/reference/testing.md#unused-servers",
+                yellow=True,
             )
 
 

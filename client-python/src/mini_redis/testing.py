@@ -28,13 +28,15 @@ __all__ = [
 ]
 
 _VARIABLE = "MINI_REDIS_EXECUTABLE"
+_FOR_OTHER_JVMS = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
 
 
 def _test_server(*arguments: str) -> list[str]:
     """The command line of the named program, else of the server's package, else of the PATH."""
     named = os.environ.get(_VARIABLE)
     unsupported = None
-    if not named and importlib.util.find_spec("mini_redis_server"):
+    installed = importlib.util.find_spec("mini_redis_server")
+    if not named and installed and installed.origin:  # pip uninstall leaves a cache of --prepare
         package = importlib.import_module("mini_redis_server")
         try:
             return list(package.command("test-server", *arguments))
@@ -64,6 +66,7 @@ class MiniRedis:
         self._arguments = arguments
         self._lock = threading.Lock()
         self._clients: list[redis.Redis] = []
+        self._baseline_clients = 0  # the first ones, which outlast a reset
         self._baseline = False
         self._was_replaced = False
         self.clock = Clock(self)
@@ -75,7 +78,12 @@ class MiniRedis:
         command = _test_server(*self._arguments, *more)
         with tempfile.TemporaryFile("a+") as log:
             self._process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, text=True
+                command,
+                env={name: os.environ[name] for name in os.environ if name not in _FOR_OTHER_JVMS},
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=log,
+                text=True,
             )
             assert self._process.stdout is not None
             # A clone builds the server first, and the JVM may print warnings.
@@ -92,6 +100,11 @@ class MiniRedis:
             self._send("TEST.RESET")  # connects before a fault can affect the handshake
         except redis.RedisError as error:
             self.close()
+            if "node of a cluster" in str(error):
+                raise RuntimeError(
+                    "The test server cannot run as a cluster: remove cluster-enabled and"
+                    " cluster-nodes. See docs/guides/python.md"
+                ) from None
             raise RuntimeError(f"the test server cannot be reset: {error}") from error
 
     def _send(self, *command: Any) -> Any:
@@ -108,7 +121,7 @@ class MiniRedis:
             raise
 
     def client(self, **options: Any) -> redis.Redis:
-        """A new client of redis-py, which the next reset disconnects."""
+        """A new client of redis-py, which a reset disconnects unless it precedes the baseline."""
         self._clients.append(redis.Redis.from_url(self.url, **options))
         return self._clients[-1]
 
@@ -136,6 +149,7 @@ class MiniRedis:
         self._send("TEST.SNAPSHOT", "SAVE", "baseline")
         self._send("TEST.SNAPSHOT", "BASELINE", "baseline")
         self._baseline = True
+        self._baseline_clients = len(self._clients)
 
     def outage(self, *, discard: bool = False) -> "Outage":
         """Closes all connections now, and refuses new ones. `discard` loses the data."""
@@ -153,12 +167,13 @@ class MiniRedis:
         return text(self._send("TEST.REPORT"))
 
     def close(self) -> None:
+        self._baseline_clients = 0
         self._disconnect_clients()
         self._control.connection_pool.disconnect()
         self._end_process()
 
     def _disconnect_clients(self) -> None:
-        while self._clients:
+        while len(self._clients) > self._baseline_clients:
             self._clients.pop().connection_pool.disconnect()
 
     def _end_process(self) -> None:
