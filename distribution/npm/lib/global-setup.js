@@ -1,4 +1,2 @@
 'use strict';
-const { startWorkerServers } = require('./index.js');
-
-module.exports = () => startWorkerServers();
+module.exports = require('./index.js').globalSetup();

@@ -7,16 +7,17 @@ export interface Options {
 
 /**
  * Starts a server on the loopback address. It exits with this process, and does not keep it alive.
- * The first start on a machine takes some seconds more, to create a start-up cache.
  * Rejects with the server's log if it does not start.
  */
 export function start(options?: Options): Promise<OwnServer>;
 
 /**
- * Provides a server for each worker of Jest or Vitest, from a global setup. Returns the function
- * that stops them; they also exit with this process. `mini-redis-server/global-setup` calls this.
+ * Returns a global setup for Jest or Vitest, which provides a server for each worker, and fails a
+ * complete run in which no client has connected. `mini-redis-server/global-setup` has no options.
  */
-export function startWorkerServers(options?: Pick<Options, 'config'>): Promise<() => Promise<void>>;
+export function globalSetup(
+  options?: Pick<Options, 'config'>,
+): (run: unknown) => Promise<() => Promise<void>>;
 
 /** The server of this worker of Jest or Vitest. Blocks until it runs. Needs the global setup. */
 export function workerServer(): Server;
@@ -50,10 +51,11 @@ export interface Server {
   /** The keys and the last commands, for a person who looks at a failed test. */
   report(): Promise<string>;
   /**
-   * Resets the server before each test, and checks its faults afterwards. Data and baseline end
-   * with the test file.
+   * Resets the server before each test, and checks its faults afterwards. What a `beforeAll` sets
+   * up lasts for its file or `describe` block. Under runners other than Jest and Vitest,
+   * call this again at the start of each `describe` that has such a hook.
    */
-  useHooks(hooks: { beforeEach: Hook; afterEach: Hook; afterAll: Hook }): void;
+  useHooks(hooks: { beforeAll: Hook; beforeEach: Hook; afterEach: Hook; afterAll: Hook }): void;
 }
 
 /** The server's clock. A move resolves with the new time, when all that fell due has happened. */
@@ -123,7 +125,6 @@ export interface Journal {
   /** The oldest comes first. */
   entries(pattern?: string): Promise<JournalEntry[]>;
   assertCount(count: number, pattern: string): Promise<void>;
-  /** Also fails if no client has ever connected. */
   assertNever(pattern: string): Promise<void>;
   /** Other commands may come in between. */
   assertOrder(...patterns: string[]): Promise<void>;

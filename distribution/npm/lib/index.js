@@ -1,28 +1,40 @@
 'use strict';
 // index.d.ts describes these functions.
-const { execFileSync, fork } = require('node:child_process');
+const { fork } = require('node:child_process');
 const { Control } = require('./control.js');
-const { launch } = require('./program.js');
-const { serverOf } = require('./server.js');
+const { ask, askSync } = require('./pool-client.js');
+const { hasAllFiles } = require('./runners.js');
+const { serverOf, startProcess } = require('./server.js');
 
 // The server takes every variable that begins with MINI_REDIS_ for a setting.
 const POOL = 'MINIREDIS_WORKER_POOL';
 let ofThisWorker;
 
 async function start(options) {
-  const { url, exited, stop } = await launch(options);
-  try {
-    const control = new Control(url);
-    exited.then(() => control.close());
-    await control.send('TEST.SNAPSHOT', 'SAVE', 'initial');
-    return Object.assign(serverOf(url, control), { stop, exited });
-  } catch (error) {
-    await stop();
-    throw error;
+  const { url, control, stop, exited } = await startProcess(options);
+  return Object.assign(serverOf(url, control), { stop, exited });
+}
+
+function globalSetup(options = {}) {
+  return (run) => startPool(options, run);
+}
+
+/** Fails a complete run that has passed without a client, and warns after any other such run. */
+function judgeUsage(address, run) {
+  const { unused, haveAllPassed } = askSync(address, 'usage');
+  if (unused && haveAllPassed && hasAllFiles(run)) {
+    process.stderr.write(`\nMini-Redis fails this run. ${unused}\n`);
+    process.exitCode ||= 1;
+  } else if (unused) {
+    process.stderr.write(
+      '\nMini-Redis warning: no client has connected to a test server in this run. If these tests' +
+        " should use Redis, check the application's address. See" +
+        ' docs/reference/testing.md#unused-servers\n',
+    );
   }
 }
 
-async function startWorkerServers(options = {}) {
+async function startPool(options, run) {
   if (options.port ?? options.config?.port)
     throw new TypeError('The servers of workers take free ports');
   const previous = globalThis[Symbol.for(POOL)]; // of the last run in watch mode
@@ -35,7 +47,12 @@ async function startWorkerServers(options = {}) {
     pool.on('message', resolve).on('error', reject).send(options);
     exited.then((status) => resolve({ error: `The pool of servers has exited with ${status}` }));
   });
+  const judge = () => pool.connected && address && judgeUsage(address, run);
+  const judgeOnExit = (status) => status || judge(); // Ctrl-C has ended the pool too
+  process.on('exit', judgeOnExit); // Jest calls no teardown that a global setup returns
   async function stop() {
+    process.off('exit', judgeOnExit);
+    judge();
     pool.ref();
     if (pool.connected) pool.disconnect();
     await exited;
@@ -46,7 +63,7 @@ async function startWorkerServers(options = {}) {
   }
   pool.unref();
   pool.channel.unref();
-  process.env[POOL] = address;
+  process.env[POOL] = JSON.stringify(address);
   globalThis[Symbol.for(POOL)] = { options: JSON.stringify(options), pool, stop };
   return stop;
 }
@@ -60,16 +77,16 @@ function workerServer() {
           ' of Jest or Vitest. See docs/guides/nodejs.md',
       );
     }
-    // It blocks, so that the address is known before a test file imports the application.
-    const request = [require.resolve('./ask-pool.js'), VITEST_POOL_ID ?? JEST_WORKER_ID ?? '1'];
-    const env = { ...process.env, NODE_OPTIONS: '' };
-    const { url, error } = JSON.parse(
-      execFileSync(process.execPath, request, { env, input: address, encoding: 'utf8' }),
-    );
-    if (error) throw new Error(error);
-    ofThisWorker = serverOf(url, new Control(url));
+    const pool = JSON.parse(address);
+    const worker = VITEST_POOL_ID ?? JEST_WORKER_ID ?? '1';
+    // These block, so that the server is ready before a test file imports the application.
+    const url = askSync(pool, 'url', worker);
+    ofThisWorker = serverOf(url, new Control(url), {
+      begin: () => askSync(pool, 'beginFile', worker),
+      pass: () => ask(pool, 'passFile'),
+    });
   }
   return ofThisWorker;
 }
 
-module.exports = { start, startWorkerServers, workerServer };
+module.exports = { globalSetup, start, workerServer };

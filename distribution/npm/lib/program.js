@@ -40,6 +40,9 @@ function home() {
 /** Runs the server with the arguments of `mini-redis`. */
 function run(args, stdio) {
   const { MINI_REDIS_EXECUTABLE: named, ...env } = process.env;
+  for (const forOtherJvms of ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS']) {
+    delete env[forOtherJvms];
+  }
   const options = { stdio, env, windowsHide: true };
   if (process.platform !== 'win32') {
     return spawn(named || path.join(home(), 'bin/mini-redis'), args, options);

@@ -1,6 +1,9 @@
 'use strict';
 // index.d.ts describes these objects.
 const { AssertionError } = require('node:assert');
+const { Control } = require('./control.js');
+const { launch } = require('./program.js');
+const { hooksOf } = require('./scopes.js');
 
 const OUTAGE_MILLIS = 86_400_000;
 const CONDITIONS = ['key', 'client', 'user', 'times', 'after', 'probability', 'seed'];
@@ -85,7 +88,8 @@ function journalOf(control, ...view) {
   };
 }
 
-function serverOf(url, control) {
+/** @param file see scopes.js; only the server of a worker has one */
+function serverOf(url, control, file) {
   const withoutEffect = new Set();
   const server = {
     url,
@@ -119,23 +123,26 @@ function serverOf(url, control) {
         await control.send('TEST.OUTAGE', 'STOP');
       }
     },
-    useHooks({ beforeEach, afterEach, afterAll }) {
-      beforeEach(async () => {
-        await server.faults.check(); // the reset would silently end a fault of beforeAll
-        await server.reset();
-      });
-      afterEach(async () => {
-        await control.send('TEST.FAULT', 'CLEAR');
-        await server.faults.check();
-      });
-      afterAll(async () => {
-        await control.send('TEST.SNAPSHOT', 'BASELINE', 'initial'); // for the worker's next file
-        await server.reset();
-        control.disconnect();
-      });
-    },
   };
-  return server;
+  return Object.assign(server, { useHooks: hooksOf(server, control, file) });
 }
 
-module.exports = { serverOf };
+/** Starts a server, connects to it, and saves its state as the snapshot `initial`. */
+async function startProcess(options) {
+  const { url, exited, stop } = await launch(options);
+  try {
+    const control = new Control(url);
+    exited.then(() => control.close());
+    await control.send('TEST.SNAPSHOT', 'SAVE', 'initial');
+    return { url, control, stop, exited };
+  } catch (error) {
+    await stop();
+    if (!error.message.includes('node of a cluster')) throw error;
+    throw new Error(
+      'The test server cannot run as a cluster: remove cluster-enabled and cluster-nodes.' +
+        ' See docs/guides/nodejs.md',
+    );
+  }
+}
+
+module.exports = { serverOf, startProcess };

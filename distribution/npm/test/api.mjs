@@ -14,7 +14,7 @@ test('a server from its start to its stop', async (t) => {
 
   await t.test('proves nothing without a client', async () => {
     const unused = { name: 'AssertionError', message: /client has ever connected/ };
-    await assert.rejects(server.journal.assertNever('SET'), unused);
+    await server.journal.assertNever('SET');
     await assert.rejects(server.assertUsed(), unused);
     await server.outage(() => {});
     await assert.rejects(server.faults.check(), /No client met the outage/);
@@ -63,6 +63,24 @@ test('a server from its start to its stop', async (t) => {
     assert.throws(() => server.faults.on('GET', { time: 1 }), /condition time/);
   });
 
+  await t.test('has a scope for each call of useHooks under other runners', async () => {
+    const [file, block] = [{}, {}];
+    for (const scope of [file, block]) {
+      const names = ['beforeAll', 'beforeEach', 'afterEach', 'afterAll'];
+      server.useHooks(Object.fromEntries(names.map((name) => [name, (fn) => (scope[name] = fn)])));
+    }
+    await file.beforeAll();
+    await block.beforeAll();
+    await redis.set('of the block', 1);
+    await file.beforeEach();
+    await redis.set('of the test', 1);
+    await block.beforeEach();
+    assert.equal(await redis.exists('of the block', 'of the test'), 2);
+    await block.afterAll();
+    await file.beforeEach();
+    assert.equal(await redis.exists('of the block', 'of the test'), 0);
+  });
+
   await t.test('leaves no files', async () => {
     const [, directory] = await redis.config('GET', 'dir');
     assert.ok(existsSync(directory));
@@ -76,6 +94,7 @@ test('a server from its start to its stop', async (t) => {
 test('a mistake in the setup is named', async () => {
   await assert.rejects(start({ password: 'secret' }), /option password is unknown/);
   await assert.rejects(start({ config: { maxmemroy: 1 } }), /has not started:.*maxmemroy/s);
+  await assert.rejects(start({ config: { 'cluster-enabled': true } }), /cannot run as a cluster/);
   assert.throws(workerServer, /needs globalSetup/);
 });
 
