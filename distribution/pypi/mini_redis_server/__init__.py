@@ -45,5 +45,7 @@ def main() -> None:
     except FileNotFoundError as error:
         sys.exit(str(error))
     if os.name == "nt":
+        for name in ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"):  # for other JVMs
+            os.environ.pop(name, None)
         sys.exit(subprocess.call(line))
     os.execv(line[0], line)

@@ -99,21 +99,18 @@ class ArchiveTest {
         .contains("-XX:MaxTenuringThreshold=0");
   }
 
-  /** Each server exits with the shell that has read its address. */
+  /** The server exits with the shell that has read its address. */
   @Test
-  void oneOfSeveralTestServersCreatesTheUsersCacheForAll() {
-    String start =
-        "start() { bash -c 'read -r uri < <(exec mini-redis test-server) && echo $uri'; }; ";
+  void theFirstStartOfAPackageTrainsNoCacheAndIgnoresOptionsForOtherJvms() {
+    String script =
+        """
+        cp -al HOME /package && touch /package/packaged
+        export JAVA_TOOL_OPTIONS=-javaagent:absent.jar _JAVA_OPTIONS=-XX:+UseG1GC JDK_JAVA_OPTIONS=-x
+        bash -c 'read -r uri < <(exec /package/bin/mini-redis test-server) && echo $uri'
+        find /package /root /tmp -name '*.cache'
+        """;
 
-    assertThat(as("nobody", start + "start & start; wait"))
-        .containsOnlyOnce("preparing the start-up cache")
-        .containsPattern("(?s)redis://.*redis://");
-    assertThat(
-            as(
-                "nobody",
-                start
-                    + "export MINI_REDIS_JAVA_OPTS='-XX:+IgnoreUnrecognizedVMOptions -XX:AOTMode=on'; start"))
-        .startsWith("redis://");
+    assertThat(as("root", script.replace("HOME", HOME)).strip()).matches("redis://\\S+");
   }
 
   @Test
