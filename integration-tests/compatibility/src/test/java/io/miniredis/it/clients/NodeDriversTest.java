@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs ioredis 5 and node-redis 5 of Node.js (RESP2, RESP3, client-side cache): typed replies,
+ * Runs ioredis 6 and node-redis 6 of Node.js (RESP2, RESP3, client-side cache): typed replies,
  * pipelines, transactions, scripts, subscriptions, reconnects, and jobs in lists and sorted sets as
  * Sidekiq stores them. The scenarios are in {@code src/test/node/drivers}; {@code node run.js PORT}
  * there runs them against any server.
@@ -23,7 +23,7 @@ class NodeDriversTest {
 
   @BeforeAll
   static void start() {
-    project = NodeProject.of("drivers", 18);
+    project = NodeProject.of("drivers", 20);
     server = MiniRedisProcess.start("--io-threads", "4");
   }
 

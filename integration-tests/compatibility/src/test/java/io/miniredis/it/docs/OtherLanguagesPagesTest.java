@@ -3,18 +3,13 @@ package io.miniredis.it.docs;
 import static io.miniredis.it.PythonPackage.newestPython;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.it.PythonPackage;
+import io.miniredis.it.NodePackage;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Launcher;
-import io.miniredis.testkit.NodeProject;
-import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,15 +24,17 @@ class OtherLanguagesPagesTest {
   @Test
   void theRecipeForPytest() throws IOException {
     writeFiles("python", "pytest", "python");
+    writeFiles("python", "Shared data", "python");
 
-    assertThat(newestPython("-m", "pytest").directory(project).run()).contains("3 passed");
+    assertThat(newestPython("-m", "pytest").directory(project).run()).contains("4 passed");
   }
 
   @Test
   void theRecipeForJest() throws IOException {
     writeFiles("nodejs", "Jest", "js");
+    writeFiles("nodejs", "Shared data", "js");
     assertThat(node("node_modules/jest/bin/jest.js", "--no-cache", "--testTimeout=60000"))
-        .contains("1 passed");
+        .contains("2 passed");
   }
 
   @Test
@@ -61,29 +58,8 @@ class OtherLanguagesPagesTest {
 
   /** Runs a script in the project, which has our built package and the test runners. */
   private String node(Object... arguments) throws IOException {
-    Path runners = NodeProject.of("test-runners", 18).packages().toAbsolutePath();
-    Path modules = project.resolve("node_modules");
-    Launcher.of(
-            Programs.require("python3"),
-            DocPage.ROOT.resolve("distribution/build-packages"),
-            "1.2.3",
-            modules)
-        .run();
-    Launcher.of("tar", "-xzf", "mini-redis-server-1.2.3.tgz").directory(modules).run();
-    Files.move(modules.resolve("package"), modules.resolve("mini-redis-server"));
-    for (String name : List.of("ioredis", "jest", "vitest")) {
-      Files.createSymbolicLink(modules.resolve(name), runners.resolve(name));
-    }
-    return Launcher.of("node", arguments)
-        .environment(
-            Map.of(
-                "MINI_REDIS_EXECUTABLE",
-                PythonPackage.launcher(project).toString(),
-                "NO_COLOR",
-                "1"))
-        .directory(project)
-        .timeout(Duration.ofMinutes(4))
-        .run();
+    NodePackage.install(project);
+    return NodePackage.node(project, arguments).run();
   }
 
   /** The first line of each block is a comment with the name of its file. */

@@ -1,0 +1,6 @@
+module.exports = {
+  globalSetup: 'mini-redis-server/global-setup',
+  setupFilesAfterEnv: ['<rootDir>/setup.js'],
+  testSequencer: '<rootDir>/sequencer.js',
+  transform: {},
+};
