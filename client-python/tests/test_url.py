@@ -166,4 +166,4 @@ async def test_tls_checks_the_host_name_unless_the_url_opts_out(
                 await put(url)
             assert "CERTIFICATE_VERIFY_FAILED" in everything_in(raised.value)
             assert "SECRET" not in everything_in(raised.value)
-    assert ([b"AUTH", b"SECRET"] in received) == connects
+    assert any(b"SECRET" in words for words in received) == connects

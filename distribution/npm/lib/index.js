@@ -1,6 +1,7 @@
 'use strict';
 // index.d.ts describes these functions.
 const { fork } = require('node:child_process');
+const { writeSync } = require('node:fs'); // Jest's forceExit silences process.stderr
 const { Control } = require('./control.js');
 const { ask, askSync } = require('./pool-client.js');
 const { hasAllFiles } = require('./runners.js');
@@ -23,10 +24,12 @@ function globalSetup(options = {}) {
 function judgeUsage(address, run) {
   const { unused, haveAllPassed } = askSync(address, 'usage');
   if (unused && haveAllPassed && hasAllFiles(run)) {
-    process.stderr.write(`\nMini-Redis fails this run. ${unused}\n`);
+    writeSync(2, `\nMini-Redis fails this run. ${unused}\n`);
     process.exitCode ||= 1;
+    if (run.forceExit) process.exit(); // before its own listener, which exits with 0
   } else if (unused) {
-    process.stderr.write(
+    writeSync(
+      2,
       '\nMini-Redis warning: no client has connected to a test server in this run. If these tests' +
         " should use Redis, check the application's address. See" +
         ' docs/reference/testing.md#unused-servers\n',

@@ -123,6 +123,7 @@ class TestOrderTest {
               NodePackage.node(
                   project,
                   "node_modules/jest/bin/jest.js",
+                  "--forceExit=" + !isParallel,
                   "--randomize=" + isShuffled,
                   "--seed=" + SEED);
           case VITEST ->
