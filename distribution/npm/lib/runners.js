@@ -39,8 +39,9 @@ function jestTests(root) {
 }
 
 async function vitestTests(root) {
+  const vitest = globalThis.__vitest_index__ ?? (await import('vitest')); // VM pools cannot import
   const hooksOf =
-    (await import('vitest')).TestRunner?.getSuiteHooks ?? (await import('vitest/suite')).getHooks;
+    vitest.TestRunner?.getSuiteHooks ?? (await vitest.vi.importActual('vitest/suite')).getHooks;
   const order = globalThis.__vitest_worker__.config.sequence.hooks;
   if (order === 'parallel') {
     throw new Error("useHooks needs hooks that run in turn: set sequence.hooks to 'stack'");

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.junit.RunUsage.Verdict;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Predicate;
@@ -183,6 +186,17 @@ class UsageCheckTest {
     run.setProperty(name, value);
 
     assertThat(SurefireFork.hasAllTests(run)).isEqualTo(isComplete);
+  }
+
+  @Test
+  void theServersOfAnotherClassLoaderBelongToTheSameRun() throws Exception {
+    URL[] classes = {RunUsage.class.getProtectionDomain().getCodeSource().getLocation()};
+    try (URLClassLoader ofQuarkus = new URLClassLoader(classes, null)) {
+      Field servers = ofQuarkus.loadClass(RunUsage.class.getName()).getDeclaredField("SERVERS");
+      servers.setAccessible(true);
+
+      assertThat(servers.get(null)).isSameAs(RunUsage.SERVERS);
+    }
   }
 
   private static Verdict verdict(Class<?>... classes) {
