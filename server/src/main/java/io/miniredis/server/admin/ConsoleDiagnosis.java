@@ -236,7 +236,7 @@ final class ConsoleDiagnosis {
             : node.hasLogOnDisk();
     if (isSafe
         || QueueExtension.metrics(engine).stream()
-            .allMatch(q -> q.waiting() + q.delayed() + q.leased() + q.dead() == 0)) {
+            .allMatch(q -> q.ready() + q.delayed() + q.leased() + q.dead() == 0)) {
       return;
     }
     if (node == null && !engine.config().get(Settings.SAVE).isEmpty()) {
