@@ -82,8 +82,12 @@ final class PauseDetector {
               ? "The garbage collector was running: give the member more memory or CPU time"
               : "Check its CPU limit, and whether its machine swaps or was suspended";
       log.accept(
-          "This member was paused for about %s ms, and cluster-election-timeout is %s ms. %s"
-              .formatted(pause, electionTimeout, advice));
+          "This member was paused for about "
+              + pause
+              + " ms, and cluster-election-timeout is "
+              + electionTimeout
+              + " ms. "
+              + advice);
       now = clock.getAsLong(); // a slow log is no pause
       recentUntil = now + electionTimeout;
     }
