@@ -215,17 +215,17 @@ class MemoryLimitTest {
 
   @ParameterizedTest
   @CsvSource({
-    "SET k%d, 5000, 98",
-    "HSET k%d field, 600, 100",
-    "SET k%d, 30000, 71",
-    "RPUSH list %d, 600, 71",
+    "SET k%s, 5000, 98",
+    "HSET k%s field, 600, 100",
+    "SET k%s, 30000, 71",
+    "RPUSH list %s, 600, 71",
     "Q.PUT queue%.1s, 600, 71"
   })
   void dataOutsideTheArenasLeavesRoomForItsGarbage(String write, int length, int percent) {
     LocalEngine local = new LocalEngine(SMALL_HEAP.weighingObjects());
     LocalEngine.Client client = local.client();
     String reply = "";
-    for (int i = 0; !reply.startsWith("-"); i++) {
+    for (int i = 0; i < 100_000 && !reply.startsWith("-"); i++) {
       reply = client.send(write.formatted(i) + " " + "x".repeat(length));
     }
     MemoryBudget memory = local.engine.memory();
