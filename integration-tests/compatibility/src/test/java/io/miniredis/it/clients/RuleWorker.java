@@ -97,7 +97,7 @@ public final class RuleWorker {
 
   private void work(String[] words) {
     Queue<String> queue = queue(words[1]);
-    WorkerBuilder builder =
+    WorkerBuilder<?> builder =
         Worker.builder(queue, Codec.string(), job -> handle(queue, job))
             .concurrency(Integer.parseInt(words[2]))
             .prefetch(0);
