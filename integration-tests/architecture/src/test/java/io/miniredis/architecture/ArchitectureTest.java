@@ -432,6 +432,7 @@ class ArchitectureTest {
               "MetricsEndpoint",
               "ProcessSampler",
               // slices of work
+              "HeapSizer",
               "ScriptWatchdog",
               "Snapshot",
               // a caller's wait for the operating system or for other threads
@@ -503,6 +504,9 @@ class ArchitectureTest {
               "Shard",
               "Snapshot",
               "SnapshotLimiter",
+              // they let the garbage collector catch up
+              "HeapSizer",
+              "MemoryBudget",
               // background threads that poll another thread or a peer
               "AofWriter",
               "DocumentDeletion",

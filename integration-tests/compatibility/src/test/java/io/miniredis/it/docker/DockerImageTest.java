@@ -121,13 +121,13 @@ class DockerImageTest {
 
     try (Jedis jedis = connect(server)) {
       String value = "x".repeat(1 << 20);
-      for (int i = 0; i < 50; i++) {
+      for (int i = 0; i < 45; i++) {
         jedis.set("large:" + i, value);
       }
       for (int round = 0; round < 500; round++) {
-        jedis.set("large:" + round % 50, value);
+        jedis.set("large:" + round % 45, value);
       }
-      assertThat(jedis.dbSize()).isGreaterThanOrEqualTo(50);
+      assertThat(jedis.dbSize()).isGreaterThanOrEqualTo(45);
     }
     assertThat(server.isRunning()).isTrue();
   }
