@@ -337,8 +337,13 @@ public final class MemoryBudget {
   }
 
   private long excess(long maxBuffers) {
-    long stored = stored();
-    long beyondHeap = -limits.roomForData(stored, objects());
+    long stored = besideKeys();
+    long objects = stored;
+    for (Shard shard : shards) { // one pass, since a cache asks before each write
+      stored += shard.counted();
+      objects += shard.countedObjects();
+    }
+    long beyondHeap = -limits.roomForData(stored, objects);
     long max = maxmemory();
     if (max == 0) {
       return beyondHeap;
