@@ -73,7 +73,8 @@ public interface Steps {
    * @throws StepFailedException if the work throws an exception, or its failure is stored. An
    *     {@link Error} passes as it is, and is never stored
    * @throws java.util.concurrent.CancellationException if the work is interrupted; nothing is
-   *     stored
+   *     stored. A handler that interrupts a step must not go on to another step or wait, or its job
+   *     is dead
    */
   <T extends @Nullable Object> T run(
       String name, Codec<@NonNull T> codec, Callable<? extends T> work);

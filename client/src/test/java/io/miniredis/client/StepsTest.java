@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -222,9 +223,8 @@ class StepsTest {
   void anInterruptionIsNoOutcome() throws Exception {
     String id =
         start(
-            steps -> {
-              try {
-                return steps.run(
+            steps ->
+                steps.run(
                     "card",
                     Codec.string(),
                     () -> {
@@ -232,14 +232,76 @@ class StepsTest {
                         throw new InterruptedException();
                       }
                       return "paid";
-                    });
-              } finally {
-                steps.run("close", () -> calls.add("close"));
-              }
-            });
+                    }));
 
     assertThat(result(id)).isEqualTo("paid");
-    assertThat(calls).containsExactly("close");
+  }
+
+  /** Returns a thread once it is in a step that only an interrupt ends. */
+  private Thread hangingStep(Steps steps) throws InterruptedException {
+    CountDownLatch begun = new CountDownLatch(1);
+    Steps.Action work =
+        () -> {
+          calls.add("card");
+          begun.countDown();
+          new CountDownLatch(1).await();
+        };
+    Thread thread = new Thread(new FutureTask<>(() -> steps.run("card", work), null));
+    thread.start();
+    begun.await();
+    return thread;
+  }
+
+  private static void interrupt(Thread thread) throws InterruptedException {
+    thread.interrupt();
+    thread.join();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"before the next step", "during it", "after a wait has begun"})
+  void aHandlerMustNotGoOnFromAStepThatItHasInterrupted(String noticed) throws Exception {
+    String id =
+        start(
+            steps -> {
+              Thread card = hangingStep(steps);
+              switch (noticed) {
+                case "before the next step" -> {
+                  interrupt(card);
+                  steps.run("invoice", () -> calls.add("invoice"));
+                }
+                case "during it" -> steps.run("invoice", () -> interrupt(card));
+                default -> {
+                  try {
+                    steps.sleep("ship", Duration.ZERO);
+                  } finally {
+                    interrupt(card);
+                  }
+                }
+              }
+              throw new IOException("asks for a retry");
+            });
+
+    assertThatThrownBy(() -> result(id))
+        .hasMessageContainingAll("interrupted step card", "timeout inside");
+    assertThat(calls).containsExactly("card");
+  }
+
+  @Test
+  void aFailureMayInterruptTheStepsBesideIt() throws Exception {
+    String id =
+        start(
+            steps -> {
+              Thread card = hangingStep(steps);
+              try {
+                steps.run("stock", () -> failOnce("stock"));
+              } catch (StepFailedException e) {
+                interrupt(card);
+              }
+              steps.sleep("wait", Duration.ZERO);
+              return "sold out";
+            });
+
+    assertThat(result(id)).isEqualTo("sold out");
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ final class DefaultSteps implements Steps {
     }
     byte[] value = Replies.bytes(step.get("value"));
     if (step.text("outcome").equals("failed")) {
-      throw runner.failures.blame(StepFailures.decode(name, value), name, true);
+      throw runner.failures.replayed(name, value);
     }
     if (!step.text("outcome").equals("done")) {
       throw new QueueException(
@@ -122,10 +123,11 @@ final class DefaultSteps implements Steps {
 
   @NullUnmarked
   private <T> T attempt(String name, Callable<? extends T> work) {
+    int passed = runner.failures.passed();
     try {
       return work.call();
     } catch (Exception e) {
-      throw runner.failed(name, e);
+      throw runner.failed(name, e, passed);
     }
   }
 
@@ -415,7 +417,9 @@ final class DefaultSteps implements Steps {
 
   private static CommandArgs<byte[], byte[]> withTimeout(
       CommandArgs<byte[], byte[]> arguments, @Nullable Duration timeout) {
-    return timeout == null ? arguments : arguments.add("TIMEOUT").add(timeout.toMillis());
+    return timeout == null
+        ? arguments
+        : arguments.add("TIMEOUT").add(TimeUnit.NANOSECONDS.toMillis(Request.nanos(timeout)));
   }
 
   /** Begins a step. Returns what an earlier delivery has stored for it, or null. */
@@ -423,6 +427,7 @@ final class DefaultSteps implements Steps {
     client.interceptors().beforeStep(name);
     use(name, type);
     Fields step = stored(name, type);
+    runner.checkNotInterrupted();
     storeFailures(!type.equals("value"));
     if (step != null) {
       reach(name);
@@ -508,7 +513,7 @@ final class DefaultSteps implements Steps {
 
   private void storeResult(String name, byte[] value) {
     store(name, value);
-    runner.hasRenewedAttempts = true;
+    runner.succeeded();
   }
 
   private void store(String name, byte[] value, String... options) {

@@ -8,7 +8,9 @@ import io.miniredis.client.NotLeasedException;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueException;
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -339,5 +341,10 @@ final class Request<R> {
         sender.lost(Request.this, false);
       }
     }
+  }
+
+  /** Converts a caller's time limit, which may be too long for {@link Duration#toNanos}. */
+  static long nanos(Duration limit) {
+    return Math.min(TimeUnit.NANOSECONDS.convert(limit), FOREVER);
   }
 }

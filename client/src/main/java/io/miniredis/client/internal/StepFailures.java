@@ -42,6 +42,9 @@ final class StepFailures {
   private final List<Pending> pending = new ArrayList<>();
   private final IdentityHashMap<Throwable, Source> sources = new IdentityHashMap<>(2);
   private final IdentityHashMap<Throwable, Exception> originals = new IdentityHashMap<>(2);
+  private final List<Pending> interrupted = new ArrayList<>(); // a replay knows nothing of these
+  private int raised; // failures, also replayed ones
+  private int passed; // those before the latest step in the handler's thread
 
   StepFailures(Thread handler) {
     this.handler = handler;
@@ -73,7 +76,42 @@ final class StepFailures {
     pending.removeIf(each -> inner.contains(each.failure)); // this failure stands for them
     pending.add(new Pending(failure, Thread.currentThread(), isInHandler(failure), working));
     originals.put(failure, original);
+    raised++;
     return blame(failure, step, false);
+  }
+
+  /** Returns a stored failure, to be thrown again. */
+  synchronized StepFailedException replayed(String step, byte[] stored) {
+    raised++;
+    return blame(decode(step, stored), step, true);
+  }
+
+  /** The number of failures that the handler's thread has gone on from. */
+  synchronized int passed() {
+    return passed;
+  }
+
+  /**
+   * Notes that the handler has interrupted a step, unless another has failed beside it: a replay
+   * then interrupts it again, as a structured task scope does.
+   *
+   * @param passedAtStart the value of {@link #passed()} when its work began
+   */
+  synchronized void addInterrupted(String step, int passedAtStart, Set<Thread> working) {
+    if (raised == passedAtStart) {
+      StepFailedException here = new StepFailedException(step, "", "");
+      interrupted.add(new Pending(here, Thread.currentThread(), isInHandler(here), working));
+    }
+  }
+
+  /** An interrupted step that a step of this thread, or a wait, goes on from; null for none. */
+  synchronized @Nullable String interruptedBefore(boolean waits, boolean isNested) {
+    for (Pending each : interrupted) {
+      if (waits || follows(each, new Throwable(), isNested)) {
+        return each.failure.step();
+      }
+    }
+    return null;
   }
 
   /** Notes the step that an exception comes from, and returns the exception. */
@@ -84,6 +122,9 @@ final class StepFailures {
 
   /** The failures that become final by a step that this thread begins, or by a wait. */
   synchronized List<StepFailedException> leftBehind(boolean waits, boolean isNested) {
+    if (isHandlerThread()) {
+      passed = raised;
+    }
     if (pending.isEmpty()) {
       return List.of();
     }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Once the job has to wait, no further step begins: it throws the suspension again, and runs
  *       in a later delivery.
  *   <li>A step that can never be stored makes the job dead, whatever the handler catches.
+ *   <li>So does going on from a step that the handler has interrupted. The interrupted thread may
+ *       notice that late, so the end of a delivery that would be replayed checks again.
  * </ul>
  */
 final class StepRunner {
@@ -49,8 +51,10 @@ final class StepRunner {
   private final List<Thread> working = new ArrayList<>(); // once for each running step
   private @Nullable Suspension suspension;
   private @Nullable Thread suspender;
+  private boolean isSuspendedByTask; // a task scope then interrupts its other tasks
   private @Nullable DoNotRetryException fatal;
   private boolean handlerEnded;
+  private boolean hasPassedInterruption;
 
   StepRunner(
       LeasedJob job, Thread handler, RetryingSender stores, Places places, Runnable loseLease) {
@@ -110,13 +114,16 @@ final class StepRunner {
    * Returns what a step throws for an exception of its work. One that only tells of the end of the
    * delivery, or of a cancellation, is no outcome of the step.
    */
-  synchronized RuntimeException failed(String name, Exception thrown) {
+  synchronized RuntimeException failed(String name, Exception thrown, int passedAtStart) {
     List<Throwable> chain = ErrorText.chain(thrown);
-    boolean isCancelled =
-        chain.stream()
-            .anyMatch(each -> each instanceof InterruptedException || each instanceof Suspension);
-    if (!isCancelled && fatal == null && !job.lost && !job.hasEnded() && !job.isAborted()) {
-      return failures.add(name, thrown, Set.copyOf(working));
+    boolean isOpen = fatal == null && !job.lost && !job.hasEnded() && !job.isAborted();
+    if (isOpen && chain.stream().noneMatch(Suspension.class::isInstance)) {
+      if (chain.stream().noneMatch(InterruptedException.class::isInstance)) {
+        return failures.add(name, thrown, Set.copyOf(working));
+      }
+      if (!isNested() && !isSuspendedByTask) {
+        failures.addInterrupted(name, passedAtStart, Set.copyOf(working));
+      }
     }
     if (thrown instanceof RuntimeException unchecked) {
       return unchecked;
@@ -128,6 +135,28 @@ final class StepRunner {
         new CancellationException("step " + name + " was interrupted");
     cancelled.initCause(thrown);
     return cancelled;
+  }
+
+  /** Throws if this thread goes on from a step that the handler has interrupted. */
+  synchronized void checkNotInterrupted() {
+    String step = failures.interruptedBefore(false, isNested());
+    if (step != null) {
+      throw fatal(wentOnFrom(step));
+    }
+  }
+
+  /** Notes that this thread has stored the value of a step. */
+  synchronized void succeeded() {
+    hasRenewedAttempts = true;
+    hasPassedInterruption |= failures.interruptedBefore(false, isNested()) != null;
+  }
+
+  private static DoNotRetryException wentOnFrom(String step) {
+    return new DoNotRetryException(
+        "the handler has gone on after it interrupted step "
+            + step
+            + ", which a replay would run again: let the step finish, or put the timeout inside"
+            + " its work, throw a TimeoutException there, and catch StepFailedException");
   }
 
   private boolean isSuspendedByAnotherThread() {
@@ -160,6 +189,7 @@ final class StepRunner {
   synchronized Suspension suspend(String name, @Nullable Request<String> request) {
     checkMayWait(name);
     suspender = Thread.currentThread();
+    isSuspendedByTask = !failures.isHandlerThread();
     suspension = new Suspension(name, request);
     return suspension;
   }
@@ -250,6 +280,10 @@ final class StepRunner {
   private synchronized @Nullable Throwable outcome(@Nullable Throwable thrown) {
     if (fatal != null) {
       return fatal;
+    }
+    String interrupted = failures.interruptedBefore(true, false);
+    if (interrupted != null && thrown != null && (suspension != null || hasPassedInterruption)) {
+      return wentOnFrom(interrupted);
     }
     if (suspension == null) {
       return thrown;
