@@ -1,8 +1,10 @@
 package io.miniredis.client;
 
 import io.miniredis.client.internal.ClientBuilder;
+import java.net.PasswordAuthentication;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +33,11 @@ public interface MiniRedisQueues extends AutoCloseable {
    * builder(uri).build()}.
    *
    * @param uri a URI as for Lettuce: {@code redis://user:password@host:port/database}, or {@code
-   *     rediss://} for TLS. Its parameter {@code timeout} is the time limit for replies, by default
-   *     one minute. Commas separate several nodes: {@code redis://a:6379,b:6379,c:6379}. Sentinels
-   *     are named as in {@code redis-sentinel://password@a:26379,b:26379/0#mymaster}
-   * @throws IllegalArgumentException if the URI is invalid
+   *     rediss://} for TLS. Its parameter {@code timeout} is the time limit for replies, as in
+   *     {@code ?timeout=5s}; by default one minute. Commas separate several nodes: {@code
+   *     redis://a:6379,b:6379,c:6379}. Sentinels are named as in {@code
+   *     redis-sentinel://password@a:26379,b:26379/0#mymaster}
+   * @throws IllegalArgumentException if the URI is invalid, or has an unknown parameter
    * @throws QueueConnectionException if connecting fails
    */
   static MiniRedisQueues connect(String uri) {
@@ -45,7 +48,7 @@ public interface MiniRedisQueues extends AutoCloseable {
    * Returns a builder for a client with further settings.
    *
    * @param uri as for {@link #connect}
-   * @throws IllegalArgumentException if the URI is invalid
+   * @throws IllegalArgumentException if the URI is invalid, or has an unknown parameter
    */
   static Builder builder(String uri) {
     return new ClientBuilder(uri);
@@ -61,7 +64,16 @@ public interface MiniRedisQueues extends AutoCloseable {
     Builder credentials(@Nullable String user, String password);
 
     /**
-     * Like {@link #credentials}, for the Sentinels themselves.
+     * Sets credentials that rotate, in place of any others. Open connections stay authenticated.
+     *
+     * @param current is called for each new connection, also concurrently, and may block. If it
+     *     throws, that attempt to connect fails. A user name of null means the default user
+     */
+    Builder credentials(Supplier<PasswordAuthentication> current);
+
+    /**
+     * Like {@link #credentials(String, String)}, for the Sentinels themselves. They get neither
+     * those nor the password of the URI.
      *
      * @throws IllegalStateException if the URI names none
      */
@@ -91,8 +103,8 @@ public interface MiniRedisQueues extends AutoCloseable {
     /**
      * Connects.
      *
-     * @throws QueueConnectionException if a server rejects the client, as for a wrong password;
-     *     without {@link #lazyConnect}, also if none answers
+     * @throws QueueConnectionException if a server rejects the client, as for a wrong password, or
+     *     either side rejects a certificate; without {@link #lazyConnect}, also if none answers
      */
     MiniRedisQueues build();
   }

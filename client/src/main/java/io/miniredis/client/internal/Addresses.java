@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.resource.SocketAddressResolver;
 import java.net.InetAddress;
@@ -11,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,11 +26,18 @@ final class Addresses extends SocketAddressResolver {
   private final Map<Node, InetAddress> lastReached = new ConcurrentHashMap<>();
   private final Map<Node, InetAddress> avoided = new ConcurrentHashMap<>();
 
-  /** Returns one URI for each address, in the order in which to try them. */
-  CompletableFuture<List<RedisURI>> of(RedisURI uri) {
-    return uri.getSocket() != null
-        ? CompletableFuture.completedFuture(List.of(uri))
-        : CompletableFuture.supplyAsync(() -> lookUp(uri), lookups);
+  /**
+   * Returns one URI for each address, in the order in which to try them, with current credentials.
+   */
+  CompletableFuture<List<RedisURI>> of(RedisURI uri, Seeds seeds) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          List<RedisURI> all = uri.getSocket() != null ? List.of(uri) : lookUp(uri);
+          RedisURI login = seeds.loginFor(uri);
+          all.forEach(address -> address.applyAuthentication(login));
+          return all;
+        },
+        lookups);
   }
 
   private List<RedisURI> lookUp(RedisURI uri) {
@@ -38,7 +45,7 @@ final class Addresses extends SocketAddressResolver {
     try {
       all = new ArrayList<>(List.of(InetAddress.getAllByName(uri.getHost())));
     } catch (UnknownHostException e) {
-      throw new CompletionException(e);
+      throw new RedisConnectionException("cannot resolve " + Node.of(uri), e);
     }
     Node node = Node.of(uri);
     InetAddress last = lastReached.get(node);
@@ -84,7 +91,6 @@ final class Addresses extends SocketAddressResolver {
       super(uri.getHost(), uri.getPort(), uri.getTimeout());
       this.address = address;
       applySsl(uri);
-      applyAuthentication(uri);
       setDatabase(uri.getDatabase());
       setClientName(uri.getClientName());
       setLibraryName(uri.getLibraryName());

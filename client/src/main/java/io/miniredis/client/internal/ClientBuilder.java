@@ -3,28 +3,57 @@ package io.miniredis.client.internal;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.miniredis.client.MiniRedisQueues;
+import java.net.PasswordAuthentication;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the settings of a client into those of Lettuce. */
 public final class ClientBuilder implements MiniRedisQueues.Builder {
+  /** Lettuce ignores any other parameter, and a timeout that it cannot parse. */
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "(?i)timeout=\\d+(ns|us|ms|s|m|h|d)?|(database|db)=\\d+"
+              + "|(clientName|libraryName|libraryVersion|sentinelMasterId|verifyPeer)=.*|");
+
   private final String uri;
   private final RedisURI first;
   private final SslOptions.Builder tls = SslOptions.builder();
-  private @Nullable RedisURI login;
+  private @Nullable Supplier<RedisURI> login;
   private @Nullable RedisURI sentinelLogin;
   private boolean lazy;
 
   public ClientBuilder(String uri) {
     this.uri = uri;
     first = Seeds.parse(uri).get(0);
+    String query = uri.replaceAll("^[^?#]*\\??|#.*", "");
+    if (!Stream.of(query.split("[&;]")).allMatch(PARAMETER.asMatchPredicate())) {
+      throw new IllegalArgumentException(
+          "invalid Redis URI: a parameter is unknown or malformed. It may have timeout (such as 5s"
+              + " or 500ms), database, clientName, libraryName, libraryVersion, sentinelMasterId"
+              + " and verifyPeer");
+    }
   }
 
   @Override
   public ClientBuilder credentials(@Nullable String user, String password) {
-    login = login(user, password);
+    PasswordAuthentication fixed = new PasswordAuthentication(user, password.toCharArray());
+    return credentials(() -> fixed);
+  }
+
+  @Override
+  public ClientBuilder credentials(Supplier<PasswordAuthentication> current) {
+    Objects.requireNonNull(current, "current");
+    login =
+        () -> {
+          PasswordAuthentication now = current.get();
+          return login(now.getUserName(), now.getPassword());
+        };
     return this;
   }
 
@@ -33,7 +62,7 @@ public final class ClientBuilder implements MiniRedisQueues.Builder {
     if (first.getSentinels().isEmpty()) {
       throw new IllegalStateException("credentials for Sentinels need a redis-sentinel:// URI");
     }
-    sentinelLogin = login(user, password);
+    sentinelLogin = login(user, password.toCharArray());
     return this;
   }
 
@@ -58,19 +87,15 @@ public final class ClientBuilder implements MiniRedisQueues.Builder {
   @Override
   public MiniRedisQueues build() {
     List<RedisURI> own = Seeds.parse(uri); // later settings must not reach this client
-    if (login != null) {
-      for (RedisURI node : own) {
-        node.applyAuthentication(login);
-      }
-    }
     if (sentinelLogin != null) {
       for (RedisURI sentinel : own.get(0).getSentinels()) {
         sentinel.applyAuthentication(sentinelLogin);
       }
     }
+    Seeds seeds = new Seeds(own, login);
     return lazy
-        ? DefaultMiniRedisQueues.open(own, tls.build())
-        : DefaultMiniRedisQueues.connect(own, tls.build());
+        ? DefaultMiniRedisQueues.open(seeds, tls.build())
+        : DefaultMiniRedisQueues.connect(seeds, tls.build());
   }
 
   private SslOptions.Builder tls() {
@@ -81,9 +106,8 @@ public final class ClientBuilder implements MiniRedisQueues.Builder {
   }
 
   /** Only a URI carries credentials in the same way in Lettuce 6 and 7. */
-  private static RedisURI login(@Nullable String user, String password) {
+  private static RedisURI login(@Nullable String user, char[] secret) {
     RedisURI.Builder carrier = RedisURI.Builder.redis("localhost");
-    char[] secret = password.toCharArray();
     return (user == null ? carrier.withPassword(secret) : carrier.withAuthentication(user, secret))
         .build();
   }

@@ -110,7 +110,7 @@ final class Connector implements AutoCloseable {
 
   /** The time limit for a reply, in nanoseconds. */
   long replyTimeoutNanos() {
-    return seeds.timeout().isZero() ? Request.FOREVER : seeds.timeout().toNanos();
+    return seeds.timeout().isZero() ? Request.FOREVER : Request.nanos(seeds.timeout());
   }
 
   /** Whether a node that has data has ever accepted a connection. */
@@ -149,7 +149,7 @@ final class Connector implements AutoCloseable {
         });
     try {
       addresses
-          .of(uri)
+          .of(uri, seeds)
           .thenAccept(
               all ->
                   new ConnectionRace<>(
@@ -162,8 +162,7 @@ final class Connector implements AutoCloseable {
                       .next())
           .exceptionally(
               problem -> {
-                result.completeExceptionally(
-                    new RedisConnectionException("cannot resolve " + node, cause(problem)));
+                result.completeExceptionally(cause(problem));
                 return null;
               });
     } catch (RuntimeException closed) {

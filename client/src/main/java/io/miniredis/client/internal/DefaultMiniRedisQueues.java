@@ -1,6 +1,5 @@
 package io.miniredis.client.internal;
 
-import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.miniredis.client.Codec;
 import io.miniredis.client.Job;
@@ -9,11 +8,13 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueConnectionException;
+import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +42,8 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
     pool.closeSilent(node);
   }
 
-  static MiniRedisQueues connect(List<RedisURI> nodes, SslOptions tls) {
-    DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(new Seeds(nodes), tls);
+  static MiniRedisQueues connect(Seeds seeds, SslOptions tls) {
+    DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(seeds, tls);
     try {
       queues.topology.open().join();
       return queues;
@@ -51,14 +52,13 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
     }
   }
 
-  static MiniRedisQueues open(List<RedisURI> nodes, SslOptions tls) {
-    Seeds seeds = new Seeds(nodes);
+  static MiniRedisQueues open(Seeds seeds, SslOptions tls) {
     DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(seeds, tls);
     try {
       queues.topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       Throwable cause = Connector.cause(e);
-      if (Connector.isRejection(cause)) {
+      if (Connector.isRejection(cause) || isAboutCertificate(cause)) {
         throw queues.closeAfter(cause);
       }
       LOG.warn(
@@ -67,6 +67,17 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
           cause instanceof TimeoutException ? "no answer" : Connector.describe(cause));
     }
     return queues;
+  }
+
+  /** A server's rejection arrives as a TLS alert, which only its message names. */
+  private static boolean isAboutCertificate(Throwable problem) {
+    return ErrorText.chain(problem).stream()
+        .anyMatch(
+            each ->
+                each instanceof CertificateException
+                    || (each instanceof SSLException
+                        && String.valueOf(each.getMessage())
+                            .matches(".*(certificate|unknown_ca).*")));
   }
 
   private QueueConnectionException closeAfter(Throwable problem) {

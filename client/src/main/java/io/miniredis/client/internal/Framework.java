@@ -31,7 +31,7 @@ public interface Framework extends PutInterceptor {
 
   /** Returns a client that connects lazily. */
   static MiniRedisQueues open(List<RedisURI> nodes, SslOptions tls) {
-    return DefaultMiniRedisQueues.open(nodes, tls);
+    return DefaultMiniRedisQueues.open(new Seeds(nodes), tls);
   }
 
   /** Whether a server has answered the client of a queue so far. */

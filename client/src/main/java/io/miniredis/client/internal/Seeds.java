@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,8 +27,17 @@ final class Seeds {
 
   private final RedisURI first;
   private final Map<Node, RedisURI> uris = new LinkedHashMap<>();
+  private final @Nullable Supplier<RedisURI> login;
 
   Seeds(List<RedisURI> given) {
+    this(given, null);
+  }
+
+  /**
+   * @param login returns a URI whose credentials replace those of the nodes that have data
+   */
+  Seeds(List<RedisURI> given, @Nullable Supplier<RedisURI> login) {
+    this.login = login;
     if (given.isEmpty()) {
       throw new IllegalArgumentException("at least one address is needed");
     }
@@ -117,5 +128,18 @@ final class Seeds {
       uri.withClientName(first.getClientName());
     }
     return uri.build();
+  }
+
+  /** Returns the URI that has the credentials for a new connection to another. May block. */
+  @SuppressWarnings("ReferenceEquality") // a member of a group is also a Sentinel, on the same port
+  RedisURI loginFor(RedisURI uri) {
+    if (login == null || first.getSentinels().stream().anyMatch(sentinel -> sentinel == uri)) {
+      return uri;
+    }
+    try {
+      return login.get();
+    } catch (RuntimeException e) {
+      throw new RedisConnectionException("cannot get the credentials", e);
+    }
   }
 }
