@@ -100,4 +100,10 @@ class CodecTest {
     assertThatThrownBy(() -> JsonCodec.of(Email.class).withMapper(""))
         .hasMessageContaining("ObjectMapper of Jackson 2 or 3, was java.lang.String");
   }
+
+  @Test
+  void textThatOnlyBeginsAsJsonIsRefused() {
+    assertThatThrownBy(() -> JsonCodec.of(Integer.class).decode(Codec.string().encode("12 500")))
+        .hasMessageContaining("Trailing token");
+  }
 }

@@ -70,7 +70,10 @@ record Jackson2Codec<T>(ObjectWriter writer, ObjectReader reader) implements Cod
 
   /** It reads what the default mapper of Jackson 3 writes. */
   private static ObjectMapper defaultMapper() {
-    JsonMapper.Builder mapper = JsonMapper.builder().addModule(javaTimeAsText());
+    JsonMapper.Builder mapper =
+        JsonMapper.builder()
+            .addModule(javaTimeAsText())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     if (Json.isPresent(KOTLIN_MODULE)) {
       MapperBuilder.findModules(Json.class.getClassLoader()).stream()
           .filter(module -> module.getClass().getName().equals(KOTLIN_MODULE))

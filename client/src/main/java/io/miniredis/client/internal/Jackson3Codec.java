@@ -51,6 +51,7 @@ record Jackson3Codec<T>(ObjectWriter writer, ObjectReader reader) implements Cod
     JsonMapper.Builder mapper =
         JsonMapper.builder()
             .configureForJackson2()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
