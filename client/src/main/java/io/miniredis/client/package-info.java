@@ -15,6 +15,8 @@
  * }
  * }</pre>
  *
+ * <p>Import {@code Queue} by its name if you also import {@code java.util.*}.
+ *
  * <p>Names and rules follow Python's {@code asyncio.Queue}. Consumers are remote and can fail, so a
  * delivered job is leased: it is delivered again unless it is acknowledged in time. A {@link
  * io.miniredis.client.Codec} describes every value. A handler that uses {@link
@@ -26,7 +28,8 @@
  * <p><b>A timeout that you pass ends in a return value, not in an exception</b>: an {@link
  * io.miniredis.client.Outcome} with the state {@code TIMEOUT} if the call waits for a value, and
  * otherwise false. Only {@code get} and {@code put} follow asyncio instead, and throw {@link
- * io.miniredis.client.QueueEmptyException} and {@link io.miniredis.client.QueueFullException}.
+ * io.miniredis.client.QueueEmptyException} and {@link io.miniredis.client.QueueFullException}. To
+ * wait without a limit, pass {@code ChronoUnit.FOREVER.getDuration()}.
  *
  * <h2>Lost connections</h2>
  *

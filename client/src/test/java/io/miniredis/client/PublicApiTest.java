@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Await;
 import java.io.File;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -114,6 +116,33 @@ class PublicApiTest {
         .failsWithin(Duration.ofSeconds(30))
         .withThrowableThat()
         .withCauseInstanceOf(QueueConnectionException.class);
+  }
+
+  @Test
+  void aTimeoutMayBeForever() throws Exception {
+    Duration forever = ChronoUnit.FOREVER.getDuration();
+    String id = first.put("a", PutOptions.defaults(), forever);
+    first.release(first.get(forever));
+    Worker worker =
+        Worker.builder(
+                first,
+                Codec.string(),
+                job -> job.steps().await("ok", Codec.string(), forever).orElseThrow())
+            .timeLimit(forever)
+            .grace(forever)
+            .start();
+    Await.until("the suspension", () -> first.admin().info().suspended() == 1);
+    first.send(id, "ok", "yes", Codec.string());
+
+    assertThat(first.result(id, Codec.string(), forever).orElseThrow()).isEqualTo("yes");
+    assertThat(first.join(forever)).isTrue();
+    assertThat(worker.stopAsync().get()).isTrue();
+    assertThat(worker.stop(forever)).isTrue();
+  }
+
+  @Test
+  void aWorkerWithoutItsCodecFailsBeforeItTakesAJob() {
+    assertThatThrownBy(() -> Worker.builder(first, null, job -> "")).hasMessage("results");
   }
 
   @Test

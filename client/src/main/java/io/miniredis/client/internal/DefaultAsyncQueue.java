@@ -373,7 +373,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
             .context()
             .timer()
             .after(
-                timeout.toNanos(),
+                Request.nanos(timeout),
                 () ->
                     future.completeExceptionally(
                         new QueueEmptyException(
@@ -621,7 +621,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   private <R> CompletableFuture<R> waiting(Request<R> request, Duration timeout, R late) {
     CompletableFuture<R> answer = waiting(request);
-    return answer.completeOnTimeout(late, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return answer.completeOnTimeout(late, Request.nanos(timeout), TimeUnit.NANOSECONDS);
   }
 
   @Override

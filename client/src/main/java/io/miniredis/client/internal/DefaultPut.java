@@ -238,7 +238,7 @@ final class DefaultPut implements Put {
     PendingPuts.Putter putter = client.put(this);
     call.outcome.onAbort(putter::abortWait);
     if (maxWait != null) {
-      Runnable stop = client.context().timer().after(maxWait.toNanos(), putter::abortWait);
+      Runnable stop = client.context().timer().after(Request.nanos(maxWait), putter::abortWait);
       putter.whenComplete((ids, problem) -> stop.run());
     }
     return putter;
@@ -265,7 +265,7 @@ final class DefaultPut implements Put {
     Duration maxWait = call.maxWait;
     long timeout =
         nowait && maxWait != null && !NOWAIT.equals(maxWait)
-            ? Math.max(maxWait.toNanos(), MIN_REPLY_WAIT.toNanos())
+            ? Math.max(Request.nanos(maxWait), MIN_REPLY_WAIT.toNanos())
             : Request.FOREVER;
     return request.within(Math.min(retryNanos(), timeout));
   }

@@ -507,7 +507,7 @@ final class DefaultWorker implements Worker {
   public boolean stop(Duration grace) throws InterruptedException {
     stopFetching();
     try {
-      terminated.get(grace.toNanos(), TimeUnit.NANOSECONDS);
+      terminated.get(Request.nanos(grace), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -525,7 +525,7 @@ final class DefaultWorker implements Worker {
     stopFetching();
     return terminated
         .thenApply(ended -> true)
-        .completeOnTimeout(false, options.grace().toNanos(), TimeUnit.NANOSECONDS)
+        .completeOnTimeout(false, Request.nanos(options.grace()), TimeUnit.NANOSECONDS)
         .thenCompose(
             inTime ->
                 inTime

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
 
   public static <T, R> WorkerBuilder<T> builder(
       Queue<T> queue, Codec<R> results, ResultHandler<T, R> handler) {
+    Objects.requireNonNull(results, "results");
     Codec<T> codec = DefaultAsyncQueue.of(queue).codec();
     Codecs codecs = DefaultAsyncQueue.of(queue).pendingCalls().codecs();
     return new DefaultWorkerBuilder<>(
@@ -181,7 +184,10 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
 
   @Override
   public WorkerBuilder<T> timeLimit(Duration limit) {
-    positive("time limit in milliseconds", (int) Math.min(limit.toMillis(), Integer.MAX_VALUE), 1);
+    positive(
+        "time limit in milliseconds",
+        (int) Math.min(TimeUnit.MILLISECONDS.convert(limit), Integer.MAX_VALUE),
+        1);
     this.timeLimit = limit;
     return this;
   }

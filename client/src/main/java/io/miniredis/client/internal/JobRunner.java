@@ -298,7 +298,8 @@ final class JobRunner {
     return limit == null
         ? () -> {}
         : timer.after(
-            limit.toNanos(), () -> jobs.forEach(job -> timeOut(job, "its time limit of " + limit)));
+            Request.nanos(limit),
+            () -> jobs.forEach(job -> timeOut(job, "its time limit of " + limit)));
   }
 
   /** Fails the job before its handler ends, since that may ignore the interrupt. */
