@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
@@ -345,6 +346,15 @@ class JournalTest {
     server.journal().client("lazy").assertNever("KEYS");
     assertThatThrownBy(() -> server.journal().client("shpo").assertCount(1, "GET"))
         .hasMessageEndingWith("The client names so far (CLIENT SETNAME): [shop]");
+  }
+
+  @Test
+  void aNegativeAssertionWarnsOfANameThatNoClientHasHad() {
+    server.reset();
+    TestLogs.takeWarnings();
+    server.journal().client("sh*").assertNever("KEYS");
+    server.journal().client("shpo").assertNever("KEYS");
+    assertThat(TestLogs.takeWarnings()).singleElement().asString().contains("'shpo'", "[shop]");
   }
 
   @Test

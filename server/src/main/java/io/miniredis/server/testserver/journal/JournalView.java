@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A filtered, live view of the journal, with its assertions. The public {@code Journal} specifies
@@ -24,7 +25,7 @@ public final class JournalView {
   private final ClientUsage usage;
   private final String scope; // for messages
   private final Predicate<RecordedCommand> filter;
-  private final boolean isByClient;
+  private final @Nullable String client;
   private final boolean needsKey;
 
   private JournalView(
@@ -33,11 +34,11 @@ public final class JournalView {
       ClientUsage usage,
       String scope,
       Predicate<RecordedCommand> filter,
-      boolean isByClient,
+      @Nullable String client,
       boolean needsKey) {
     this.usage = usage;
     this.needsKey = needsKey;
-    this.isByClient = isByClient;
+    this.client = client;
     this.journal = journal;
     this.commands = commands;
     this.scope = scope;
@@ -50,7 +51,7 @@ public final class JournalView {
       throw new IllegalStateException(
           "the journal is off: call journal() on the builder, or set journal-max-len");
     }
-    return new JournalView(journal, commands, usage, "", entry -> true, false, false);
+    return new JournalView(journal, commands, usage, "", entry -> true, null, false);
   }
 
   /** Returns the view of one node of a cluster. */
@@ -65,7 +66,7 @@ public final class JournalView {
         usage,
         scope + " from client " + namePattern,
         filter.and(entry -> CommandPattern.matchesClient(namePattern, entry.clientName())),
-        true,
+        namePattern,
         needsKey);
   }
 
@@ -76,7 +77,7 @@ public final class JournalView {
         usage,
         scope + " on key " + keyPattern,
         filter.and(entry -> CommandPattern.matchesKey(keyPattern, entry)),
-        isByClient,
+        client,
         true);
   }
 
@@ -86,7 +87,7 @@ public final class JournalView {
 
   private JournalView only(String words, Predicate<RecordedCommand> condition) {
     return new JournalView(
-        journal, commands, usage, scope + words, filter.and(condition), isByClient, needsKey);
+        journal, commands, usage, scope + words, filter.and(condition), client, needsKey);
   }
 
   public List<RecordedCommand> entries() {
@@ -103,9 +104,27 @@ public final class JournalView {
 
   private List<RecordedCommand> noteIfEmpty(List<RecordedCommand> result) {
     if (result.isEmpty()) {
-      usage.assertedAbsence();
+      noteAbsence();
     }
     return result;
+  }
+
+  /** An unknown name only warns: whether a lazy client has connected depends on earlier tests. */
+  private void noteAbsence() {
+    usage.assertedAbsence();
+    String wanted = client;
+    Set<String> names = journal.clientNames();
+    if (wanted != null
+        && names != null
+        && !CommandPattern.matchesClient(wanted, "")
+        && names.stream().noneMatch(name -> CommandPattern.matchesClient(wanted, name))) {
+      LoggerFactory.getLogger(JournalView.class)
+          .warn(
+              "No client has had the name '{}', so the journal has no command of it. Check the"
+                  + " spelling. The client names so far (CLIENT SETNAME): {}",
+              wanted,
+              names.stream().sorted().limit(MAX_SHOWN_COMMANDS).toList());
+    }
   }
 
   private static List<RecordedCommand> withoutHandshakes(List<RecordedCommand> entries) {
@@ -137,7 +156,7 @@ public final class JournalView {
       throw new AssertionError(claim + ", but cannot count it." + incompleteness(contents));
     }
     if (expected == 0) {
-      usage.assertedAbsence();
+      noteAbsence();
     }
     if (found.size() < expected) {
       List<RecordedCommand> similar = all.stream().filter(wanted::matchesName).toList();
@@ -168,7 +187,7 @@ public final class JournalView {
       return "\n" + ClientUsage.UNUSED;
     }
     Set<String> names = journal.clientNames();
-    return !isByClient || names == null || !entries(journal.contents()).isEmpty()
+    return client == null || names == null || !entries(journal.contents()).isEmpty()
         ? ""
         : "\nThe client names so far (CLIENT SETNAME): "
             + names.stream().sorted().limit(MAX_SHOWN_COMMANDS).toList();
