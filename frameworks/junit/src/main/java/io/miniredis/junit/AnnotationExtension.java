@@ -10,7 +10,6 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
-import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
  * Implements {@link MiniRedisTest}, {@link MiniRedisCluster} and {@link MiniRedisReplicationGroup}.
  */
 final class AnnotationExtension extends LifecycleCallbacks
-    implements ExecutionCondition, InvocationInterceptor, BeforeTestExecutionCallback {
+    implements ExecutionCondition, BeforeTestExecutionCallback {
   private static final Namespace NAMESPACE = Namespace.create(AnnotationExtension.class);
   private static final Namespace CONNECTED = Namespace.create(ApplicationServer.class);
 
@@ -201,6 +200,14 @@ final class AnnotationExtension extends LifecycleCallbacks
     }
 
     @Override
+    public void endClass(ExtensionContext testClass) {
+      Lease lease = owner.getStore(NAMESPACE).get(this, Lease.class);
+      if (lease != null) {
+        lease.running().endClass(testClass);
+      }
+    }
+
+    @Override
     public void endTest(ExtensionContext test) {
       if (descriptor.scope() == Scope.CLASS) {
         running(test).recover();
@@ -221,6 +228,13 @@ final class AnnotationExtension extends LifecycleCallbacks
     @Override
     public RunningDeployment running(ExtensionContext context) {
       return ContextServerLookup.of(user);
+    }
+
+    @Override
+    public void endClass(ExtensionContext testClass) {
+      if (ContextServerLookup.isLoaded(testClass)) {
+        running(testClass).endClass(testClass);
+      }
     }
 
     @Override

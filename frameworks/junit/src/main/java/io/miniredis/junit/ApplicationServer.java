@@ -156,6 +156,14 @@ public final class ApplicationServer {
     }
 
     @Override
+    public void endClass(ExtensionContext testClass) {
+      ApplicationServer server = shared;
+      if (server != null) {
+        server.running.endClass(testClass);
+      }
+    }
+
+    @Override
     public void endTest(ExtensionContext test) {
       ApplicationServer server = shared;
       if (server != null) {

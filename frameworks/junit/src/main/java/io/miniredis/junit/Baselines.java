@@ -15,18 +15,21 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
  * <p>The first baseline is the state in which the first class finds the server: after its start, or
  * after that of its Spring context. Each class begins with it, and a nested class with the baseline
  * of the enclosing one. A class's own baseline is taken when its first test or nested class begins,
- * so after {@code @BeforeAll}. A baseline that a test sets on the server replaces all of these.
+ * so after {@code @BeforeAll}. A baseline that {@code @BeforeAll} sets on the server replaces all
+ * of these; one that a test sets ends with it.
  */
 final class Baselines {
   private final Namespace namespace = Namespace.create(Baselines.class, this);
   private final Supplier<Deployment> deployment;
   private @Nullable ServerSnapshot first;
   private @Nullable ServerSnapshot lastSet;
+  private boolean isPastSetUp; // since the last reset
 
   /** The baseline of a class that has begun. */
   private static final class OfClass {
     @Nullable ServerSnapshot snapshot;
     @Nullable ServerSnapshot basis; // the first baseline when the snapshot was taken
+    boolean hasEnded;
   }
 
   /**
@@ -59,7 +62,19 @@ final class Baselines {
     if (store.get(test.getUniqueId()) == null) {
       List<ExtensionContext> classes = classesOf(test);
       reset(baseline(classes, classes.size() - 1));
+      isPastSetUp = true;
       store.put(test.getUniqueId(), true);
+    }
+  }
+
+  /** Resets the server for the {@code @AfterAll} methods of a class, before the first of them. */
+  synchronized void endClass(ExtensionContext testClass) {
+    OfClass own = find(testClass);
+    if (own != null && own.snapshot != null && !own.hasEnded) {
+      own.hasEnded = true;
+      List<ExtensionContext> classes = classesOf(testClass);
+      reset(baseline(classes, classes.size() - 1));
+      isPastSetUp = true;
     }
   }
 
@@ -119,7 +134,7 @@ final class Baselines {
 
   private ServerSnapshot first() {
     ServerSnapshot set = deployment.get().baseline().orElse(null);
-    if (set != null && !set.equals(lastSet)) {
+    if (!isPastSetUp && set != null && !set.equals(lastSet)) {
       first = set;
       lastSet = set;
     }
@@ -131,6 +146,7 @@ final class Baselines {
 
   private void reset(ServerSnapshot snapshot) {
     lastSet = snapshot;
+    isPastSetUp = false;
     Deployment running = deployment.get();
     running.setBaseline(snapshot);
     running.reset();

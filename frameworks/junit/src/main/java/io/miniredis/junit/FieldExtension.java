@@ -128,6 +128,14 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
     }
 
     @Override
+    public void endClass(ExtensionContext testClass) {
+      RunningDeployment used = running;
+      if (used != null) {
+        used.endClass(testClass);
+      }
+    }
+
+    @Override
     public void endTest(ExtensionContext test) {
       RunningDeployment used = running;
       if (used != null) {

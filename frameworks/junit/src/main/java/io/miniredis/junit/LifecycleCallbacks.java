@@ -2,6 +2,7 @@ package io.miniredis.junit;
 
 import io.miniredis.server.Deployment;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.TestInstance;
@@ -10,8 +11,10 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
@@ -29,6 +32,7 @@ abstract class LifecycleCallbacks
         BeforeEachCallback,
         AfterTestExecutionCallback,
         AfterEachCallback,
+        InvocationInterceptor,
         ParameterResolver {
 
   /** The providers for a class or a test. A parameter comes from the first one that fits. */
@@ -75,6 +79,19 @@ abstract class LifecycleCallbacks
       FaultChecks.of(context).verify(context);
     } finally {
       providers(context).forEach(provider -> provider.endTest(context));
+    }
+  }
+
+  @Override
+  public void interceptAfterAllMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
+      throws Throwable {
+    try {
+      providers(context).forEach(provider -> provider.endClass(context));
+    } finally {
+      invocation.proceed();
     }
   }
 

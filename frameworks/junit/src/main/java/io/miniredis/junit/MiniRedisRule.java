@@ -1,6 +1,7 @@
 package io.miniredis.junit;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.ServerSnapshot;
 import io.miniredis.server.faults.FaultCheck;
 import org.jspecify.annotations.Nullable;
 import org.junit.rules.TestRule;
@@ -14,9 +15,9 @@ import org.junit.runners.model.Statement;
  * @ClassRule @Rule public static final MiniRedisRule redis = new MiniRedisRule();
  * }</pre>
  *
- * <p>With both annotations, the server runs for the class, and is reset before each test to its
- * state after {@code @BeforeClass}. With {@code @ClassRule} alone, the tests share their data, as
- * they do in a container. With {@code @Rule} alone, each test has a new server.
+ * <p>With both annotations, the server runs for the class, and is reset before and after each test
+ * to its state after {@code @BeforeClass}. With {@code @ClassRule} alone, the tests share their
+ * data, as they do in a container. With {@code @Rule} alone, each test has a new server.
  *
  * <p>A fault that never fires fails the test, or without {@code @Rule} the class. The tests that
  * share a rule must not run concurrently.
@@ -24,6 +25,8 @@ import org.junit.runners.model.Statement;
 public final class MiniRedisRule implements TestRule {
   private final MiniRedis.Builder builder;
   private volatile @Nullable MiniRedis deployment;
+  private @Nullable ServerSnapshot baseline; // of the running class, from its first test on
+  private @Nullable ServerSnapshot lastSet;
 
   /** Creates a rule for a server on a free port, with a journal. */
   public MiniRedisRule() {
@@ -81,10 +84,9 @@ public final class MiniRedisRule implements TestRule {
         if (deployment == null) {
           runOnNewServer(tests);
         } else if (description.isTest()) {
-          reset();
-          run(tests);
+          runTest(tests);
         } else {
-          run(tests); // a class within a suite that has the same rule
+          runClassOfSuite(tests);
         }
       }
     };
@@ -98,17 +100,59 @@ public final class MiniRedisRule implements TestRule {
       run(tests);
     } finally {
       deployment = null;
+      baseline = null;
+      lastSet = null;
       started.close();
     }
   }
 
-  private void reset() {
-    MiniRedis running = running();
-    if (running.isDown()) {
-      running.bringUp();
+  private void runTest(Statement test) throws Throwable {
+    if (baseline == null) {
+      MiniRedis server = broughtUp();
+      baseline = server.baseline().filter(set -> !set.equals(lastSet)).orElseGet(server::snapshot);
     }
-    running.setBaseline(running.baseline().orElseGet(running::snapshot));
-    running.reset();
+    ServerSnapshot ofClass = baseline;
+    reset(ofClass);
+    try {
+      run(test);
+    } finally {
+      removeLeftovers(ofClass);
+    }
+  }
+
+  /** Runs a class within a suite that has the same rule. */
+  private void runClassOfSuite(Statement tests) throws Throwable {
+    ServerSnapshot ofSuite = broughtUp().snapshot();
+    lastSet = running().baseline().orElse(null);
+    baseline = null;
+    try {
+      run(tests);
+    } finally {
+      if (baseline != null) { // else the rule is no @Rule, and tests share their data
+        baseline = null;
+        removeLeftovers(ofSuite);
+      }
+    }
+  }
+
+  private void removeLeftovers(ServerSnapshot snapshot) {
+    if (broughtUp().isRunning()) {
+      reset(snapshot);
+    }
+  }
+
+  private void reset(ServerSnapshot snapshot) {
+    lastSet = snapshot;
+    broughtUp().setBaseline(snapshot);
+    running().reset();
+  }
+
+  private MiniRedis broughtUp() {
+    MiniRedis server = running();
+    if (server.isDown()) {
+      server.bringUp();
+    }
+    return server;
   }
 
   private void run(Statement tests) throws Throwable {

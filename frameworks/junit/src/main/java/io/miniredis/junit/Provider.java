@@ -17,4 +17,7 @@ interface Provider {
   RunningDeployment running(ExtensionContext context);
 
   void endTest(ExtensionContext test);
+
+  /** Prepares the deployment for {@code @AfterAll}, if it runs. A second call has no effect. */
+  void endClass(ExtensionContext testClass);
 }

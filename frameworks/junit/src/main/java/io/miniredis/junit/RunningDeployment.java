@@ -107,6 +107,13 @@ final class RunningDeployment {
     baselines.beginTest(context);
   }
 
+  /** Removes what the last test of a class has left, unless one of another class is running. */
+  void endClass(ExtensionContext testClass) {
+    if (baselines != null && test.get() == null && !hasEnded()) {
+      baselines.endClass(testClass);
+    }
+  }
+
   /** Leaves a running deployment at the same address to the next test, whatever this one did. */
   synchronized void recover() {
     if (forOneTest) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -85,7 +86,12 @@ class BaselinesTest {
   static class Plain extends WithoutSetUp {}
 
   @MiniRedisTest(config = "allow-unused yes")
-  static class Prepared extends WithSetUp {}
+  static class Prepared extends WithSetUp {
+    @AfterAll
+    static void findsNothingOfTheLastTest(MiniRedis server) {
+      assertThat(sign(server, "end")).isEqualTo("start class end");
+    }
+  }
 
   @MiniRedisTest(config = "allow-unused yes")
   @DirtiesContext(classMode = ClassMode.AFTER_EACH_TEST_METHOD)
@@ -196,18 +202,23 @@ class BaselinesTest {
   @SpringJUnitConfig(Application.class)
   @MiniRedisTest(config = {"hz 11", "allow-unused yes"})
   static class Retaking {
-    @RepeatedTest(2)
-    void findsTheLazyBean(MiniRedis server, ApplicationContext context) {
+    @BeforeAll
+    static void startLazyBean(MiniRedis server, ApplicationContext context) {
       context.getBean("lazy");
       server.setBaseline(server.snapshot());
+    }
+
+    @RepeatedTest(2)
+    void findsTheLazyBean(MiniRedis server) {
       assertThat(sign(server, "test")).isEqualTo("start lazy test");
+      server.setBaseline(server.snapshot());
       server.reset();
-      assertThat(sign(server, "again")).isEqualTo("start lazy again");
+      assertThat(sign(server, "again")).isEqualTo("start lazy test again");
     }
   }
 
   @Test
-  void aBaselineThatIsTakenAgainHoldsForLaterClasses() {
+  void aBaselineOfBeforeAllHoldsForLaterClassesAndThatOfATestEndsWithIt() {
     assertPass(Retaking.class, Retaking.class);
   }
 
@@ -236,7 +247,12 @@ class BaselinesTest {
     }
   }
 
-  static class OneShared extends OnASharedServer {}
+  static class OneShared extends OnASharedServer {
+    @AfterAll
+    static void findsNothingOfTheLastTest() {
+      assertThat(sign(redis.server(), "end")).isEqualTo("start class end");
+    }
+  }
 
   static class OtherShared extends OnASharedServer {}
 
@@ -252,6 +268,11 @@ class BaselinesTest {
     @BeforeAll
     static void setUp(MiniRedis server) {
       sign(server, "class");
+    }
+
+    @AfterAll
+    static void findsNothingOfTheLastTest(MiniRedis server) {
+      assertThat(sign(server, "end")).isEqualTo("class end");
     }
 
     @Test

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.miniredis.junit.guide.CartWithJUnit4;
 import java.util.List;
+import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.jupiter.api.Test;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Result;
+import org.junit.runner.RunWith;
 import org.junit.runner.notification.Failure;
+import org.junit.runners.Suite;
 
 /** Runs classes with the rule in JUnit 4. */
 public class MiniRedisRuleTest {
@@ -20,11 +23,17 @@ public class MiniRedisRuleTest {
 
     @BeforeClass
     public static void seed() {
-      redis.server().execute("SET", "n", "10");
+      redis.server().execute("INCRBY", "n", "10");
     }
 
     @org.junit.Test
     public void one() {
+      assertThat(RespClient.say(redis.server(), "INCR n")).isEqualTo(":11");
+      redis.server().setBaseline(redis.server().snapshot());
+    }
+
+    @AfterClass
+    public static void findsNothingOfTheLastTest() {
       assertThat(RespClient.say(redis.server(), "INCR n")).isEqualTo(":11");
     }
 
@@ -32,6 +41,26 @@ public class MiniRedisRuleTest {
     public void other() {
       one();
     }
+  }
+
+  public static class WithMoreData {
+    @ClassRule @Rule public static final MiniRedisRule redis = WithReset.redis;
+
+    @BeforeClass
+    public static void seed() {
+      redis.server().execute("INCRBY", "n", "20");
+    }
+
+    @org.junit.Test
+    public void findsIt() {
+      assertThat(RespClient.say(redis.server(), "INCR n")).isEqualTo(":21");
+    }
+  }
+
+  @RunWith(Suite.class)
+  @Suite.SuiteClasses({WithMoreData.class, WithReset.class})
+  public static class OnOneServer {
+    @ClassRule public static final MiniRedisRule redis = WithReset.redis;
   }
 
   public static class IdleFault {
@@ -60,6 +89,14 @@ public class MiniRedisRuleTest {
     assertThat(result.getFailures()).isEmpty();
     assertThat(result.getRunCount()).isEqualTo(3);
     assertThatIllegalStateException().isThrownBy(WithReset.redis::uri);
+  }
+
+  @Test
+  void eachClassOfASuiteHasItsOwnBaseline() {
+    Result result = JUnitCore.runClasses(OnOneServer.class);
+
+    assertThat(result.getFailures()).isEmpty();
+    assertThat(result.getRunCount()).isEqualTo(3);
   }
 
   @Test
