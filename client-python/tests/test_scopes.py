@@ -39,6 +39,16 @@ MODULES = [
 def test_a_parameter_ends_with_its_fixture(each): assert keys() == each
 """,
     """
+def test_also_below_another_fixture(each, own): assert keys() == f"own {each}"
+""",
+    """
+import pytest
+@pytest.mark.parametrize("each", ["r"], indirect=True)
+def test_sets_up_the_parameter_first(each, own): assert keys() == "own r"
+@pytest.mark.parametrize("each", ["s"], indirect=True)
+def test_asks_for_the_other_fixture_first(own, each): assert keys() == "own s"
+""",
+    """
 def test_a_test_without_fixtures_leaves_nothing(): app.set("leftover", 1)
 def test_a_dynamic_fixture(request): request.getfixturevalue("dynamic"); app.set("leftover", 1)
 def test_keeps_its_state(dynamic): assert keys() == "dynamic"; app.set("leftover", 1)
@@ -68,7 +78,7 @@ def test_a_fixture_keeps_its_state_or_fails_with_the_remedy(tmp_path):
         [sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, text=True
     )
 
-    assert "= 10 passed, 1 error in" in run.stdout, run.stdout
+    assert "= 14 passed, 1 error in" in run.stdout, run.stdout
     assert "Add 'lost' to the parameters of the module fixture 'own'" in run.stdout
 
 

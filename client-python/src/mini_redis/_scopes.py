@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 import redis
@@ -20,13 +21,15 @@ class Layer:
     has_changes: bool = False
     snapshot: str | None = None  # includes the layers below; None if it adds nothing to them
     clients: list[redis.Redis] = field(default_factory=list)
+    tear_down: Callable[[], None] = lambda: None
 
 
 class Scopes:
     """A stack of layers, in the order of their setup. Tests and fixtures start on the top one.
 
     Snapshots cannot be subtracted. So a fixture cannot keep its changes if it makes them on top of
-    those of a narrower scope, which ends earlier.
+    those of a narrower scope, which ends earlier. And one that makes way for its next parameter
+    takes along those that have made changes on top of its own; pytest sets them up again.
     """
 
     def __init__(self, server: MiniRedis) -> None:
@@ -53,7 +56,7 @@ class Scopes:
             self._is_in_test = self._has_leftovers = True
 
     def end_test(self) -> None:
-        """Raises AssertionError if no client has met a fault or an outage."""
+        """Raises AssertionError if a fault never fired."""
         __tracebackhide__ = True
         self._is_in_test, self._has_leftovers = False, True
         with contextlib.suppress(redis.RedisError):
@@ -94,6 +97,12 @@ class Scopes:
             self._changes_at_reset = self.changes()
         return None
 
+    def built_on(self, layer: Layer) -> list[Layer]:
+        """The fixtures that have made changes on top of those of one, the latest first."""
+        if not layer.has_changes or layer not in self._layers:
+            return []
+        return [each for each in self._layers[: self._layers.index(layer) : -1] if each.has_changes]
+
     def pop(self, layer: Layer) -> None:
         """Removes a fixture after its teardown."""
         self._has_leftovers = True
@@ -105,10 +114,8 @@ class Scopes:
         self._layers.remove(layer)
         self._discard(layer)
         if layer.has_changes:
-            for each in itertools.takewhile(lambda each: not each.has_changes, above):
+            for each in above:
                 self._discard(each)
-            if any(each.has_changes for each in above) and not self._is_in_test:
-                self._save(above[-1])  # it makes way for its next parameter: keep its own cleanup
 
     def _reset(self) -> None:
         server = self.server

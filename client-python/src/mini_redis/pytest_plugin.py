@@ -15,6 +15,7 @@ from .testing import MiniRedis
 
 _SCOPES = pytest.StashKey[Scopes]()
 _LOST = pytest.StashKey[dict[str, str]]()  # the error of each fixture whose changes cannot last
+_PARAMETERS = pytest.StashKey[dict[Layer, tuple[Any, object]]]()  # each with its FixtureDef
 _IS_IN_TEST = pytest.StashKey[bool]()
 _PASSED = pytest.StashKey[bool]()
 
@@ -40,6 +41,7 @@ def pytest_configure(config: pytest.Config) -> None:
     if not config.option.help and _SCOPES not in config.stash:  # a conftest.py has loaded us
         _set_environment(config)
     config.stash[_LOST] = {}
+    config.stash[_PARAMETERS] = {}
     config.pluginmanager.register(_Run())
 
 
@@ -114,6 +116,27 @@ def _refuse_lost_fixtures(request: pytest.FixtureRequest) -> None:
             pytest.fail(error, pytrace=False)
 
 
+def pytest_runtest_setup(item: Any) -> None:
+    """Ends a fixture whose parameter changes, before the test gets one that has to end with it."""
+    stash = item.config.stash
+    if _SCOPES not in stash or not hasattr(item, "_fixtureinfo"):
+        return
+    wanted = item.callspec.params if hasattr(item, "callspec") else {}
+    for layer, (fixturedef, parameter) in list(stash[_PARAMETERS].items()):
+        name = fixturedef.argname
+        is_used = fixturedef in item._fixtureinfo.name2fixturedefs.get(name, ())[-1:]
+        if is_used and not _is_same(wanted.get(name), parameter):
+            layer.tear_down()
+
+
+def _is_same(one: object, other: object) -> bool:
+    """Compares parameters as the cache of pytest does."""
+    if pytest.version_tuple >= (8, 3):
+        with contextlib.suppress(ValueError, RuntimeError):  # an array has no truth value
+            return bool(one == other)
+    return one is other
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, None]:
     """Gives each fixture with a wider scope its layer. Those that it depends on are set up."""
@@ -122,8 +145,11 @@ def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, 
         return
     name, stash = fixturedef.argname, request.config.stash
     layer = Layer(f"the {request.scope} fixture '{name}'", request.scope)
+    layer.tear_down = lambda: fixturedef.finish(request)
+    stash[_PARAMETERS][layer] = fixturedef, getattr(request, "param", None)
 
     def end() -> None:
+        stash[_PARAMETERS].pop(layer, None)
         stash[_LOST].pop(name, None)
         if _SCOPES in stash:
             stash[_SCOPES].pop(layer)
@@ -133,6 +159,10 @@ def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, 
             with contextlib.suppress(RuntimeError):  # each test reports an unusable server
                 stash[_SCOPES].remove_leftovers()
 
+    def end_later_fixtures() -> None:
+        for later in stash[_SCOPES].built_on(layer):
+            later.tear_down()
+
     remove_leftovers()
     start = stash[_SCOPES].mark() if _SCOPES in stash else None
     request.addfinalizer(end)  # finalizers run in reverse, so ours enclose the fixture's teardown
@@ -140,6 +170,7 @@ def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, 
     request.addfinalizer(remove_leftovers)
     if _SCOPES not in stash:
         return
+    request.addfinalizer(end_later_fixtures)
     if outcome.excinfo:
         end()
     elif below := stash[_SCOPES].push(layer, start):
