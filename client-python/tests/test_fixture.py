@@ -35,7 +35,6 @@ def test_each_test_finds_an_empty_server_with_real_time_and_no_faults(mini_redis
 
 
 def test_an_outage_refuses_connections(mini_redis):
-    mini_redis.client().ping()
     with mini_redis.outage(), pytest.raises(ConnectionRefusedError):
         socket.create_connection((mini_redis.host, mini_redis.port))
     assert mini_redis.client().ping()

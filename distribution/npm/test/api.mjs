@@ -17,7 +17,7 @@ test('a server from its start to its stop', async (t) => {
     await server.journal.assertNever('SET');
     await assert.rejects(server.assertUsed(), unused);
     await server.outage(() => {});
-    await assert.rejects(server.faults.check(), /No client met the outage/);
+    await server.faults.check();
   });
 
   await t.test('has a clock and a baseline', async () => {

@@ -130,7 +130,7 @@ sealed class EmbeddedServer implements MiniRedis, ClientUsage.Source permits Emb
 
   @Override
   public void takeDown() {
-    tests().outage().begin(tests().context().faultTracker());
+    tests().outage().begin();
   }
 
   @Override

@@ -130,8 +130,9 @@ public sealed interface MiniRedis extends Deployment permits EmbeddedServer {
   void restore(ServerSnapshot snapshot);
 
   /**
-   * Sets the state that {@link #reset()} returns to from now on. The JUnit module takes it as the
-   * baseline of the Spring context and of the test class.
+   * Sets the state that {@link #reset()} returns to from now on. With the JUnit module, one that a
+   * test sets ends with that test. One from {@code @BeforeAll} also holds for later classes on this
+   * server.
    *
    * @throws IllegalArgumentException if {@link #restore} would refuse the snapshot
    * @throws IllegalStateException if the server is a node of a cluster
@@ -143,9 +144,6 @@ public sealed interface MiniRedis extends Deployment permits EmbeddedServer {
    * Begins an outage, until {@link #bringUp}: the server closes its ports and all connections, and
    * nothing falls due. Its clock continues. It keeps its memory, its threads and the locks of its
    * files until {@link #stop}. Has no effect on a server that is down.
-   *
-   * <p>An open {@linkplain #checkFaults check} fails unless a client meets the outage. If none is
-   * connected at its start, the ports then stay open to notice one, and reset each connection.
    *
    * <p>For a node of a cluster or a replication group this is a crash, which also ends its faults.
    * If it was a master, a replica has taken over when this returns, provided that one can.

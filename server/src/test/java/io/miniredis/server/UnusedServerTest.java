@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.faults.FaultCheck;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import io.miniredis.testkit.TestClient;
 import java.net.ConnectException;
 import java.net.Socket;
-import java.net.SocketException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A test proves nothing on a server that its application has never reached. */
 class UnusedServerTest {
@@ -64,64 +66,27 @@ class UnusedServerTest {
     }
   }
 
-  @Test
-  void aClientAfterTheOutageHasNotMetIt() {
-    FaultCheck check = server.checkFaults();
-    server.takeDown();
-    server.bringUp();
-    ping(server);
-    assertThatThrownBy(check::close).hasMessageStartingWith("No client met the outage");
-  }
-
-  @Test
-  void theControlDoesNotMeetAnOutage() {
-    try (TestClient control = new TestClient(server.port())) {
-      assertThat(
-              control
-                  .pipeline(
-                      "TEST.OUTAGE START 60000 SKIPME",
-                      "TEST.OUTAGE STOP",
-                      "TEST.FAULT ASSERTFIRED")
-                  .get(2))
-          .startsWith("-ASSERTION No client met the outage");
-    }
-  }
-
-  @Test
-  void aClientMeetsAnOutageByItsFirstConnection() {
-    FaultCheck check = server.checkFaults();
-    server.takeDown();
-    assertThatThrownBy(
-            () -> {
-              try (Socket socket = new Socket(server.host(), server.port())) {
-                socket.getInputStream().read();
-              }
-            })
-        .isInstanceOf(SocketException.class);
-    check.close();
-    server.assertUsed();
-    server.bringUp();
-    ping(server);
-  }
-
-  @Test
-  void aConnectedClientMeetsAnOutageWithClosedPorts() {
-    try (TestClient client = new TestClient(server.port())) {
-      client.send("PING");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOutageIsTheSameAfterATestThatHasLeftAConnection(boolean hasLeftOne) {
+    try (TestClient earlier = hasLeftOne ? new TestClient(server.port()) : null) {
+      if (earlier != null) {
+        earlier.send("PING");
+      }
+      server.reset();
       FaultCheck check = server.checkFaults();
       server.takeDown();
       check.close();
       assertThatThrownBy(() -> new Socket(server.host(), server.port()).close())
           .isInstanceOf(ConnectException.class);
+      assertThat(((ClientUsage.Source) server).clientUsage().hasAssertedAbsence()).isTrue();
     }
   }
 
   @Test
   void theNodesOfAGroupAreNoClientsOfEachOther() {
     try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).journal().start()) {
-      FaultCheck check = group.checkFaults();
       group.leader().takeDown();
-      check.close(); // a client meets this outage on any node, so only the whole run is judged
       assertThatThrownBy(group::assertUsed).hasMessageContaining(UNUSED);
 
       ping(group.leader());
@@ -132,9 +97,6 @@ class UnusedServerTest {
   @Test
   void oneSettingTurnsAllChecksOff() {
     try (MiniRedis idle = builder().config("allow-unused yes").start()) {
-      FaultCheck check = idle.checkFaults();
-      idle.takeDown();
-      check.close();
       idle.journal().assertNever("SET");
       idle.assertUsed();
     }

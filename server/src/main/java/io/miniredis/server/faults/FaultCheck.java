@@ -17,16 +17,13 @@ package io.miniredis.server.faults;
  *
  * <p>A fault need not fire if it is {@linkplain FaultScope#optional optional} or has a {@linkplain
  * FaultScope#probability probability} below 1, or if its {@link Fault#hits} have been read.
- *
- * <p>A check also covers the {@linkplain io.miniredis.server.MiniRedis#takeDown outages} that begin
- * while it is open: a client must meet them.
  */
 public interface FaultCheck extends AutoCloseable {
   /**
    * Ends the check. A second call has no effect.
    *
-   * @throws AssertionError if a fault never fired, no client met an outage, or a selection such as
-   *     {@code on("GET").once()} was given no effect. Its cause has the stack trace of that call
+   * @throws AssertionError if a fault never fired, or a selection such as {@code on("GET").once()}
+   *     was given no effect. Its cause has the stack trace of that call
    */
   @Override
   void close();

@@ -294,17 +294,12 @@ public final class NetworkServer implements AutoCloseable {
 
   /**
    * Closes the listening sockets, and connections that are not served yet, until {@link #resume}.
-   *
-   * @param keepsListening whether the sockets stay open and reset each connection instead, since a
-   *     closed port does not tell that a client has tried it
    */
-  public void suspend(boolean keepsListening) {
+  public void suspend() {
     suspended = true;
-    if (!keepsListening) {
-      listeners.close();
-      reservation = new PortReservation(port(), tlsPort());
-      NettyThreadLocals.remove();
-    }
+    listeners.close();
+    reservation = new PortReservation(port(), tlsPort());
+    NettyThreadLocals.remove();
   }
 
   /**
@@ -315,9 +310,7 @@ public final class NetworkServer implements AutoCloseable {
    */
   public void resume(Runnable prepare) throws IOException {
     try {
-      if (reservation != null) {
-        listeners.reopen();
-      }
+      listeners.reopen();
     } finally {
       NettyThreadLocals.remove();
     }
@@ -528,11 +521,6 @@ public final class NetworkServer implements AutoCloseable {
       Channel channel = (Channel) connection;
       try {
         interceptor.accepted();
-        if (suspended && reservation == null) {
-          channel.config().setOption(ChannelOption.SO_LINGER, 0);
-          NettyInternals.closeForcibly(channel);
-          return;
-        }
         channel.config().setAllocator(buffers).setRecvByteBufAllocator(reads);
         channel.pipeline().addLast(accepted);
         loops.next().register(channel); // which closes the channel if it fails

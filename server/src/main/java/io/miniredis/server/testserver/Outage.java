@@ -3,8 +3,7 @@ package io.miniredis.server.testserver;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.net.NetworkServer;
-import io.miniredis.server.testserver.net.FaultInjector;
-import io.miniredis.server.testserver.net.FaultTracker;
+import io.miniredis.server.testserver.usage.ClientUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.BooleanSupplier;
@@ -20,7 +19,7 @@ public final class Outage {
 
   private final Engine engine;
   private final NetworkServer network;
-  private final FaultInjector faultInjector;
+  private final ClientUsage usage;
   private final ServerReset serverReset;
   private final BooleanSupplier hasStopped;
   private long ended; // the number of past outages; guarded by this
@@ -29,12 +28,12 @@ public final class Outage {
   Outage(
       Engine engine,
       NetworkServer network,
-      FaultInjector faultInjector,
+      ClientUsage usage,
       ServerReset serverReset,
       BooleanSupplier hasStopped) {
     this.engine = engine;
     this.network = network;
-    this.faultInjector = faultInjector;
+    this.usage = usage;
     this.serverReset = serverReset;
     this.hasStopped = hasStopped;
   }
@@ -44,24 +43,21 @@ public final class Outage {
     return !hasStopped.getAsBoolean() && network.isSuspended();
   }
 
-  /**
-   * Takes the server down, unless it is down.
-   *
-   * @param tracker its open check fails unless a client meets the outage
-   */
-  public synchronized void begin(FaultTracker tracker) {
+  /** Takes the server down, unless it is down. */
+  public synchronized void begin() {
     requireNoMember();
     if (!isActive()) {
       requireRunning();
-      network.suspend(faultInjector.expectClientInOutage(tracker));
+      usage.assertedAbsence();
+      network.suspend();
       serverReset.disconnectClients();
       engine.pausedCommands().begin(Long.MAX_VALUE, false);
     }
   }
 
   /** Begins an outage that ends by itself, after a real time. */
-  synchronized void beginTimed(long millis, boolean discardsData, FaultTracker tracker) {
-    begin(tracker);
+  synchronized void beginTimed(long millis, boolean discardsData) {
+    begin();
     discardsAtEnd = discardsData;
     long outage = ended;
     network.schedule(() -> engine.scheduler().background().execute(() -> expire(outage)), millis);
@@ -98,7 +94,6 @@ public final class Outage {
           () -> {
             engine.pausedCommands().end();
             serverReset.restart(discardsData);
-            faultInjector.outageEnded();
           });
       ended++;
       discardsAtEnd = false;

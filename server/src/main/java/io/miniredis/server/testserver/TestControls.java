@@ -160,7 +160,7 @@ public final class TestControls {
   public void startOutage(long millis, boolean discard) {
     requireSingle("simulated outages");
     requireUp();
-    server.outage().beginTimed(millis, discard, openCheck.get().tracker);
+    server.outage().beginTimed(millis, discard);
   }
 
   /** Ends the outage early; returns whether there was one. */

@@ -59,7 +59,7 @@ public final class TestSupport {
     serverReset =
         new ServerReset(
             parts, initial, context.clockAdvancer(), network::awaitQuiescence, commands);
-    outage = new Outage(engine, network, faultInjector, serverReset, hasStopped);
+    outage = new Outage(engine, network, context.usage(), serverReset, hasStopped);
   }
 
   public TestContext context() {

@@ -24,7 +24,7 @@ public interface TestingSettings {
   Setting<Long> JOURNAL_MAX_BYTES =
       TESTING.memory("journal-max-bytes", 8 << 20, 1).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Let a test pass although no client has connected to its server, or met its outage. */
+  /** Let a test pass although no client has connected to its server. */
   Setting<Boolean> ALLOW_UNUSED =
       TESTING.bool("allow-unused", false).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 

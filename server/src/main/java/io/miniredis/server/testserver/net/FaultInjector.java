@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +32,6 @@ public final class FaultInjector implements ConnectionInterceptor {
   private final Engine engine;
   private final ClientUsage usage;
   private final List<FaultRule> rules = new CopyOnWriteArrayList<>(); // those not closed
-  private volatile AtomicBoolean isOutageMet = new AtomicBoolean();
 
   public FaultInjector(Engine engine, ClientUsage usage) {
     this.usage = usage;
@@ -49,39 +47,9 @@ public final class FaultInjector implements ConnectionInterceptor {
     return new ServerFaults(engine, this, tracker, hasEnded);
   }
 
-  /**
-   * Makes the open check of a test fail unless a client meets the outage that is about to begin.
-   *
-   * @return whether that takes a new connection, since the outage disconnects no client
-   */
-  public boolean expectClientInOutage(FaultTracker tracker) {
-    if (!usage.isRequired()
-        || engine.sessionRegistry().all().stream().anyMatch(FaultInjector::isClient)) {
-      return false;
-    }
-    AtomicBoolean isMet = new AtomicBoolean();
-    isOutageMet = isMet;
-    return tracker.expectAtEnd(
-        "No client met the outage: none was connected, and none tried to connect."
-            + ClientUsage.ADVICE,
-        isMet::get);
-  }
-
-  private static boolean isClient(Session session) {
-    return !session.isTestControl()
-        && !session.clientConnection().isConsole()
-        && !session.clientConnection().isMaster();
-  }
-
-  /** Later connections have not met the outage. */
-  public void outageEnded() {
-    isOutageMet = new AtomicBoolean();
-  }
-
   @Override
   public void accepted() {
     usage.connected();
-    isOutageMet.set(true);
   }
 
   /** Resets a new connection if a fault says so. */

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import io.miniredis.server.faults.FaultCheck;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,6 @@ public final class FaultTracker {
     private final String complaint;
     private final Throwable origin = new Throwable("the call that had no effect");
     private final @Nullable Check owner;
-    private BooleanSupplier isMetAtEnd = () -> false; // guarded by the tracker
     private volatile boolean isSettled;
     private volatile boolean isHopeless;
 
@@ -53,20 +51,6 @@ public final class FaultTracker {
     return check;
   }
 
-  /**
-   * Makes the open check of this thread's test fail unless a condition holds at its end.
-   *
-   * @return false if there is no such check
-   */
-  public synchronized boolean expectAtEnd(String complaint, BooleanSupplier condition) {
-    Expectation expectation = expect(complaint);
-    expectation.isMetAtEnd = condition;
-    if (expectation.owner == null) {
-      expectation.settle();
-    }
-    return expectation.owner != null;
-  }
-
   synchronized Expectation expect(String complaint) {
     Check owner = null;
     for (Check check : checks) {
@@ -93,7 +77,7 @@ public final class FaultTracker {
             .filter(each -> each.owner == null ? each.isHopeless : check.equals(each.owner))
             .toList();
     unmet.removeAll(failed);
-    return failed.stream().filter(each -> !each.isMetAtEnd.getAsBoolean()).toList();
+    return failed;
   }
 
   private final class Check implements FaultCheck {

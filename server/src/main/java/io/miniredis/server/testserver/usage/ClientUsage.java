@@ -66,8 +66,8 @@ public final class ClientUsage {
   }
 
   /**
-   * Notes a negative assertion or the outage of a node: such a test also passes if the application
-   * uses another server.
+   * Notes a negative assertion or an outage: such a test also passes if the application uses
+   * another server.
    */
   public void assertedAbsence() {
     hasAssertedAbsence = true;
