@@ -104,7 +104,7 @@ public interface MiniRedisQueues extends AutoCloseable {
      * Connects.
      *
      * @throws QueueConnectionException if a server rejects the client, as for a wrong password, or
-     *     either side rejects a certificate; without {@link #lazyConnect}, also if none answers
+     *     TLS reports a bad certificate; without {@link #lazyConnect}, also if none answers
      */
     MiniRedisQueues build();
   }

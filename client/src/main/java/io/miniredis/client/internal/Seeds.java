@@ -131,9 +131,8 @@ final class Seeds {
   }
 
   /** Returns the URI that has the credentials for a new connection to another. May block. */
-  @SuppressWarnings("ReferenceEquality") // a member of a group is also a Sentinel, on the same port
   RedisURI loginFor(RedisURI uri) {
-    if (login == null || first.getSentinels().stream().anyMatch(sentinel -> sentinel == uri)) {
+    if (login == null || (masterName() != null && uris.containsKey(Node.of(uri)))) {
       return uri;
     }
     try {
