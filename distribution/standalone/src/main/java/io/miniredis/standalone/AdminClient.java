@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends commands to the nodes of a cluster, on one connection for each. For one thread. */
 final class AdminClient implements AutoCloseable {
-  private static final int TIMEOUT_MILLIS = 15_000;
+  private static final int MAX_TIMEOUT_MILLIS = 15_000;
 
+  private final int timeoutMillis;
   private final List<String> login;
   private final @Nullable Config tls;
   private final Map<String, RespConnection> connections = new HashMap<>();
@@ -31,7 +32,8 @@ final class AdminClient implements AutoCloseable {
    * @param login the words of AUTH; empty to send none
    * @param tls the settings for TLS; null for plain TCP
    */
-  AdminClient(List<String> login, @Nullable Config tls) {
+  AdminClient(List<String> login, @Nullable Config tls, long timeoutMillis) {
+    this.timeoutMillis = (int) Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS);
     this.login = login;
     this.tls = tls;
   }
@@ -60,6 +62,19 @@ final class AdminClient implements AutoCloseable {
     }
   }
 
+  /** The value of a field in a reply. */
+  static String field(List<String> reply, String name) throws IOException {
+    int index = reply.indexOf(name);
+    if (index < 0) {
+      throw new IOException("the server's reply has no field " + name);
+    }
+    return reply.get(index + 1);
+  }
+
+  static long number(List<String> reply, String name) throws IOException {
+    return Long.parseLong(field(reply, name));
+  }
+
   private RespConnection connect(String node) throws IOException, TlsException {
     NodeAddress address = NodeAddress.parse(node + "@0");
     InetAddress host = InetAddress.getAllByName(address.host())[0];
@@ -68,7 +83,7 @@ final class AdminClient implements AutoCloseable {
             new Socket(Proxy.NO_PROXY),
             new RemoteServer(address.host(), address.port(), List.of(), tls, null),
             host,
-            TIMEOUT_MILLIS);
+            timeoutMillis);
     connections.put(node, connection);
     if (!login.isEmpty()) {
       exchange(connection, login);

@@ -1,5 +1,9 @@
 package io.miniredis.standalone;
 
+import static io.miniredis.standalone.AdminClient.field;
+import static io.miniredis.standalone.AdminClient.number;
+
+import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
@@ -12,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The programs {@code rebalance} and {@code drain}, which move slots by CLUSTER MIGRATION IMPORT.
@@ -26,6 +29,8 @@ final class Resharding {
 
   private static final int POLL_MILLIS = 50;
   private static final int RETRY_MILLIS = 500;
+  private static final int REPORT_MILLIS = 2000;
+  private static final String HOW_TO_CONTINUE = ". Fix the cause, and run the command again to continue";
 
   private final ReshardingOptions options;
   private final AdminClient client;
@@ -33,7 +38,9 @@ final class Resharding {
   private final Ticker ticker = Scheduler.system().ticker();
   private final Set<String> seeds = new LinkedHashSet<>();
   private final String namedId;
-  private @Nullable Long failingSinceMillis;
+  private long progressMillis = ticker.millis();
+  private long mostTransfers; // of any attempt since a slot last moved; repeating them is no progress
+  private int tasks;  // since a slot last moved
   private String lastNotice = "";
 
   private Resharding(ReshardingOptions options, AdminClient client, Consumer<String> out)
@@ -48,14 +55,14 @@ final class Resharding {
    * Runs a program to its end.
    *
    * @param words its name and its arguments
-   * @throws IOException if the named node does not answer, an import is canceled, or failures
+   * @throws IOException if the named node does not answer, the keys do not fit, an import is canceled, or failures
    *     outlast the timeout
    * @throws IllegalArgumentException if the arguments or the credentials are wrong
    */
   static void run(List<String> words, Map<String, String> environment, Consumer<String> out)
       throws IOException {
     ReshardingOptions options = ReshardingOptions.parse(words, environment);
-    try (AdminClient client = new AdminClient(options.login(), options.tls())) {
+    try (AdminClient client = new AdminClient(options.login(), options.tls(), options.stallMillis())) {
       new Resharding(options, client, out).repeatRounds();
     }
   }
@@ -64,15 +71,11 @@ final class Resharding {
     for (boolean isDone = false; !isDone; ) {
       try {
         isDone = round();
-      } catch (CanceledException | InterruptedIOException e) {
+      } catch (PermanentFailure | InterruptedIOException e) {
         throw e;
       } catch (IOException e) {
-        if (failingSinceMillis == null) {
-          failingSinceMillis = ticker.millis();
-        }
-        if (ticker.millis() - failingSinceMillis >= options.timeout().toMillis()) {
-          throw new IOException(
-              e.getMessage() + ". Fix the cause, and run the command again to continue", e);
+        if (ticker.millis() - progressMillis >= options.timeout().toMillis()) {
+          throw new IOException(e.getMessage() + HOW_TO_CONTINUE, e);
         }
         notice("Retrying: " + e.getMessage());
         pause(RETRY_MILLIS);
@@ -122,6 +125,7 @@ final class Resharding {
       out.accept("  close the open slots " + open);
     }
     plan.forEach(move -> out.accept("  move " + move));
+    requireRoom(plan);
     if (options.isDryRun()) {
       return true;
     }
@@ -131,6 +135,20 @@ final class Resharding {
       close(leaders);
     }
     return false;
+  }
+
+  private void requireRoom(List<SlotPlan.Move> plan) throws IOException {
+    long begin = ticker.millis();
+    for (String target : plan.stream().map(SlotPlan.Move::target).distinct().toList()) {
+      boolean isTrimming = client.call(target, "CLUSTER INFO").get(0).contains("trim_running:1");
+      String obstacle = RoomCheck.obstacle(client, target, plan.stream().filter(move -> move.target().equals(target)).toList());
+      if (obstacle != null) {
+        throw isTrimming
+            ? new IOException(target + " is still deleting the keys of an earlier move")
+            : new PermanentFailure(obstacle);
+      }
+    }
+    progressMillis += ticker.millis() - begin; // measuring is no wait
   }
 
   private List<ListedNode> list(String node) throws IOException {
@@ -183,11 +201,13 @@ final class Resharding {
       return false;
     }
     List<String> newest = client.call(leader, "CLUSTER MIGRATION STATUS ALL");
-    if (newest.isEmpty() || hasEnded(newest) || field(newest, "state").equals("handoff")) {
+    if (newest.isEmpty() || hasEnded(newest)) {
       throw new IOException(leader + " waits for the outcome of an earlier move");
     }
     notice("Waiting for the earlier move of the slots " + field(newest, "slots"));
-    pause(POLL_MILLIS);
+    if (field(await(leader, field(newest, "id")), "state").equals("completed")) {
+      progress("The earlier move has ended");
+    }
     return true;
   }
 
@@ -227,20 +247,54 @@ final class Resharding {
         client
             .call(target, "CLUSTER MIGRATION IMPORT " + slots.toString().replace('-', ' '))
             .get(0);
-    List<String> task;
-    do {
-      pause(POLL_MILLIS);
-      task = client.call(target, "CLUSTER MIGRATION STATUS ID " + id);
-      if (task.isEmpty()) {
-        throw new IOException(target + " has restarted");
-      }
-    } while (!hasEnded(task));
+    List<String> task = await(target, id);
     if (field(task, "state").equals("canceled")) {
-      throw new CanceledException(
+      throw new PermanentFailure(
           "the import was canceled on " + target + ". Run the command again to continue");
     } else if (field(task, "state").equals("failed")) {
-      throw new IOException(
-          target + " could not import the slots " + slots + ": " + field(task, "last_error"));
+      String error = field(task, "last_error");
+      String message = target + " could not import " + slots + ": " + error;
+      throw MigrationTask.isPermanent(error)
+          ? new PermanentFailure(message + HOW_TO_CONTINUE)
+          : new IOException(message);
+    }
+  }
+
+  /** Reports on a task until it ends, and returns its status. Cancels it at the timeout. */
+  private List<String> await(String node, String id) throws IOException {
+    tasks++;
+    long reportedMillis = ticker.millis();
+    long retries = 0;
+    long transfers = 0;
+    while (true) {
+      pause(POLL_MILLIS);
+      long polledMillis = ticker.millis();
+      List<String> task = client.call(node, "CLUSTER MIGRATION STATUS ID " + id);
+      if (task.isEmpty()) {
+        throw new IOException(node + " has restarted");
+      } else if (hasEnded(task)) {
+        return task;
+      }
+      String error = field(task, "last_error");
+      if (number(task, "retries") > retries) {
+        retries = number(task, "retries");
+        notice("Retrying: " + error);
+      }
+      long before = transfers;
+      transfers = number(task, "transfers");
+      // the first retry may catch up for as long as it advances
+      if (transfers > (tasks + retries <= 2 ? before : mostTransfers)) {
+        mostTransfers = Math.max(mostTransfers, transfers);
+        progressMillis = ticker.millis();
+      } else if (polledMillis - progressMillis > options.stallMillis()) {
+        client.call(node, "CLUSTER MIGRATION CANCEL ID " + id);
+        throw new PermanentFailure(
+            "the move of the slots " + field(task, "slots") + " makes no progress on " + node + (error.isEmpty() ? "" : ": " + error) + HOW_TO_CONTINUE);
+      }
+      if (polledMillis - reportedMillis >= REPORT_MILLIS) {
+        reportedMillis = polledMillis;
+        out.accept("Copied " + RoomCheck.mebibytes(number(task, "copied_bytes")) + " of the slots " + field(task, "slots"));
+      }
     }
   }
 
@@ -248,16 +302,10 @@ final class Resharding {
     return field(task, "state").matches("completed|failed|canceled");
   }
 
-  private static String field(List<String> task, String name) throws IOException {
-    int index = task.indexOf(name);
-    if (index < 0) {
-      throw new IOException("CLUSTER MIGRATION STATUS has no field " + name);
-    }
-    return task.get(index + 1);
-  }
-
   private void progress(String line) {
-    failingSinceMillis = null;
+    progressMillis = ticker.millis();
+    mostTransfers = 0;
+    tasks = 0;
     notice(line);
   }
 
@@ -277,9 +325,9 @@ final class Resharding {
     }
   }
 
-  /** An operator has canceled an import, so it is not retried as other failures are. */
-  private static final class CanceledException extends IOException {
-    CanceledException(String message) {
+  /** It is not retried as other failures are. */
+  private static final class PermanentFailure extends IOException {
+    PermanentFailure(String message) {
       super(message);
     }
   }

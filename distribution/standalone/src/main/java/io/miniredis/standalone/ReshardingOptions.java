@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line of {@link Resharding}. Credentials have the names that redis-cli gives them.
  *
- * @param timeout how long failures are retried while no slot moves
+ * @param timeout how long it waits and retries without progress
  * @param login the words of AUTH; empty to send none
  */
 record ReshardingOptions(
@@ -23,6 +23,7 @@ record ReshardingOptions(
     Duration timeout,
     List<String> login,
     @Nullable Config tls) {
+  private static final long MIN_STALL_MILLIS = 3000;
   private static final String USAGE =
       "usage: mini-redis rebalance|drain HOST:PORT [--dry-run] [--timeout SECONDS] [--user NAME]"
           + " [--tls --cacert FILE [--cert FILE --key FILE]]";
@@ -56,6 +57,11 @@ record ReshardingOptions(
         Duration.ofSeconds(Long.parseLong(seconds)),
         login(given.get("--user"), environment.get("REDISCLI_AUTH")),
         tls(given));
+  }
+
+  /** How long a reply or a batch may take: the timeout, but enough for a healthy node. */
+  long stallMillis() {
+    return Math.max(timeout.toMillis(), MIN_STALL_MILLIS);
   }
 
   private static List<String> login(@Nullable String user, @Nullable String password) {

@@ -97,6 +97,31 @@ class ReshardingTest {
         .hasMessageContaining("5-5 have no owner");
   }
 
+  @Test
+  void aPlanThatDoesNotFitMovesNothing() {
+    cluster.execute("SETRANGE", "b", "6000000", "x");
+    List.of(1, 2).forEach(node -> send(node, "CONFIG SET maxmemory 5mb"));
+
+    for (String line : List.of("drain $0 --dry-run", "drain $0")) {
+      assertThatThrownBy(() -> run(line)).hasMessageContainingAll("lacks", "'b' has");
+    }
+    assertThat(sizes()).containsExactly(5461L, 5462L, 5461L);
+  }
+
+  @Test
+  void aMoveThatKeepsFailingShowsItsErrorAndEndsAtTheTimeout() {
+    Consumer<String> cutOffTheSource =
+        line -> {
+          if (line.equals("Plan:")) {
+            cluster.partition(cluster.node(0), cluster.node(3));
+          }
+        };
+
+    assertThatThrownBy(() -> run("drain $0 --timeout 1", "secret", cutOffTheSource)).hasMessageContaining("makes no progress");
+    assertThat(lines).anyMatch(line -> line.startsWith("Retrying: "));
+    assertThat(List.of(1, 2)).allMatch(node -> send(node, "CLUSTER INFO").contains("active_tasks:0"));
+  }
+
   private List<Long> sizes() {
     return Stream.of(0, 1, 2)
         .map(

@@ -494,6 +494,7 @@ public final class ClusterNode {
             router,
             keyspace,
             memory,
+            config,
             clock);
     slots =
         new SlotAssignment(
@@ -719,6 +720,10 @@ public final class ClusterNode {
 
   public SlotUsage usage() {
     return usage;
+  }
+
+  public SlotExporter exporter() {
+    return exporter;
   }
 
   public SlotImporter importer() {

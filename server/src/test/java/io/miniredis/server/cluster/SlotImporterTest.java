@@ -1,5 +1,8 @@
 package io.miniredis.server.cluster;
 
+import io.miniredis.server.cluster.slots.Footprint;
+import java.util.function.IntConsumer;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -159,10 +162,51 @@ class SlotImporterTest {
     leader.loop().await(() -> leader.member.commit(() -> leader.editor.update(edit)));
   }
 
-  /** The test pulls the batches in place of the target. */
   @Test
   void keysThatAreCreatedAfterTheScanMoveToo() {
     nodes.start(2, 0);
+
+    pull(i -> nodes.client(0).pipeline("SET {b}s" + i + " 1", "RPUSH {b}l" + i + " 1", "COPY {b}s0 {b}c" + i), () -> {});
+
+    assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
+  }
+
+  @Test
+  void keysThatKeepChangingAreCopiedOnceMoreWhileTheirWritersWait() {
+    nodes.start(2, 0);
+
+    long copied = pull(this::writeManyKeys, () -> {});
+
+    assertThat(copied).isLessThan(3 * 300);
+    assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
+  }
+
+  @Test
+  void aSourceServesItsSlotsAgainIfTheRestIsNotFetchedInTime() {
+    nodes.start(2, 0, "cluster-slot-migration-write-pause-timeout 0");
+
+    assertThatThrownBy(() -> pull(this::writeManyKeys, () -> nodes.awaitReply(0, "SET b 1", "OK")))
+        .hasMessageContaining("cluster-slot-migration-write-pause-timeout");
+  }
+
+  @Test
+  void aKeyThatDoesNotFitIsNamedAndNotSentAgain() {
+    nodes.start(2, 0).execute("SETRANGE", "b", "6000000", "x"); // its dump is small
+    nodes.send(1, "CONFIG SET maxmemory 5mb");
+
+    nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
+
+    nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ALL", "state failed");
+    assertThat(nodes.send(1, "CLUSTER MIGRATION STATUS ALL")).contains("'b' has", "raise maxmemory", "retries :0");
+    assertThat(nodes.send(0, "STRLEN b")).isEqualTo(":6000001");
+  }
+
+  private void writeManyKeys(int value) {
+    nodes.client(0).pipeline(IntStream.range(0, 300).mapToObj(i -> "SET {b}" + i + " " + value).toArray(String[]::new));
+  }
+
+  /** Pulls the batches in place of the target, with an action before each. Returns how many keys came. */
+  private long pull(IntConsumer beforeHandoff, Runnable duringHandoff) {
     NodeAddress source = nodes.node(0).self();
     ClusterNode target = nodes.node(1);
     target.rpc.handle(
@@ -183,20 +227,26 @@ class SlotImporterTest {
         .join();
 
     boolean last = false;
+    long copied = 0;
     for (int i = 0; !last; i++) {
-      nodes
-          .client(0)
-          .pipeline("SET {b}s" + i + " 1", "RPUSH {b}l" + i + " 1", "COPY {b}s0 {b}c" + i);
+      if (nodes.send(0, "CLUSTER MIGRATION STATUS ALL").contains("state send-bulk")) {
+        beforeHandoff.accept(i);
+      } else {
+        duringHandoff.run();
+      }
       WireReader in =
           target
               .rpc
               .send(source, ClusterRpc.Request.EXPORT_NEXT, out -> out.text("attempt"))
               .join();
-      target.loop().await(() -> target.member.commit(() -> target.keyspace.execute(in.bytes())));
-      last = !in.flag() && in.flag();
+      byte[] batch = in.bytes();
+      target.loop().await(() -> target.member.commit(() -> target.keyspace.execute(batch)));
+      copied += new String(batch, ISO_8859_1).lines().filter("RESTORE"::equals).count();
+      assertThat(in.number()).as("bytes that follow").isZero();
+      Footprint.read(in);
+      last = in.flag();
     }
-
-    assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
+    return copied;
   }
 
   @Test
@@ -212,7 +262,7 @@ class SlotImporterTest {
             (in, out) -> { // a source that sends one key, and waits before its last batch
               boolean last = !copied.complete(true) && Futures.await(listed);
               out.bytes(TestClient.encode("SET", "b", "2").getBytes(ISO_8859_1))
-                  .flag(false)
+                  .number(0).value(Footprint.NONE::write)
                   .flag(last)
                   .number(0);
             });

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.command;
 
+import java.util.Map;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.topology.SlotSet;
@@ -19,7 +20,7 @@ final class ClusterMigration {
       ClusterCommands.change(
               "CLUSTER MIGRATION",
               -4,
-              "<IMPORT start-slot end-slot [start-slot end-slot ...] | CANCEL <ID task-id | ALL> | STATUS <ID task-id | ALL>>")
+              "<IMPORT start-slot end-slot [start-slot end-slot ...] | CANCEL <ID task-id | ALL> | STATUS <ID task-id | ALL> | MEASURE cursor [start-slot end-slot ...]>")
           .locksAll()
           .docs("8.4.0", "O(N) for N slots", "Moves hash slots to this node.");
 
@@ -31,9 +32,11 @@ final class ClusterMigration {
     } else if (call.argIs(2, "STATUS")) {
       List<MigrationTask> tasks = selected(call, node);
       call.reply().array(tasks.size());
-      tasks.forEach(task -> describe(task, new ReplyMap(call.reply())));
+      tasks.forEach(task -> describe(task.describe(), new ReplyMap(call.reply())));
     } else if (call.argIs(2, "CANCEL")) {
       call.reply().integer(selected(call, node).stream().filter(MigrationTask::cancel).count());
+    } else if (call.argIs(2, "MEASURE")) {
+      describe(node.exporter().measure(call.longArg(3), SlotArguments.ranges(call, 4)), new ReplyMap(call.reply()));
     } else {
       throw UNKNOWN;
     }
@@ -52,8 +55,8 @@ final class ClusterMigration {
         .toList();
   }
 
-  private static void describe(MigrationTask task, ReplyMap map) {
-    task.describe()
+  private static void describe(Map<String, Object> fields, ReplyMap map) {
+    fields
         .forEach(
             (name, value) -> {
               if (value instanceof Long number) {

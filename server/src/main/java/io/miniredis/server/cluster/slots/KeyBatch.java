@@ -18,6 +18,7 @@ final class KeyBatch {
   private final ReplyWriter out = new ReplyWriter(); // the bytes after the pieces
   private final Deque<ByteBuffer> pieces = new ArrayDeque<>();
   private long pieceBytes;
+  Footprint sizes = Footprint.NONE; // of the copied keys
 
   void delete(String name) {
     command(2, "DEL", name);
@@ -29,6 +30,7 @@ final class KeyBatch {
     if (!key.has(1)) {
       return;
     }
+    sizes = sizes.plus(name, key.metadata().heapBytes(1));
     long expiry = key.expiry(1);
     command(5, "RESTORE", name, Long.toString(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry));
     heap.add(2L * name.length());

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.slots;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.clock.Clock;
@@ -23,6 +24,8 @@ public final class MigrationTask {
     FAILED
   }
 
+  private static final String PERMANENT = "the slots cannot move: ";
+
   private final Clock clock;
   private final String id;
   private final NodeAddress source;
@@ -36,6 +39,8 @@ public final class MigrationTask {
   final SlotSet slots;
   volatile String lastError = "";
   volatile long retries;
+  final AtomicLong transfers = new AtomicLong(); // of this attempt, also empty ones
+  final AtomicLong copiedBytes = new AtomicLong();
 
   MigrationTask(
       Clock clock,
@@ -51,6 +56,23 @@ public final class MigrationTask {
     this.clock = clock;
     imports = target.equals(self);
     createdMillis = clock.millis();
+  }
+
+  /** A failure that another attempt would only repeat. */
+  static CommandError permanent(String reason) {
+    return CommandError.of("ERR " + PERMANENT + reason);
+  }
+
+  /** Whether the {@code last_error} of a task needs an operator, so that it is not retried. */
+  public static boolean isPermanent(String lastError) {
+    return lastError.startsWith(PERMANENT);
+  }
+
+  /** Counts a piece of a batch, and returns it. */
+  byte[] counted(byte[] piece) {
+    transfers.incrementAndGet();
+    copiedBytes.addAndGet(piece.length);
+    return piece;
   }
 
   public String id() {
@@ -110,6 +132,8 @@ public final class MigrationTask {
     fields.put("start_time", createdMillis);
     fields.put("end_time", endedMillis);
     fields.put("write_pause_ms", pausedMillis == 0 || isActive() ? 0 : endedMillis - pausedMillis);
+    fields.put("transfers", transfers.get());
+    fields.put("copied_bytes", copiedBytes.get());
     return fields;
   }
 }

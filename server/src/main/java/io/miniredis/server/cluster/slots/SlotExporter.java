@@ -1,5 +1,12 @@
 package io.miniredis.server.cluster.slots;
 
+import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -25,10 +32,8 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.Value;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,16 +43,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The source's side of a move of slots; {@link SlotImporter} describes the protocol. It copies all
- * keys of the slots, and again those that were written meanwhile, until few are left.
+ * keys of the slots, and then, in rounds, those that were written meanwhile. When few are left, or a
+ * round has not shrunk the rest, the handoff begins: clients wait while the rest is copied.
  */
 public final class SlotExporter {
   private static final Logger LOG = LoggerFactory.getLogger(SlotExporter.class);
   private static final int BATCH_BYTES = 512 * 1024;
   private static final int FEW_KEYS = 256;
-  private static final int SPARE_BATCHES = 64;
+  private static final int MEASURED_KEYS = 2048; // in one step
+  private static final double SHRINKAGE = 0.75; // of the rest, for another round
   private static final long IDLE_NANOS = 60_000_000_000L;
   private static final CommandError GONE =
       CommandError.of("ERR the source has aborted the migration");
+  private static final CommandError TOO_SLOW =
+      MigrationTask.permanent("copying the keys that clients keep changing took longer than cluster-slot-migration-write-pause-timeout; raise it on the source, or reduce the writes");
 
   private final ClusterView view;
   private final GroupMember member;
@@ -60,8 +69,10 @@ public final class SlotExporter {
   private final SlotRouter router;
   private final ReplicatedKeyspace keyspace;
   private final MemoryBudget memory;
+  private final Config config;
   private final Clock clock;
   private final Runnable settle;
+  private String overdueAttempt = ""; // which gets no further piece, so it cannot be taken
   private volatile @Nullable Export current; // replaced under the locks of all shards
 
   public SlotExporter(
@@ -76,6 +87,7 @@ public final class SlotExporter {
       SlotRouter router,
       ReplicatedKeyspace keyspace,
       MemoryBudget memory,
+      Config config,
       Clock clock) {
     this.view = view;
     this.member = member;
@@ -88,6 +100,7 @@ public final class SlotExporter {
     this.router = router;
     this.keyspace = keyspace;
     this.memory = memory;
+    this.config = config;
     this.clock = clock;
     settle = loop.coalescing(this::settle);
     rpc.handleAsync(ClusterRpc.Request.EXPORT_BEGIN, (in, out) -> member.commit(() -> begin(in)));
@@ -122,23 +135,43 @@ public final class SlotExporter {
   }
 
   /**
-   * Responds with the next piece of a batch, whether more of it follow, and whether it is the last.
+   * One step of a scan that measures the keys of slots, and the room of this node; all in bytes.
+   * The cursor begins and ends with 0. All shards are locked.
    */
+  public Map<String, Object> measure(long cursor, SlotSet slots) {
+    List<String> names = new ArrayList<>();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cursor", keys.scan(cursor, slots, names));
+    Footprint sizes = keys.sizes(names);
+    memory.recount();
+    fields.put("bytes", sizes.bytes());
+    fields.put("object_bytes", memory.asObjects(sizes.bytes()));
+    fields.put("data_room", memory.roomForArrays());
+    fields.put("object_room", -memory.excess());
+    fields.put("heap_room", memory.roomAtRest());
+    fields.put("largest_bytes", sizes.largestBytes());
+    fields.put("largest_key", sizes.largestKey());
+    return fields;
+  }
+
   private CompletableFuture<Void> next(WireReader in, WireWriter out) {
-    Export export = current;
-    if (export == null || !export.handoff.attempt().equals(in.text())) {
-      throw GONE;
-    }
+    String attempt = in.text();
+    Export export = running(attempt);
     export.usedNanos = loop.nanos();
     return (export.batch.size() == 0
             ? member.commit(export.leadership, export::fillBatch)
             : Futures.done())
-        .thenRun(
-            () ->
-                out.bytes(export.batch.take(2 * BATCH_BYTES))
-                    .flag(export.batch.size() > 0)
-                    .flag(export.released)
-                    .number(view.topology().epoch()));
+        .thenRun(() -> running(attempt).sendPiece(out));
+  }
+
+  private Export running(String attempt) {
+    Export export = current;
+    if (attempt.equals(overdueAttempt)) {
+      throw TOO_SLOW;
+    } else if (export == null || !export.handoff.attempt().equals(attempt)) {
+      throw GONE;
+    }
+    return export;
   }
 
   public void tick() {
@@ -150,7 +183,10 @@ public final class SlotExporter {
   /** Asks the target for the outcome of the open export or handoff, and ends it if there is one. */
   private CompletableFuture<Void> settle() {
     Export export = current;
-
+    if (export != null && !export.isAbandoned() && export.isOverdue()) {
+      overdueAttempt = export.handoff.attempt();
+      return member.commit(export.leadership, () -> end(export.handoff, false));
+    }
     return (export != null && export.isAbandoned()
             ? loop.exclusively(() -> endExport(export.handoff, false))
             : Futures.done())
@@ -229,13 +265,16 @@ public final class SlotExporter {
     final HeapLease lease = new HeapLease(memory); // of the batch
     KeyBatch batch = new KeyBatch();
     long usedNanos = loop.nanos();
-    boolean released;
+    private boolean isReleased;
+    private boolean isLastBatch;
+    private @Nullable Long pausedNanos; // null unless clients wait for pieces that are not sent yet
     private final long flushes = keys.flushes();
-    private final Deque<String> scanned = new ArrayDeque<>();
+    private final Deque<String> round = new ArrayDeque<>();
+    private final Set<String> large = new HashSet<>(); // of the copied keys
     private final Set<String> linked = new HashSet<>();
     private long cursor;
     private boolean scanComplete;
-    private long batchesLeft = SPARE_BATCHES; // to catch up with the writers
+    private long roundBytes;
 
     Export(MigrationTask task, GroupState.Handoff handoff, Transfer transfer) {
       this.task = task;
@@ -247,66 +286,106 @@ public final class SlotExporter {
       return leadership.hasEnded() || !task.isActive() || loop.nanos() - usedNanos > IDLE_NANOS;
     }
 
+    boolean isOverdue() {
+      return pausedNanos != null
+          && TimeUnit.NANOSECONDS.toMillis(loop.nanos() - pausedNanos)
+              > config.number(Settings.CLUSTER_SLOT_MIGRATION_WRITE_PAUSE_TIMEOUT);
+    }
+
+    /** The next piece of a batch, the bytes of it that follow, and whether it is the last batch. */
+    void sendPiece(WireWriter out) {
+      out.bytes(task.counted(batch.take(2 * BATCH_BYTES))).number(batch.size());
+      out.value(batch.sizes::write).flag(isLastBatch).number(view.topology().epoch());
+      if (isLastBatch && batch.size() == 0) {
+        pausedNanos = null; // now the target decides
+      } else if (isReleased && pausedNanos == null) {
+        pausedNanos = usedNanos;
+      }
+    }
+
     void fillBatch() {
       if (!task.isActive() || flushes != keys.flushes()) {
         throw GONE;
       }
       lease.close();
-      HeapReservation heap = new HeapReservation(lease::reserve);
       KeyBatch next = new KeyBatch();
+      HeapReservation heap = new HeapReservation(bytes -> reserve(bytes, next));
       if (transfer == Transfer.NONE) {
         keys.requireEmpty(task.slots.first());
+        isLastBatch = true;
         release();
       } else if (transfer == Transfer.REST) {
-        keys.inSlot(task.slots.first(), Long.MAX_VALUE)
-            .forEach(name -> next.copy(name, keys.open(name), heap));
-        keyspace.functionSources().forEach(next::loadLibrary);
-        release();
-      } else if (!scanComplete || !scanned.isEmpty()) {
-        scanSome();
-        copySome(scanned, next, heap);
-      } else if (!areFew(written) && batchesLeft-- > 0) {
-        copySome(written, next, heap);
-      } else {
-        written.addAll(linked);
-        written.forEach(name -> next.copy(name, keys.open(name), heap));
-        keyspace.functionSources().forEach(next::loadLibrary);
-        release();
+        written.clear();
+        written.addAll(keys.inSlot(task.slots.first(), Long.MAX_VALUE));
+        copyLast(next, heap);
+      } else if (!scanComplete || !round.isEmpty()) {
+        copySome(next, heap);
+      } else if (isReleased || !beginRound(next)) {
+        copyLast(next, heap);
       }
       batch = next;
     }
 
-    private boolean areFew(Set<String> names) {
-      return names.size() <= FEW_KEYS
-          && names.stream().mapToLong(name -> keys.open(name).metadata().heapBytes(1)).sum()
-              <= memory.share(MemoryShare.SLOT_MIGRATION);
+    private void reserve(long bytes, KeyBatch next) {
+      if (next.size() + bytes > memory.roomAtRest()) {
+        throw MigrationTask.permanent(
+            "the source has no room to copy " + next.sizes + "; raise " + memory.setting());
+      }
+      lease.reserve(bytes);
     }
 
-    private void scanSome() {
-      batchesLeft++;
-      if (scanned.isEmpty()) {
-        cursor = keys.scan(cursor, task.slots, scanned);
+    /** Returns false if the rest fits the last batch. */
+    private boolean beginRound(KeyBatch into) {
+      written.removeAll(linked);
+      List<String> sample = written.stream().limit(MEASURED_KEYS).toList();
+      long rest = keys.sizes(sample).bytes() / Math.max(1, sample.size()) * written.size();
+      if (written.size() <= FEW_KEYS && rest <= memory.share(MemoryShare.SLOT_MIGRATION)) {
+        return false;
+      }
+      if (rest >= roundBytes * SHRINKAGE) {
+        release();
+      }
+      roundBytes = 0;
+      round.addAll(written);
+      large.stream().filter(written::contains).forEach(into::delete); // room for the new copies
+      return true;
+    }
+
+    private void copySome(KeyBatch into, HeapReservation heap) {
+      if (round.isEmpty()) {
+        cursor = keys.scan(cursor, task.slots, round);
         scanComplete = cursor == 0;
       }
-    }
-
-    private void copySome(Collection<String> names, KeyBatch into, HeapReservation heap) {
-      Iterator<String> each = names.iterator();
-      while (each.hasNext() && into.size() < BATCH_BYTES) {
-        String name = each.next();
-        each.remove();
+      while (!round.isEmpty() && Math.max(into.size(), into.sizes.bytes()) < BATCH_BYTES) {
+        String name = round.remove();
+        written.remove(name);
         Call key = keys.open(name);
         Value value = key.peek(1);
         if (value != null && value.linkedHash() != 0) {
           linked.add(name); // the timers of an early copy would write to its dead letter queue
         } else {
           into.copy(name, key, heap);
+          if (key.metadata().heapBytes(1) > BATCH_BYTES) {
+            large.add(name);
+          }
         }
+      }
+      roundBytes += into.sizes.bytes();
+    }
+
+    /** Linked keys move together, and with those that their timers have written. */
+    private void copyLast(KeyBatch into, HeapReservation heap) {
+      written.addAll(linked);
+      written.forEach(name -> into.copy(name, keys.open(name), heap));
+      keyspace.functionSources().forEach(into::loadLibrary);
+      isLastBatch = true;
+      if (!isReleased) {
+        release();
       }
     }
 
     private void release() {
-      released = true;
+      isReleased = true;
       task.enter(MigrationTask.State.HANDOFF);
       editor.update(state -> state.handoff = handoff);
     }

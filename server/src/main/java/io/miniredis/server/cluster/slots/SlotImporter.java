@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.slots;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The target pulls batches of keys, and writes them to its log.
- *   <li>With the last batch the source commits a handoff, and stops serving the slots.
+ *   <li>The source commits a handoff, stops serving the slots, and sends the last batches.
  *   <li>The target commits that it has taken them.
  *   <li>The source asks for the outcome until it gets one. It drops the slots, or serves them
  *       again.
@@ -53,8 +52,8 @@ public final class SlotImporter {
   private static final int MAX_RETRIES = 20;
   private static final long RETRY_MILLIS = 50;
 
-  /** A batch becomes values, effects, and entries of the log. */
-  private static final int COPIES = 3;
+  /** Beside its values, a batch is in memory as itself, as effects, and as entries of the log. */
+  public static final int COPIES = 3;
 
   /** Which keys move with the slots. */
   enum Transfer {
@@ -196,6 +195,7 @@ public final class SlotImporter {
     private final Leadership leadership = member.requireServing();
     private final Transfer transfer;
     private long flushes;
+    private Footprint sizes = Footprint.NONE; // of the current batch
 
     Import(SlotSet slots, GroupInfo source, Transfer transfer) {
       this.transfer = transfer;
@@ -226,6 +226,7 @@ public final class SlotImporter {
                 if (succeeded
                     || transfer != Transfer.ALL
                     || task.retries == MAX_RETRIES
+                    || MigrationTask.isPermanent(task.lastError)
                     || !task.isActive()
                     || leadership.hasEnded()) {
                   return CompletableFuture.completedFuture(false);
@@ -245,6 +246,8 @@ public final class SlotImporter {
 
     private CompletableFuture<Void> importFrom(GroupInfo source) {
       attempt = ClusterIds.next(clock, loop::newId);
+      task.transfers.set(0);
+      task.copiedBytes.set(0);
       CompletableFuture<Boolean> moved =
           prepare(source).thenCompose(begun -> Futures.repeat(() -> transferBatch(source)));
       return moved
@@ -311,16 +314,36 @@ public final class SlotImporter {
       return rpc.call(source.leader(), ClusterRpc.Request.EXPORT_NEXT, out -> out.text(attempt))
           .thenCompose(
               in -> {
-                pieces.add(in.bytes());
-                return loop.run(
-                        () ->
-                            lease.reserve(Lists.last(pieces).length)) // it may wait for a snapshot
+                byte[] piece = task.counted(in.bytes());
+                pieces.add(piece);
+                long following = in.number();
+                sizes = Footprint.read(in);
+                if (pieces.size() == 1 && sizes.bytes() > 0) {
+                  requireRoom(piece.length + following);
+                }
+                return loop.run(() -> lease.reserve(piece.length)) // it may wait for a snapshot
                     .thenCompose(
                         reserved ->
-                            in.flag()
+                            following > 0
                                 ? fetch(source, pieces, lease)
                                 : CompletableFuture.completedFuture(in));
               });
+    }
+
+    private void requireRoom(long batchBytes) {
+      String lack;
+      if (sizes.bytes() > memory.roomForArrays()) {
+        lack = "room for " + sizes + "; raise " + (memory.isLimitedByMaxmemory() ? "maxmemory" : memory.setting());
+      } else if (sizes.bytes() + COPIES * batchBytes > memory.roomAtRest()) {
+        lack = "room to copy " + sizes + "; raise " + memory.setting();
+      } else if (memory.disk().isFull()) {
+        lack = "disk space left";
+      } else {
+        return;
+      }
+      throw migrations.garbage().isEmpty()
+          ? MigrationTask.permanent("the destination has no " + lack)
+          : CommandError.of("ERR the destination is still deleting the keys of an earlier move");
     }
 
     private static byte[] join(List<byte[]> pieces, HeapLease lease) {
@@ -337,15 +360,14 @@ public final class SlotImporter {
       if (flushes != keys.flushes()) {
         throw CommandError.of("ERR the keys were flushed during the migration");
       }
-      if (batch.length > 0
-          && (memory.excess() + batch.length > 0
-              || !memory.hasRoom((long) COPIES * batch.length))) {
-        throw CommandError.of("ERR the keys do not fit in the memory of the destination");
+      if (!memory.hasRoom(sizes.bytes() + (COPIES - 1L) * batch.length)) {
+        throw CommandError.of("ERR the working memory of the destination is in use");
       }
-      if (batch.length > 0 && memory.disk().isFull()) {
-        throw CommandError.of("ERR the keys do not fit on the disks of the destination");
+      try {
+        keyspace.execute(batch);
+      } catch (CommandError e) {
+        throw MigrationTask.permanent("the destination has refused a key or a library: " + e.line());
       }
-      keyspace.execute(batch);
     }
 
     private void take(byte[] lastBatch, GroupInfo source, long sourceEpoch) {

@@ -136,6 +136,15 @@ public final class SlotKeys {
     return next;
   }
 
+  /** The heap that these keys take. */
+  Footprint sizes(Collection<String> names) {
+    Footprint sizes = Footprint.NONE;
+    for (String name : names) {
+      sizes = sizes.plus(name, open(name).metadata().heapBytes(1));
+    }
+    return sizes;
+  }
+
   /** A call whose argument 1 is the key. */
   Call open(String name) {
     return reader.open(Slice.of(name.getBytes(ISO_8859_1)));

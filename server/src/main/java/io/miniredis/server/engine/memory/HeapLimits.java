@@ -127,6 +127,11 @@ public record HeapLimits(
     return weighsObjects ? data - (long) Math.max(0, garbageOf(objects)) : data;
   }
 
+  /** The part of the {@link #roomForData} that bytes take, of which a share are objects. */
+  long asObjects(long bytes, double share) {
+    return weighsObjects ? (long) (bytes * (share + (1 - share) / OBJECT_WEIGHT)) : bytes;
+  }
+
   private double garbageOf(long objects) {
     return (objects - data / 8.0) * (OBJECT_WEIGHT - 1);
   }

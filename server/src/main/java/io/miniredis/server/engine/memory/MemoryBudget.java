@@ -317,6 +317,21 @@ public final class MemoryBudget {
     return limits.dataWith(objects());
   }
 
+  /** The bytes that can still be stored, if none of them are {@link #objects}. */
+  public long roomForArrays() {
+    return (isLimitedByMaxmemory() ? maxmemory() : currentHeapLimit()) - stored();
+  }
+
+  /** What so many bytes, of the types that are stored here, add to the {@link #excess} at least. */
+  public long asObjects(long bytes) {
+    return limits.asObjects(bytes, (double) objects() / stored());
+  }
+
+  /** The {@link #room} once all buffers and copies have been freed. */
+  public long roomAtRest() {
+    return limits.hard() - stored();
+  }
+
   /** The bytes of the heap that data and working memory may take together. */
   public long hardLimit() {
     return limits.hard();
