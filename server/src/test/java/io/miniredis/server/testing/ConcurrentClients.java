@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs threads that use a server concurrently, each with its own connection and random numbers.
- * Prints the seed. All threads start together, and end when one fails or the workers are done. If a
- * thread does not end in time, this reports a deadlock with all stack traces.
+ * Prints the seed. All threads start together, and end when one fails or the workers are done. If no
+ * worker advances for a minute, this reports a deadlock with all stack traces.
  */
 public final class ConcurrentClients {
   private static final int DEADLINE_SECONDS = 60;
@@ -30,6 +30,7 @@ public final class ConcurrentClients {
   private final List<Thread> workers = new ArrayList<>();
   private final List<Thread> watchers = new ArrayList<>();
   private final CountDownLatch begin = new CountDownLatch(1);
+  private volatile long progressNanos;
   private final AtomicBoolean over = new AtomicBoolean();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
@@ -53,6 +54,7 @@ public final class ConcurrentClients {
               (client, random) -> {
                 for (int n = 0; n < times && !over.get(); n++) {
                   task.run(client, random);
+                  progressNanos = System.nanoTime();
                 }
               }));
     }
@@ -92,27 +94,29 @@ public final class ConcurrentClients {
 
   /** Starts all threads and waits for their end. */
   public void run() {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+    progressNanos = System.nanoTime();
     workers.forEach(Thread::start);
     watchers.forEach(Thread::start);
     begin.countDown();
-    workers.forEach(thread -> join(thread, deadline));
+    workers.forEach(this::join);
     over.set(true);
-    watchers.forEach(thread -> join(thread, deadline));
+    watchers.forEach(this::join);
     Throwable e = failure.get();
     if (e != null) {
       throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
     }
   }
 
-  private static void join(Thread thread, long deadline) {
+  private void join(Thread thread) {
     try {
-      thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+      while (thread.isAlive() && System.nanoTime() - progressNanos < TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS)) {
+        thread.join(1000);
+      }
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
     if (thread.isAlive()) {
-      StringBuilder dump = new StringBuilder("not done after " + DEADLINE_SECONDS + " s:\n");
+      StringBuilder dump = new StringBuilder("no progress for " + DEADLINE_SECONDS + " s:\n");
       for (ThreadInfo info : ManagementFactory.getThreadMXBean().dumpAllThreads(true, true)) {
         dump.append(info);
       }

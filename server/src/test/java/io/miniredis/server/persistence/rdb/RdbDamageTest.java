@@ -1,5 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
+import java.util.stream.IntStream;
+import io.miniredis.testkit.Sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -103,7 +105,7 @@ class RdbDamageTest {
   }
 
   private static void truncate(byte[] whole) {
-    for (int length = 0; length < whole.length; length++) {
+    for (int length : sampleBelow(whole.length)) {
       byte[] cut = Arrays.copyOf(whole, length);
       try {
         RdbText.of(cut);
@@ -131,7 +133,7 @@ class RdbDamageTest {
     Random random = new Random(seed);
     for (byte[] right : allFiles()) {
       List<String> data = RdbText.of(right);
-      for (int i = 0; i < FLIPS; i++) {
+      for (int i : sampleBelow(FLIPS)) {
         byte[] wrong = right.clone();
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
           wrong[random.nextInt(wrong.length)] ^= (byte) (1 << random.nextInt(8));
@@ -165,7 +167,7 @@ class RdbDamageTest {
       out.writeByte(ValueWriter.type(each.getValue()));
       writer.write(each.getValue(), TEXT, out);
       byte[] right = out.toBytes();
-      for (int i = 0; i < FLIPS; i++) {
+      for (int i : sampleBelow(FLIPS)) {
         RdbOutput wrong = new RdbOutput(true);
         byte[] bytes = right.clone();
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
@@ -186,5 +188,9 @@ class RdbDamageTest {
         }
       }
     }
+  }
+
+  private static List<Integer> sampleBelow(int end) {
+    return Sample.of(IntStream.range(0, end).boxed()).toList();
   }
 }

@@ -294,7 +294,8 @@ class RecordTableTest {
         change(random, table, live, random.nextInt(changes + 1), range, bias);
         throughout.retainAll(live);
       } while (cursor != 0);
-      assertThat(seen).as("round %d", round).containsAll(throughout);
+      throughout.removeAll(seen); // containsAll of AssertJ takes quadratic time
+      assertThat(throughout).as("missed in round %d", round).isEmpty();
     }
   }
 
