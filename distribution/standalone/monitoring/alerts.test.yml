@@ -234,7 +234,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
-              summary: The clock of bad is more than 0.5 seconds from that of the majority.
+              summary: The clock of bad is more than 0.5 seconds from the time of its group.
               runbook: docs/reference/alerts.md#miniredisclockdrift
   - name: MiniRedisMemoryNearLimit
     interval: 1m

@@ -117,7 +117,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The clock of {{ $labels.instance }} is more than 0.5 seconds from that of the majority."
+          summary: "The clock of {{ $labels.instance }} is more than 0.5 seconds from the time of its group."
           runbook: docs/reference/alerts.md#miniredisclockdrift
       - alert: MiniRedisMemoryNearLimit
         expr: |

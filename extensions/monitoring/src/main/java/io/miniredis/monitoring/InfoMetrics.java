@@ -106,7 +106,7 @@ final class InfoMetrics {
       histogram cluster_fsync_duration_seconds cluster_fsync_duration Time of an fsync of the Raft log.
       histogram cluster_commit_duration_seconds cluster_commit_duration Time from the proposal of a batch of writes to its commit, on the leader.
       gauge cluster_memory_limit_bytes cluster_memory_limit Data up to which the leader admits writes: the heap limit of the smallest member.
-      gauge cluster_clock_offset_seconds cluster_clock_offset_ms Time by which this node's clock is ahead of the majority's; negative if it is behind.
+      gauge cluster_clock_offset_seconds cluster_clock_offset_ms Time by which this machine's clock is ahead of the group's time; negative if it is behind.
       gauge cluster_max_clock_difference_seconds cluster_max_clock_difference_ms Largest difference between this node's clock and another node's.
       gauge cluster_migrations cluster_slot_migration_active_tasks Slot migrations in progress.
       gauge cluster_leader cluster_raft_leader 1 if this node is the Raft leader.

@@ -138,9 +138,9 @@ class HealthTest {
 
   @Test
   void aMemberWithAnAlarmIsNeitherHealthyNorReadyButAlive() {
-    alarms.put("clock-skew", "set the clock");
-    assertThat(text(health.health())).isEqualTo("503 alarm clock-skew: set the clock");
-    assertThat(text(health.ready())).isEqualTo("503 alarm clock-skew: set the clock");
+    alarms.put("disk-stalled", "check the disk");
+    assertThat(text(health.health())).isEqualTo("503 alarm disk-stalled: check the disk");
+    assertThat(text(health.ready())).isEqualTo("503 alarm disk-stalled: check the disk");
     assertThat(text(health.live())).isEqualTo("200 alive");
   }
 

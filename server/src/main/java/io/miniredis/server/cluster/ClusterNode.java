@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster;
 
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.config.BusGuard;
 import io.miniredis.server.cluster.config.ClusterUsers;
@@ -19,7 +20,6 @@ import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
-import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.CurrentStatus;
 import io.miniredis.server.cluster.gossip.GossipState;
@@ -46,7 +46,6 @@ import io.miniredis.server.cluster.health.Eligibility;
 import io.miniredis.server.cluster.health.GroupHealth;
 import io.miniredis.server.cluster.health.ProgressWatchdog;
 import io.miniredis.server.cluster.health.Reachability;
-import io.miniredis.server.cluster.health.StartupCheck;
 import io.miniredis.server.cluster.membership.ClusterMembership;
 import io.miniredis.server.cluster.membership.Exclusion;
 import io.miniredis.server.cluster.membership.MemberChanges;
@@ -123,6 +122,7 @@ public final class ClusterNode {
   final ReplicatedKeyspace keyspace;
   final GroupMember member;
   private final Failover failover;
+  private final GroupClock groupClock;
   private final ReadIndex readIndex;
   private final UncommittedMessages messages;
   private final FormerLeader formerLeader;
@@ -131,10 +131,8 @@ public final class ClusterNode {
   // gossip
   private final ClusterView view;
   private final Heartbeats heartbeats;
-  private final ClockSkew clocks;
   private final MemoryLimits memoryLimits;
   private final DiskLimits diskLimits;
-  private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
   private final Eligibility eligibility;
   private final ProgressWatchdog progress;
@@ -238,11 +236,11 @@ public final class ClusterNode {
 
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc, loop);
-    readIndex = new ReadIndex(self, member, rpc, loop, this::readIndexPassed);
+    groupClock = new GroupClock(self, member, rpc, loop, config, clock, engine.monotonicMillis());
+    readIndex = new ReadIndex(self, member, groupClock, rpc, loop, this::readIndexPassed);
     messages = new UncommittedMessages(member, engine.pubsub(), messageThread, memory);
 
     view = new ClusterView(self, status, state);
-    clocks = new ClockSkew(member, config, clock, engine.monotonicMillis());
     heartbeats =
         new Heartbeats(
             view,
@@ -255,7 +253,7 @@ public final class ClusterNode {
             config,
             clock,
             memory,
-            clocks,
+            groupClock,
             files::id);
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
@@ -279,7 +277,8 @@ public final class ClusterNode {
             services.log(),
             heartbeats,
             readIndex,
-            engine.busy(),
+ groupClock,
+ engine.busy(),
             engine.changeLog(),
             config,
             loop);
@@ -323,13 +322,12 @@ public final class ClusterNode {
             memoryLimits,
             clock,
             loop);
-    startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc);
     eligibility =
         new Eligibility(
             view,
             member,
             heartbeats,
-            startupCheck,
+            groupClock,
             alarmHandover,
             progress,
             failover,
@@ -763,7 +761,8 @@ public final class ClusterNode {
     fields.put("cluster_reloads", member.reloads());
     health.addStatistics(fields);
     fields.put("cluster_memory_limit", view.state().smallestMemoryLimit());
-    clocks.addStatistics(fields);
+    fields.put("cluster_clock_offset_ms", groupClock.skewMillis());
+    fields.put("cluster_max_clock_difference_ms", heartbeats.maxClockDifference());
     consistency.addStatistics(fields);
     fields.putAll(services.log().statistics());
     fields.computeIfPresent("cluster_raft_caught_up", (name, value) -> isCaughtUp() ? value : 0L);
@@ -905,6 +904,7 @@ public final class ClusterNode {
 
   private void react() {
     ticks.speedUp();
+    groupClock.tick();
     pausedCommands.release();
     reportLeader();
     readIndex.tick();
@@ -951,14 +951,13 @@ public final class ClusterNode {
 
   private void tick() {
     member.flush();
-    clocks.tick();
+    groupClock.tick();
     users.tick();
     router.tick();
     readIndex.tick();
     heartbeats.tick();
     health.tick();
     diskLimits.tick();
-    startupCheck.tick();
     alarmHandover.tick();
 
     role.tick();

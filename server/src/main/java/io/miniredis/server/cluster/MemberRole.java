@@ -30,7 +30,7 @@ record MemberRole(
     return readIndex.isCaughtUp()
         && status.usersAreKnown()
         && (own.serving() != null
-            || (own.alarms().allowServing() && !own.is(GroupStatus.Flag.CHECKS_PENDING)));
+            || (own.alarms().allowServing() && !own.is(GroupStatus.Flag.LACKS_TIME)));
   }
 
   @Override

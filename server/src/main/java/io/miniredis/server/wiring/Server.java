@@ -19,7 +19,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.clock.AdjustableClock;
-import io.miniredis.server.engine.clock.CorrectedClock;
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.net.ConnectionInterceptor;
 import io.miniredis.server.net.EventLoopCount;
@@ -134,7 +134,7 @@ public final class Server implements ServerControl, AutoCloseable {
         new Engine(
             config,
             options.environment.withClock(
-                hasRemotePeers ? new CorrectedClock(testContext.time()) : testContext.time()),
+                hasRemotePeers ? new MemberClock(testContext.time()) : testContext.time()),
             EventLoopCount.choose(loops, heap),
             config.integer(Settings.DATABASES),
             heap,

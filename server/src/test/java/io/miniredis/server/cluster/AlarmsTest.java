@@ -27,7 +27,7 @@ class AlarmsTest {
     TestClient sentinel = groups.client(group.sentinelPort(group.leader()));
 
     // the other alarms end by themselves when they have no cause
-    for (Alarm alarm : List.of(Alarm.CLOCK_SKEW, Alarm.DISK_STALLED)) {
+    for (Alarm alarm : List.of(Alarm.STALLED, Alarm.DISK_STALLED)) {
       raise(node(follower), alarm);
       node(group.leader()).refresh();
 
@@ -48,7 +48,7 @@ class AlarmsTest {
   void aLeaderWithAnAlarmHandsOverToAMemberWithoutOne() {
     EmbeddedReplicationGroup group = groups.start();
     group.execute("SET", "k", "v");
-    raise(node(group.node(1)), Alarm.CLOCK_SKEW);
+    raise(node(group.node(1)), Alarm.STALLED);
     node(group.node(0)).refresh();
 
     raise(node(group.node(0)), Alarm.DISK_STALLED);
@@ -62,7 +62,7 @@ class AlarmsTest {
   void aMemberWithIntactDataLeadsOnlyWhileNoOtherCan() {
     EmbeddedReplicationGroup group = groups.start("cluster-ping-interval 50");
     List<ClusterNode> others = List.of(node(group.node(1)), node(group.node(2)));
-    others.forEach(other -> raise(other, Alarm.CLOCK_SKEW));
+    others.forEach(other -> raise(other, Alarm.STALLED));
 
     group.node(0).stop();
 
@@ -71,7 +71,7 @@ class AlarmsTest {
         .containsExactly("+OK", "v");
 
     ClusterNode mended = others.get(others.get(0).leads() ? 1 : 0);
-    mended.member.clear(Alarm.CLOCK_SKEW);
+    mended.member.clear(Alarm.STALLED);
 
     Await.until("the mended member leads", mended::leads);
   }
@@ -97,10 +97,10 @@ class AlarmsTest {
     TestClient reader = clusters.client(1);
     assertThat(reader.pipeline("READONLY", "EXISTS b")).containsExactly("+OK", ":0");
 
-    raise(clusters.node(1), Alarm.CLOCK_SKEW);
+    raise(clusters.node(1), Alarm.STALLED);
 
     assertThat(reader.send("EXISTS", "b")).isEqualTo("-MOVED 3300 " + clusters.address(0));
-    assertThat(reader.send("DBSIZE")).startsWith("-MASTERDOWN").contains("clock-skew");
+    assertThat(reader.send("DBSIZE")).startsWith("-MASTERDOWN").contains("alarm stalled");
   }
 
   private static void raise(ClusterNode node, Alarm alarm) {

@@ -184,15 +184,6 @@ class GroupMemberTest {
   }
 
   @Test
-  void aJumpOfTheClockIsLoggedAndLosesNothing() {
-    server.clock().adjust(Duration.ofHours(-1));
-    Await.until(
-        "it is logged",
-        () -> TestLogs.takeWarnings().toString().contains("clock has jumped by -3600 seconds"));
-    assertThat(committed("GET", "k")).isEqualTo("old");
-  }
-
-  @Test
   void anUnconfirmedReadDependsOnTheNextEntry() {
     TestClient lucky = begin("GET", "k");
     log.nextQuestion().accept(false);

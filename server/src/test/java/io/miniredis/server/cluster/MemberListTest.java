@@ -32,7 +32,7 @@ class MemberListTest {
 
     cluster.partition(cluster.node(silent));
     nodes.node(unfit).member.raise(Alarm.DISK_STALLED, "a test");
-    nodes.node(unfit).member.raise(Alarm.CLOCK_SKEW, "a test");
+    nodes.node(unfit).member.raise(Alarm.STALLED, "a test");
     cluster.execute("SET", "a", "x".repeat(1000));
     cluster.execute("SET", "b", "x".repeat(1000));
 
@@ -40,7 +40,7 @@ class MemberListTest {
     // It may also have missed the last entries of the start.
     assertThat(line(silent))
         .containsPattern("role=- state=down lag=[1-9]\\d{3} version=\\w\\S+ last-contact=\\d+ ");
-    assertThat(line(unfit)).contains("role=follower state=clock-skew,disk-stalled lag=0 ");
+    assertThat(line(unfit)).contains("role=follower state=disk-stalled,stalled lag=0 ");
     assertThat(TestLogs.takeErrors()).hasSize(2);
   }
 

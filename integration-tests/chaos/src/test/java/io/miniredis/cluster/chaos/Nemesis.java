@@ -292,8 +292,8 @@ final class Nemesis {
   private void startWithWrongClock(String tag, NodeProcess skewed) throws IOException {
     String session = beginSession(tag);
     restartWithFakeClock(skewed, pick(List.of("+2h", "-2h")));
-    patiently(skewed.address + " notices its clock", () -> skewed.hasAlarm("clock-skew"));
-    require(isError(skewed.call("GET " + session)), "a member with a wrong clock serves reads");
+    awaitSkew(skewed);
+    require(!skewed.call("EXISTS " + session).equals("0"), "a wrong clock hides a session");
     kill(cluster.owner(tag));
     repairClock(skewed, session);
   }
@@ -304,11 +304,17 @@ final class Nemesis {
     cluster.awaitReady();
     handOver(skewed);
     skewed.shiftClock(pick(List.of("+2h", "-2h")));
-    patiently(
-        skewed.address + " notices its clock, and steps down",
-        () -> skewed.hasAlarm("clock-skew") && !skewed.leads());
+    awaitSkew(skewed);
     cluster.awaitProgress();
     repairClock(skewed, session);
+  }
+
+  /** A member reports its wrong clock, and stays ready. */
+  private void awaitSkew(NodeProcess skewed) {
+    patiently(
+        skewed.address + " reports its clock",
+        () -> Math.abs(skewed.number("cluster_clock_offset_ms")) > 3_600_000);
+    cluster.awaitReady();
   }
 
   private String beginSession(String tag) {

@@ -180,7 +180,7 @@ final class NodeProcess {
   /** A number of {@code INFO} or {@code CLUSTER INFO}; -1 if the node does not answer. */
   long number(String field) {
     String info = call(field.startsWith("cluster_") ? status : "INFO");
-    Matcher line = Pattern.compile("(?m)^" + field + ":(\\d+)").matcher(info);
+    Matcher line = Pattern.compile("(?m)^" + field + ":(-?\\d+)").matcher(info);
     return line.find() ? Long.parseLong(line.group(1)) : -1;
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
@@ -67,13 +68,15 @@ public final class Heartbeats {
       long lagBytes) {}
 
   /** The moment at which a heartbeat was sent, and this node's replication offset then. */
-  private record Sent(long nanos, ClockSkew.Start start, long offset) {}
+  private record Sent(long nanos, long machineMillis, long offset) {}
 
   private static final class Peer {
     volatile Contact contact;
     long sentNanos;
     long currentUntilNanos;
     int unanswered;
+    volatile long clockDifference; // in milliseconds, at least
+    boolean isSkewLogged;
     @Nullable String incompatibility; // why this node cannot join that one
 
     Peer(long millis, long nanos) {
@@ -93,7 +96,7 @@ public final class Heartbeats {
   private final Config config;
   private final Clock clock;
   private final MemoryBudget memory;
-  private final ClockSkew clocks;
+  private final GroupClock groupClock;
   private final Supplier<FilesId> filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
@@ -112,7 +115,7 @@ public final class Heartbeats {
       Config config,
       Clock clock,
       MemoryBudget memory,
-      ClockSkew clocks,
+      GroupClock groupClock,
       Supplier<FilesId> filesId) {
     this.view = view;
     this.gossip = gossip;
@@ -124,7 +127,7 @@ public final class Heartbeats {
     this.config = config;
     this.clock = clock;
     this.memory = memory;
-    this.clocks = clocks;
+    this.groupClock = groupClock;
     this.filesId = filesId;
     removedCaughtUpUntilNanos = loop.nanos();
     rpc.handle(
@@ -231,9 +234,7 @@ public final class Heartbeats {
         FeatureSupport.of(config, gossip.metadata()),
         MemoryLimit.of(memory.ownLimits()),
         member.diskSpace(),
-        clocks.systemMillis(),
-        clocks.jumps(),
-        clocks.isConfirmed(),
+        groupClock.machineMillis(),
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
         filesId.get(),
@@ -374,7 +375,6 @@ public final class Heartbeats {
     }
     wanted.remove(view.self());
     peers.keySet().retainAll(wanted);
-    clocks.retain(wanted);
     wanted.forEach(
         address -> peers.computeIfAbsent(address, a -> new Peer(clock.millis(), loop.nanos())));
   }
@@ -382,14 +382,14 @@ public final class Heartbeats {
   private CompletableFuture<Boolean> send(NodeAddress address, Peer peer, long timeoutMillis) {
     peer.sentNanos = loop.nanos();
     peer.unanswered++;
-    Sent sent = new Sent(peer.sentNanos, clocks.start(), member.offset());
+    Sent sent = new Sent(peer.sentNanos, groupClock.machineMillis(), member.offset());
     return rpc.send(address, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)
         .handleAsync(
             (in, failure) -> {
               peer.unanswered--;
               boolean understood = failure == null && isUnderstood(address, peer, in, sent);
               if (!understood) {
-                clocks.missed(address);
+                peer.clockDifference = 0;
                 missed(address, peer, timeoutMillis, sent.offset);
               }
               return understood;
@@ -436,8 +436,31 @@ public final class Heartbeats {
               + TimeUnit.MILLISECONDS.toNanos(report.caughtUpMillis())
               + Math.max(0, intervalNanos() - INTERVAL_NANOS);
     }
-    clocks.answered(address, sent.start, report);
+    if (!groupClock.isShared()) {
+compareClock(address, peer, report.timeMillis(), sent);
+}
     gossip.markFailed(address, false);
+  }
+
+  /** Only for the operator: shards keep separate times, so nothing else compares their clocks. */
+  private void compareClock(NodeAddress address, Peer peer, long millis, Sent sent) {
+    long difference =
+        Math.max(0, Math.max(sent.machineMillis - millis, millis - groupClock.machineMillis()));
+    long limit = config.number(Settings.CLUSTER_MAX_CLOCK_SKEW);
+    if (difference > limit && !peer.isSkewLogged) {
+      LOG.warn(
+          "The clock of {} differs from this machine's by {} ms, which exceeds"
+              + " cluster-max-clock-skew. Check the time synchronization (NTP) of both machines",
+          address.endpoint(),
+          difference);
+    }
+    peer.isSkewLogged = difference > (peer.isSkewLogged ? limit / 2 : limit);
+    peer.clockDifference = difference;
+  }
+
+  /** The largest difference between this machine's clock and another node's, in milliseconds. */
+  public long maxClockDifference() {
+    return peers.values().stream().mapToLong(peer -> peer.clockDifference).max().orElse(0);
   }
 
   private void missed(NodeAddress address, Peer peer, long timeoutMillis, long ownOffset) {

@@ -17,8 +17,6 @@ import java.util.List;
  * @param memoryLimit the limits of its own heap
  * @param diskSpace of its log
  * @param timeMillis the clock of its machine, since the epoch
- * @param clockJumps how often that clock has jumped since the start of the node
- * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUpMillis how much longer it counts as caught up with its group; 0 if it does not
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  * @param filesId changes with the users and settings in its files
@@ -31,8 +29,6 @@ public record MemberReport(
     MemoryLimit memoryLimit,
     DiskSpace diskSpace,
     long timeMillis,
-    long clockJumps,
-    boolean clockConfirmed,
     long caughtUpMillis,
     List<String> alarms,
     FilesId filesId,
@@ -52,8 +48,6 @@ public record MemberReport(
     out.number(diskSpace.free()).number(diskSpace.reserve());
     out.number(diskSpace.log()).number(diskSpace.snapshots());
     out.number(timeMillis)
-        .number(clockJumps)
-        .flag(clockConfirmed)
         .number(caughtUpMillis)
         .list(alarms, out::text)
         .value(filesId::write)
@@ -68,8 +62,6 @@ public record MemberReport(
         MemoryLimit.read(in),
         new DiskSpace(in.number(), in.number(), in.number(), in.number()),
         in.number(),
-        in.number(),
-        in.flag(),
         in.number(),
         in.list(in::text),
         FilesId.read(in),

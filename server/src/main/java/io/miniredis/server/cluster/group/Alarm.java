@@ -9,8 +9,6 @@ public enum Alarm {
   INCOMPATIBLE_VERSION,
   /** The data of the group does not fit into the member's heap. */
   INSUFFICIENT_MEMORY,
-  /** The member's clock is far from that of the majority. */
-  CLOCK_SKEW,
   /** The member's data differs from that of the leader and of a majority. */
   DIVERGED,
   /** A write to the member's disk does not complete. */
@@ -38,12 +36,12 @@ public enum Alarm {
   /** Whether the member's data is still right, so that it may lead if no other member can. */
   public boolean keepsDataIntact() {
     return switch (this) {
-      case CLOCK_SKEW, DISK_STALLED, DISK_FULL, STALLED, UNREACHABLE, REMOVED -> true;
+      case DISK_STALLED, DISK_FULL, STALLED, UNREACHABLE, REMOVED -> true;
       case INCOMPATIBLE_VERSION, INSUFFICIENT_MEMORY, DIVERGED -> false;
     };
   }
 
-  /** The name in replies, logs and metrics, such as {@code clock-skew}. */
+  /** The name in replies, logs and metrics, such as {@code disk-stalled}. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -50,7 +50,7 @@ public final class Alarms {
   }
 
   /**
-   * The first alarm that makes the member unfit, with its reason, as {@code alarm clock-skew: ...};
+   * The first alarm that makes the member unfit, with its reason, as {@code alarm disk-stalled: ...};
    * null if none.
    */
   public @Nullable String describe() {

@@ -82,7 +82,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private final GroupListener listener;
   private final AtomicReference<ReplicatedData.@Nullable Image> nextSnapshot =
       new AtomicReference<>();
-  private final AtomicReference<@Nullable Runnable> beforeReload = new AtomicReference<>();
 
   private final WorkerDrain drain;
   private final Sequence maintenance;
@@ -153,13 +152,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
         .changeMember(last -> last.with(last.alarms().with(alarm, reason)))
         .alarms()
         .isActive(alarm);
-  }
-
-  /** Sets {@link Flag#CHECKS_PENDING}. */
-  public void setChecksPending(boolean arePending) {
-    if (set(Flag.CHECKS_PENDING, arePending) && !arePending) {
-      alarmsChanged();
-    }
   }
 
   private void alarmsChanged() {
@@ -271,17 +263,18 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /**
-   * Makes this member run a task and rebuild its memory, before it replays the next entry. It does
-   * not block.
+   * Lets the ticks of a leader leap, which counts as a downtime: timers are set again, and workers
+   * get time to extend their leases. For the control loop.
    */
-  public void reloadAfter(Runnable task) {
-    beforeReload.set(task);
-    set(Flag.RELOAD_WANTED, true);
-  }
-
-  /** Whether {@link #reloadAfter} waits for an entry. */
-  public boolean awaitsReload() {
-    return status().awaitsReload();
+  void restartTimersAfter(Runnable leap) {
+    var unused =
+        loop.exclusively(
+            () -> {
+              leap.run();
+              if (serving() != null) {
+                role.becomeMaster();
+              }
+            });
   }
 
   /**
@@ -534,10 +527,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       shards.exclusively(this::stepDown);
     }
     if (status().isDirty()) {
-      LOG.info(
-          status().is(Flag.DIRTY)
-              ? "Discarding changes that were not committed: reloading the data from the log"
-              : "The clock was wrong at the start: reloading the data from the log");
+      LOG.info("Discarding changes that were not committed: reloading the data from the log");
       reloads.increment();
       load(() -> committed.readHistory(data));
     }
@@ -604,11 +594,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   private void load(Shards.Work<IOException> source) throws IOException {
     set(Flag.DIRTY, true);
-    set(Flag.RELOAD_WANTED, false);
-    Runnable task = beforeReload.getAndSet(null);
-    if (task != null) {
-      shards.exclusively(task::run);
-    }
     data.reload(
         () -> {
           source.run();
@@ -733,7 +718,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private void beginServing(Leadership own) throws IOException {
-    if (!listener.mayServe() || awaitsReload()) {
+    if (!listener.mayServe()) {
       stepDown();
       become(new Elected(own.term(), /* isPostponed= */ true));
       return;
@@ -833,11 +818,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private CompletableFuture<Void> maintainAsLeader() {
     if (transfer != null) {
       transfer.maintain();
-    }
-    Leadership own = serving();
-    if (own != null && awaitsReload()) {
-      own.fail(); // the first entry of its next leadership brings the reload
-      return Futures.done();
     }
     return serving() == null
         ? Futures.done()

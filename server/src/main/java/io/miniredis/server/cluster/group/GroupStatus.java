@@ -12,14 +12,14 @@ public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
   public static final GroupStatus INITIAL =
       new GroupStatus(GroupRole.LEADERLESS, Alarms.NONE, Set.of());
 
+  static final long NOT_ELECTED = -1;
+
   /** A fact that may hold in any role. */
   public enum Flag {
     /** The memory has changes that the log may lack, or is being rebuilt. */
     DIRTY,
-    /** The memory is to be rebuilt before the next entry: see {@link GroupMember#reloadAfter}. */
-    RELOAD_WANTED,
-    /** The checks after the start may still raise an alarm, so reads must wait. */
-    CHECKS_PENDING,
+    /** This node has not got the time of its {@link GroupClock} yet, so it serves no data. */
+    LACKS_TIME,
     /** Since its start, this node has served, or has had all writes of a leader. */
     WAS_CURRENT,
     /** No round of the {@link ReadIndex} has passed for seconds, though there is a leader. */
@@ -60,11 +60,15 @@ public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
 
   /** Whether the memory may differ from the log. */
   public boolean isDirty() {
-    return is(Flag.DIRTY) || awaitsReload();
+    return is(Flag.DIRTY);
   }
 
-  boolean awaitsReload() {
-    return is(Flag.RELOAD_WANTED) && !alarms.isActive(Alarm.INSUFFICIENT_MEMORY);
+  /** The term in which the log regards this node as the leader, or {@link #NOT_ELECTED}. */
+  long electedTerm() {
+    if (role instanceof GroupRole.Leading leading) {
+      return leading.leadership().term();
+    }
+    return role instanceof GroupRole.Elected elected ? elected.term() : NOT_ELECTED;
   }
 
   public GroupStatus with(GroupRole next) {

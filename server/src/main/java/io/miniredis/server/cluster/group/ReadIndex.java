@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * much. The leader responds after the commit barrier of its own {@link Leadership}, as it does to a
  * client's read. It never passes a question on, so a deposed leader cannot take its successor's
  * answer for a confirmation. One question is in flight; all reads that arrive meanwhile share the
- * next one.
+ * next one. The reply also brings the time of the {@link GroupClock}.
  *
  * <p>Event loops begin the rounds of their reads, so this class is thread-safe. The monitor is the
  * last lock that is taken, and nothing blocks under it.
@@ -38,6 +38,7 @@ public final class ReadIndex {
 
   private final NodeAddress self;
   private final GroupMember member;
+  private final GroupClock clock;
   private final ClusterRpc rpc;
   private final ControlLoop loop;
   private final Runnable onProgress;
@@ -54,16 +55,17 @@ public final class ReadIndex {
    * @param onProgress runs when a round has passed or is overdue; it must not block
    */
   public ReadIndex(
-      NodeAddress self, GroupMember member, ClusterRpc rpc, ControlLoop loop, Runnable onProgress) {
+      NodeAddress self, GroupMember member, GroupClock clock, ClusterRpc rpc, ControlLoop loop, Runnable onProgress) {
     this.self = self;
     this.member = member;
+    this.clock = clock;
     this.rpc = rpc;
     this.loop = loop;
     this.onProgress = onProgress;
     progressNanos = loop.nanos();
     currentNanos = progressNanos;
     rpc.handleOnDataPath(
-        ClusterRpc.Request.READ_INDEX, (in, out) -> respond().thenAccept(out::number));
+        ClusterRpc.Request.READ_INDEX, (in, out) -> respond().thenApply(out::number).thenAccept(clock::write));
   }
 
   private CompletableFuture<Long> respond() {
@@ -142,12 +144,15 @@ public final class ReadIndex {
     NodeAddress leader = member.leader();
     Round round = leader == null || leader.equals(self) ? null : nextRound(leader);
     if (round != null) {
+      long sent = clock.now();
       var unused =
           rpc.send(round.leader, ClusterRpc.Request.READ_INDEX, out -> {})
               .whenComplete(
                   (in, failure) -> {
                     if (failure == null) {
-                      answered(new Answer(round, in.number()));
+                      long offset = in.number();
+clock.copy(in, sent);
+answered(new Answer(round, offset));
                     } else {
                       failed(round);
                     }

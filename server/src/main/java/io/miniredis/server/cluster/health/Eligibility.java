@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.health;
 
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -15,18 +16,19 @@ public final class Eligibility {
   private final ClusterView view;
   private final GroupMember member;
   private final Heartbeats heartbeats;
-  private final StartupCheck startupCheck;
+  private final GroupClock clock;
   private final AlarmHandover alarmHandover;
   private final ProgressWatchdog progress;
   private final Failover failover;
   private final GroupBootstrap bootstrap;
   private final FeatureNegotiation features;
+  private volatile boolean hasAskedMembers;
 
   public Eligibility(
       ClusterView view,
       GroupMember member,
       Heartbeats heartbeats,
-      StartupCheck startupCheck,
+      GroupClock clock,
       AlarmHandover alarmHandover,
       ProgressWatchdog progress,
       Failover failover,
@@ -35,7 +37,7 @@ public final class Eligibility {
     this.view = view;
     this.member = member;
     this.heartbeats = heartbeats;
-    this.startupCheck = startupCheck;
+    this.clock = clock;
     this.alarmHandover = alarmHandover;
     this.progress = progress;
     this.failover = failover;
@@ -63,14 +65,16 @@ public final class Eligibility {
 
   /** See {@link GroupListener#mayServe}. */
   public boolean mayServe() {
-    return startupCheck.allowsLeading() && bootstrap.isReady() && alarmsAllowLeading();
+    return !clock.awaitsRound() && knowsMemoryLimits() && bootstrap.isReady() && alarmsAllowLeading();
   }
 
   /** See {@link GroupListener#prepareToServe}. */
   public CompletableFuture<Boolean> prepareToServe() {
-    if (!startupCheck.allowsLeading()) {
-      startupCheck.ask();
+    if (clock.awaitsRound()) {
       return CompletableFuture.completedFuture(false);
+    }
+    if (!knowsMemoryLimits()) {
+      return heartbeats.askMembers().thenRun(() -> hasAskedMembers = true).thenApply(done -> false);
     }
     if (!alarmsAllowLeading()) {
       return alarmHandover.handOverLeadership().thenApply(done -> false);
@@ -78,6 +82,11 @@ public final class Eligibility {
     // the data to import may need a later feature version
     return (bootstrap.hasData() ? features.raise() : Futures.done())
         .thenCompose(done -> bootstrap.prepare());
+  }
+
+  /** The first leader of a group asks all members. Embedded ones have the same limits. */
+  private boolean knowsMemoryLimits() {
+    return hasAskedMembers || clock.isShared() || view.state().isBootstrapped();
   }
 
   /** The member that has the data to import must lead first. It hands over afterwards. */

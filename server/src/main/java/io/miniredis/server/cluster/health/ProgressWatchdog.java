@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.health;
 
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Alarm;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * cluster-progress-timeout}, resigns. Raft alone would keep it, since heartbeats need neither the
  * engine nor the connection that carries entries. This class takes no lock of the data.
  *
- * <p>Work is a round that waits for its commit, a script, or a probe in an event loop. Clients that
+ * <p>Work is a round that waits for its commit, the first round of the {@link GroupClock}, a script, or a probe in an event loop. Clients that
  * are blocked or paused are none. A loop that finishes commands makes progress, however late it is.
  *
  * <p>A member that has resigned stays out of the next elections. If no other member serves
@@ -51,6 +52,7 @@ public final class ProgressWatchdog {
   private final GroupLog log;
   private final Heartbeats heartbeats;
   private final ReadIndex readIndex;
+  private final GroupClock clock;
   private final BusyScript busy;
   private final Config config;
   private final Ticker ticker;
@@ -71,6 +73,7 @@ public final class ProgressWatchdog {
       GroupLog log,
       Heartbeats heartbeats,
       ReadIndex readIndex,
+      GroupClock clock,
       BusyScript busy,
       ChangeLog changeLog,
       Config config,
@@ -79,6 +82,7 @@ public final class ProgressWatchdog {
     this.log = log;
     this.heartbeats = heartbeats;
     this.readIndex = readIndex;
+    this.clock = clock;
     this.busy = busy;
     this.config = config;
     this.ticker = ticker;
@@ -151,7 +155,7 @@ public final class ProgressWatchdog {
     Leadership own = role instanceof GroupRole.Leading leading ? leading.leadership() : null;
     boolean hasWork =
         own == null
-            ? !(role instanceof GroupRole.Elected elected && elected.isPostponed())
+            ? clock.awaitsRound() || !(role instanceof GroupRole.Elected elected && elected.isPostponed())
             : own.hasEnded() || own.hasWork();
     long progress = member.offset() + (own == null ? 0 : own.completedRounds());
     commits.update(hasWork && log.isLeader() && !member.isLoading(), progress);
@@ -199,7 +203,7 @@ public final class ProgressWatchdog {
 
   private String cause() {
     if (responds()) {
-      return "nothing has been committed";
+      return clock.awaitsRound() ? "no majority has reported its time" : "nothing has been committed";
     }
     return script.millis() > 0 ? "a script has not ended" : "an event loop has not responded";
   }

@@ -37,7 +37,7 @@ public final class ClusterRpc {
     ENFORCE_CONFIG,
     FETCH_USERS,
     DESCRIBE_FILES,
-    NEXT_ENTRY,
+    CLOCK,
     SNAPSHOT_PIECE,
     DESCRIBE,
     FEATURE_VERSIONS,

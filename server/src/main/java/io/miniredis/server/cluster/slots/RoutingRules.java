@@ -107,11 +107,10 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
     GroupStatus member = status.member();
     Alarms alarms = member.alarms();
     if (alarms.allowServing()) {
-      return access == Access.STALE_READ
-              && member.is(Flag.CHECKS_PENDING)
-              && member.otherLeader() != null
-          ? WAIT
-          : null;
+      if (access != Access.STALE_READ || !member.is(Flag.LACKS_TIME)) {
+        return null;
+      }
+      return member.otherLeader() == null ? waitForLeader(status) : waitForRound(status);
     }
     if (member.serving() != null) {
       return alarms.allowLeading() ? null : alarms.refusal();

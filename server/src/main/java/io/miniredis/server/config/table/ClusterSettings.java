@@ -34,7 +34,7 @@ interface ClusterSettings {
   Setting<Long> CLUSTER_SNAPSHOT_LOG_SIZE =
       CLUSTER.memory("cluster-snapshot-log-size", 64 << 20, 1).with(EFFECTIVE);
 
-  /** Milliseconds by which a member's clock may differ from the majority's. */
+  /** Milliseconds by which a machine's clock may differ from the group's time without a warning. */
   Setting<Long> CLUSTER_MAX_CLOCK_SKEW =
       CLUSTER.number("cluster-max-clock-skew", 1000, 100).with(EFFECTIVE);
 

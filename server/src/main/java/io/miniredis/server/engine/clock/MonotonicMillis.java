@@ -20,12 +20,12 @@ public final class MonotonicMillis {
   private final Clock clock;
   private final AtomicLong lastStamp = new AtomicLong();
   private final AtomicLong skipped = new AtomicLong();
-  private volatile long base;
+  private final AtomicLong base = new AtomicLong();
   private volatile long[] advances = {}; // the last ones, as pairs of begin and end
 
   public MonotonicMillis(Clock clock) {
     this.clock = clock;
-    this.base = clock.millis() - Math.floorDiv(clock.nanos(), NANOS_PER_TICK);
+    base.set(clock.millis() - Math.floorDiv(clock.nanos(), NANOS_PER_TICK));
   }
 
   /**
@@ -34,17 +34,15 @@ public final class MonotonicMillis {
    */
   public void continueFrom(long tick) {
     if (tick > now() && tick <= LATEST) {
-      base = tick - Math.floorDiv(clock.nanos(), NANOS_PER_TICK);
+      base.accumulateAndGet(tick - Math.floorDiv(clock.nanos(), NANOS_PER_TICK), Math::max);
     }
   }
 
   /**
-   * Counts from the wall clock again, which was wrong at the start. The caller reloads all values,
-   * since they have seen the old ticks.
+   * Counts from 0, before any data is loaded: a member of a group does not trust its wall clock.
    */
-  public void restart() {
-    base = clock.millis() - Math.floorDiv(clock.nanos(), NANOS_PER_TICK);
-    lastStamp.set(0);
+  public void startAtZero() {
+    base.set(-Math.floorDiv(clock.nanos(), NANOS_PER_TICK));
   }
 
   /** Records that a tick is part of a number that must stay unique, such as that of a delivery. */
@@ -61,9 +59,9 @@ public final class MonotonicMillis {
 
   /** Skips the ticks before this one, after a reset has set the clock back. */
   public void skipTo(long tick) {
-    long before = base;
+    long before = base.get();
     continueFrom(tick);
-    skipped.addAndGet(base - before);
+    skipped.addAndGet(base.get() - before);
   }
 
   /**
@@ -123,7 +121,7 @@ public final class MonotonicMillis {
 
   /** As {@link #now}, for a reading of the clock. */
   public long at(long nanos) {
-    return base + Math.floorDiv(nanos, NANOS_PER_TICK);
+    return base.get() + Math.floorDiv(nanos, NANOS_PER_TICK);
   }
 
   /** The tick by which the given milliseconds will have passed. */
@@ -133,13 +131,13 @@ public final class MonotonicMillis {
 
   /** As {@link #after(long)}, from a reading of the clock. */
   public long after(long nanos, long millis) {
-    return base + MoreMath.ceilDiv(nanos, NANOS_PER_TICK) + millis;
+    return base.get() + MoreMath.ceilDiv(nanos, NANOS_PER_TICK) + millis;
   }
 
   /**
    * The clock's nanoseconds at the beginning of a tick; ticks in the far future are brought nearer.
    */
   public long nanos(long tick) {
-    return MoreMath.clamp(tick - base, -FARTHEST, FARTHEST) * NANOS_PER_TICK;
+    return MoreMath.clamp(tick - base.get(), -FARTHEST, FARTHEST) * NANOS_PER_TICK;
   }
 }

@@ -268,9 +268,6 @@ final class Faults {
       return () -> {};
     }
     hasWrongClock = true;
-    if (millis > MAX_SKEW_MILLIS) {
-      simulation.expectError("Alarm clock-skew");
-    }
     node.skewClock(simulation.oneIn(3) ? -millis : millis);
     return () -> {
       node.skewClock(0);

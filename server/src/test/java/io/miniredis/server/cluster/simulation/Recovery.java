@@ -229,7 +229,7 @@ final class Recovery {
     restoreRedundancy(group);
     SimulatedNode unfit = simulation.leader(group);
     Kind kind =
-        simulation.anyOf(List.of(Kind.CRASH, Kind.ISOLATE, Kind.STALLED_DISK, Kind.CLOCK_JUMP));
+        simulation.anyOf(List.of(Kind.CRASH, Kind.ISOLATE, Kind.STALLED_DISK));
     long start = simulation.now();
     faults.inject(kind, unfit, FAILOVER_MILLIS);
     simulation.runUntil(

@@ -44,7 +44,7 @@ final class SimulatedBus implements ClusterBus {
         loop.schedule(
             () -> response.completeExceptionally(new IOException(node + " does not respond")),
             isRefused ? 1 : TIMEOUT_MILLIS);
-    if (receiver != null) {
+    if (receiver != null && !simulation.network.muted.contains(self)) {
       simulation.network.send(
           self, node, receiver.loop, () -> receiver.receive(this, message, response, timeout));
     }

@@ -33,6 +33,9 @@ final class SimulatedNetwork {
   /** The nodes whose packets above {@link #MTU} are dropped, once for each fault. */
   final List<NodeAddress> wrongMtu = new ArrayList<>();
 
+  /** The nodes whose requests over the bus are lost, while their Raft messages pass. */
+  final Set<NodeAddress> muted = new HashSet<>();
+
   private final Random random;
   private final List<Cut> cuts = new ArrayList<>();
   private final List<Delay> delays = new ArrayList<>();

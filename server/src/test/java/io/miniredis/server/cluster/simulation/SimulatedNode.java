@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.simulation;
 
+import java.util.concurrent.TimeUnit;
+import io.miniredis.server.engine.clock.Clock;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -17,7 +19,7 @@ import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.ClusterRouting.Access;
-import io.miniredis.server.engine.clock.CorrectedClock;
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.engine.memory.HeapLimits;
@@ -81,6 +83,7 @@ final class SimulatedNode {
   private @Nullable Server server;
   private byte @Nullable [] snapshotFile;
   private long skewMillis;
+  private long suspendedNanos;
 
   SimulatedNode(Simulation simulation, SimulatedGroup group, NodeAddress address) {
     this.simulation = simulation;
@@ -111,7 +114,7 @@ final class SimulatedNode {
     SimulatedScheduler.Host host = simulation.scheduler.newHost();
     host.adjustClock(skewMillis);
     Config config = config();
-    Environment environment = host.environment().withClock(new CorrectedClock(host.clock()));
+    Environment environment = host.environment().withClock(new MemberClock(new MachineClock(host.clock())));
     int databases = simulation.shape.hasSlots() ? 1 : DATABASES;
     Engine engine =
         new Engine(
@@ -212,6 +215,14 @@ final class SimulatedNode {
     }
   }
 
+  /** Pauses it as a virtual machine, whose monotonic clock stands still, and resumes it. */
+  void suspendFor(long millis) {
+    pause();
+    simulation.runFor(millis);
+    suspendedNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    resume();
+  }
+
   void resume() {
     if (simulation.network.paused.remove(address)) {
       simulation.trace.add(address, "resumes");
@@ -309,6 +320,29 @@ final class SimulatedNode {
   @Override
   public String toString() {
     return Integer.toString(address.port());
+  }
+
+  private final class MachineClock implements Clock {
+    private final Clock host;
+
+    MachineClock(Clock host) {
+      this.host = host;
+    }
+
+    @Override
+    public long millis() {
+      return host.millis();
+    }
+
+    @Override
+    public long micros() {
+      return host.micros();
+    }
+
+    @Override
+    public long nanos() {
+      return host.nanos() - suspendedNanos;
+    }
   }
 
   private final class Control implements ServerControl {

@@ -1,5 +1,9 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.engine.Engine;
+import java.util.ArrayList;
+import static java.util.Objects.requireNonNull;
+import org.assertj.core.data.Offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
@@ -10,17 +14,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Only clocks that agree at the same time are a majority. A member that is cut off leaves the
- * others with an old reading of its clock, until their next heartbeat has timed out.
+ * A group has one time: the rules of docs/guides/cluster-unequal-members.md.
  */
 @Tag("slow")
 class WrongClockTest {
   private static final long TWO_HOURS = 7_200_000;
   private static final int HEARTBEAT_MILLIS = 1200;
+  private static final Offset<Long> TOLERANCE = Offset.offset(100L);
 
   /** Sets a key that lasts an hour, and returns the followers. */
   private static List<SimulatedNode> begin(Simulation simulation) {
-    simulation.expectError("Alarm clock-skew");
     assertThat(simulation.leader().call("SET lease 1 EX 3600")).isEqualTo("+OK");
     return simulation.followers(simulation.leader().group);
   }
@@ -52,7 +55,6 @@ class WrongClockTest {
           twice.skewClock(TWO_HOURS);
           simulation.runFor(HEARTBEAT_MILLIS);
           twice.skewClock(0);
-          twice.server().engine().clock().millis(); // it notices the jump
           twice.pause();
           between.skewClock(TWO_HOURS);
           simulation.runFor(HEARTBEAT_MILLIS);
@@ -83,7 +85,7 @@ class WrongClockTest {
           followers.get(2).skewClock(TWO_HOURS);
           simulation.runFor(2 * HEARTBEAT_MILLIS);
 
-          assertThat(wrong.call("GET lease")).startsWith("-MASTERDOWN").contains("clock-skew");
+          assertThat(wrong.call("GET lease")).isEqualTo("1");
         });
   }
 
@@ -112,20 +114,23 @@ class WrongClockTest {
   }
 
   @Test
-  void aMajorityOfClocksSetsTheTime() {
+  void theTimeFollowsAMajorityOfClocksBothWays() {
     Scenario.play(
         Shape.group(5),
         simulation -> {
           SimulatedNode outvoted = simulation.leader();
-          begin(simulation).subList(0, 3).forEach(follower -> follower.skewClock(TWO_HOURS));
+          List<SimulatedNode> majority = begin(simulation).subList(0, 3);
+          outvoted.call("Q.PUT jobs payload DELAY 3600000");
 
-          simulation.runFor(2 * HEARTBEAT_MILLIS);
+          majority.forEach(follower -> follower.skewClock(TWO_HOURS));
+          simulation.runFor(4 * HEARTBEAT_MILLIS);
+          assertThat(skew(outvoted)).isCloseTo(-TWO_HOURS, TOLERANCE);
+          assertThat(outvoted.call("GET lease")).isEqualTo("nil");
 
-          assertThat(outvoted.whyNotReady()).contains("clock-skew", "behind the majority's");
-          simulation.runUntil(
-              "another member leads",
-              () -> !simulation.leader().equals(outvoted) && simulation.leader().leads());
-          assertThat(simulation.leader().call("GET lease")).isEqualTo("nil");
+          majority.forEach(follower -> follower.skewClock(0));
+          simulation.runFor(4 * HEARTBEAT_MILLIS);
+          simulation.members().forEach(node -> assertThat(skew(node)).isCloseTo(0, TOLERANCE));
+          assertThat(outvoted.call("Q.GET jobs NOWAIT")).as("delays just run").isEqualTo("nil");
         });
   }
 
@@ -149,29 +154,36 @@ class WrongClockTest {
   }
 
   @Test
-  void aLeaderThatLearnsLateOfItsWrongClockReloadsItsData() {
+  void twoClocksThatDisagreeStartAtTheEarlierUntilTheThirdReturns() {
     Scenario.play(
         simulation -> {
           List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode leader = simulation.leader();
+          SimulatedNode behind = simulation.leader();
+          behind.call("Q.PUT jobs payload DELAY 3600000");
           simulation.members().forEach(SimulatedNode::crash);
-          leader.skewClock(-5000); // in a tie the earlier clock leads, and nothing is decided
-          leader.start();
+          simulation.runFor(TWO_HOURS);
+          behind.skewClock(-TWO_HOURS);
+          behind.start();
           followers.getFirst().start();
-          simulation.runUntil("it leads", leader::leads);
-
-          leader.skewClock(0);
+          SimulatedNode leader = awaitLeader(simulation);
+          assertThat(leader.call("GET lease")).isEqualTo("1");
+          List<String> delivered = leader.connect().begin("Q.GET jobs");
           simulation.runFor(2 * HEARTBEAT_MILLIS);
-          followers.getLast().start();
-          simulation.awaitReady();
+          assertThat(delivered).isEmpty();
 
+          followers.getLast().start();
+          simulation.runFor(3 * HEARTBEAT_MILLIS);
+
+          assertThat(delivered).singleElement().asString().contains("payload");
+          assertThat(leader.call("GET lease")).isEqualTo("nil");
           assertThat(leader.call("CLUSTER VERIFY")).isEqualTo("+OK");
+          assertThat(simulation.counts).doesNotContainKey("reloads");
         });
   }
 
   @ParameterizedTest(name = "it is set right meanwhile: {0}")
   @ValueSource(booleans = {true, false})
-  void aMemberThatHasNotFoundOutAboutItsClockAsksAgainBeforeItLeads(boolean isSetRight) {
+  void aMemberThatStartsTwoHoursAheadAndIsElectedExpiresNothing(boolean isSetRight) {
     Scenario.play(
         Shape.group(5, "cluster-digest-interval 0"), // so that its log stays current
         simulation -> {
@@ -222,5 +234,162 @@ class WrongClockTest {
           assertThat(leader.call("GET lease")).isEqualTo("1");
           assertThat(leader.call("Q.GET jobs NOWAIT")).isEqualTo("nil");
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {TWO_HOURS, -TWO_HOURS})
+  void aJumpOfTheLeadersClockIsReportedAndCausesNoFailover(long jump) {
+    List<String> trace = new ArrayList<>();
+    try (Simulation simulation = new Simulation(Long.getLong("seed", 1), Shape.group(3), trace::add)) {
+      simulation.awaitReady();
+      begin(simulation);
+      SimulatedNode leader = simulation.leader();
+      long term = leader.group.term();
+
+      leader.skewClock(jump);
+      simulation.runFor(5000);
+
+      assertThat(leader.call("TTL lease")).isEqualTo(":3595");
+      assertThat(leader.group.term()).isEqualTo(term);
+      assertThat(leader.whyNotReady()).isNull();
+      assertThat(skew(leader)).isCloseTo(jump, TOLERANCE);
+      assertThat(trace).filteredOn(line -> line.contains("This machine's clock is")).hasSize(1);
+    }
+  }
+
+  @Test
+  void aMemberWhoseQuestionsAllFailNeitherReadsNorLeads() {
+    Scenario.play(
+        Shape.group(3, "cluster-stale-reads yes", "cluster-progress-timeout 2000"),
+        simulation -> {
+          simulation.expectError("no majority has reported its time");
+          SimulatedNode wrong = begin(simulation).getFirst();
+          wrong.crash();
+          wrong.skewClock(TWO_HOURS);
+          simulation.network.muted.add(wrong.address);
+          wrong.start();
+          assertThat(wrong.call("GET lease")).startsWith("-LOADING");
+
+          wrong.server().log().campaign();
+          simulation.runUntil("it is elected", () -> wrong.server().log().isLeader());
+          long elected = simulation.now();
+          simulation.runFor(500);
+          SimulatedNode next = awaitLeader(simulation);
+
+          assertThat(next).isNotEqualTo(wrong);
+          assertThat(simulation.now() - elected).isLessThan(6000);
+          assertThat(next.call("GET lease")).isEqualTo("1");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {TWO_HOURS, -TWO_HOURS})
+  void withOneMemberSilentAndAnotherWrongTheTimeStaysAndTheFailoverIsPrompt(long jump) {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode silent = simulation.leader();
+          followers.getFirst().skewClock(jump);
+          silent.pause();
+          simulation.runUntil("another is elected", () -> !simulation.leader().equals(silent));
+          simulation.runFor(100);
+          assertThat(simulation.leader().leads()).isTrue();
+
+          simulation.runFor(5 * HEARTBEAT_MILLIS);
+          assertThat(skew(followers.getFirst())).isCloseTo(jump, TOLERANCE);
+          assertThat(skew(followers.getLast())).isCloseTo(0, TOLERANCE);
+        });
+  }
+
+  @ParameterizedTest(name = "from a snapshot: {0}")
+  @ValueSource(booleans = {true, false})
+  void afterADayWithoutAnyMemberKeysAndDelaysAreADayOlder(boolean hasSnapshot) {
+    Scenario.play(
+        Shape.group(3, "cluster-snapshot-log-size " + (hasSnapshot ? "1" : "1gb")),
+        simulation -> {
+          long day = 12 * TWO_HOURS;
+          begin(simulation).getFirst().skewClock(-day);
+          simulation
+              .leader()
+              .call(
+                  "Q.PUT jobs soon DELAY 3600000",
+                  "Q.PUT jobs later DELAY " + (day + 15_000),
+                  "SET filler " + "x".repeat(10_000));
+          long due = simulation.now() + day + 15_000;
+          simulation.runFor(2000);
+          simulation.members().forEach(SimulatedNode::crash);
+          simulation.runFor(day);
+          simulation.members().forEach(SimulatedNode::start);
+          SimulatedNode leader = awaitLeader(simulation);
+
+          assertThat(leader.call("GET lease")).isEqualTo("nil");
+          SimulatedClient worker = leader.connect();
+          assertThat(worker.call("Q.GET jobs NOWAIT")).contains("soon");
+          assertThat(worker.call("Q.GET jobs")).contains("later");
+          assertThat(simulation.now()).isCloseTo(due, TOLERANCE);
+        });
+  }
+
+  @Test
+  void aLeaseThatEndedWhileAllWereDownGetsItsGracePeriod() {
+    Scenario.play(
+        simulation -> {
+          simulation.leader().connect().call("Q.PUT jobs payload", "Q.GET jobs");
+          simulation.members().forEach(SimulatedNode::crash);
+          simulation.runFor(TWO_HOURS);
+          simulation.members().forEach(SimulatedNode::start);
+          SimulatedNode leader = awaitLeader(simulation);
+          long begin = simulation.now();
+
+          assertThat(leader.call("Q.GET jobs")).contains("payload");
+          assertThat(simulation.now() - begin).isBetween(4900L, 8000L);
+        });
+  }
+
+  @ParameterizedTest(name = "it is elected at once: {0}")
+  @ValueSource(booleans = {true, false})
+  void aVirtualMachineThatResumesGetsTheTimeBeforeItServes(boolean isElected) {
+    Scenario.play(
+        Shape.group(3, "cluster-digest-interval 0"), // so that its log stays current
+        simulation -> {
+          SimulatedNode resumed = begin(simulation).getFirst();
+          SimulatedNode leader = simulation.leader();
+          simulation.runFor(2000);
+          resumed.suspendFor(10_000);
+          if (isElected) {
+            leader.crash();
+            resumed.server().log().campaign();
+            simulation.runUntil("it leads", resumed::leads);
+          }
+
+          assertThat(resumed.call("TTL lease")).isEqualTo(":3588");
+          Engine engine = resumed.server().engine();
+          assertThat(engine.monotonicMillis().now()).isCloseTo(engine.clock().millis(), TOLERANCE);
+        });
+  }
+
+  @Test
+  void oneRoundWithAWrongMajorityMovesNothing() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          for (int i = 0; i < 5; i++) {
+            followers.forEach(follower -> follower.skewClock(TWO_HOURS));
+            simulation.runFor(900);
+            followers.forEach(follower -> follower.skewClock(0));
+            simulation.runFor(1400);
+          }
+          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+        });
+  }
+
+  private static SimulatedNode awaitLeader(Simulation simulation) {
+    simulation.runUntil("a member leads", () -> simulation.leader().leads());
+    return simulation.leader();
+  }
+
+  /** How far the clock of a machine is ahead of the time that its member uses. */
+  private static long skew(SimulatedNode node) {
+    return requireNonNull(node.server().cluster().statistics().get("cluster_clock_offset_ms"));
   }
 }

@@ -74,8 +74,9 @@ class RoutingRulesTest {
           serving                                     | ok          | ok          | ok          | ok
           following                                   | MOVED 2     | MOVED 2     | ok          | ok
           following dirty                             | MOVED 2     | MOVED 2     | MOVED 2     | ok
-          following reload-wanted                     | MOVED 2     | MOVED 2     | MOVED 2     | ok
-          following checks-pending                    | MOVED 2     | MOVED 2     | wait        | ok
+          election-overdue reads-when-down lacks-time | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN | ok
+          following lacks-time reads-overdue          | MOVED 2     | MOVED 2     | MOVED 2     | ok
+          following lacks-time                        | MOVED 2     | MOVED 2     | wait        | ok
           leaderless                                  | wait        | wait        | wait        | ok
           elected                                     | wait        | wait        | wait        | ok
           starting                                    | wait        | wait        | wait        | ok
@@ -92,9 +93,9 @@ class RoutingRulesTest {
           serving handoff                             | wait        | wait        | wait        | ok
           serving handoff handoff-overdue             | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN | ok
           following handoff                           | MOVED 2     | MOVED 2     | MOVED 2     | ok
-          serving clock-skew                          | ok          | ok          | ok          | ok
+          serving stalled                             | ok          | ok          | ok          | ok
           serving diverged                            | MASTERDOWN  | MASTERDOWN  | MASTERDOWN  | ok
-          following clock-skew                        | MOVED 2     | MOVED 2     | MOVED 2     | ok
+          following stalled                           | MOVED 2     | MOVED 2     | MOVED 2     | ok
           following disk-full                         | MOVED 2     | MOVED 2     | ok          | ok
           following excluded                          | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN
           """)
@@ -134,9 +135,9 @@ class RoutingRulesTest {
           following stale-reads               | false | READONLY    | READONLY    | ok          | false
           following stale-reads never-current | false | READONLY    | READONLY    | ok          | true
           following dirty                     | false | READONLY    | READONLY    | LOADING     | true
-          following checks-pending            | false | READONLY    | READONLY    | wait        | true
-          following clock-skew                | false | READONLY    | MASTERDOWN  | MASTERDOWN  | true
-          clock-skew                          | false | wait        | wait        | wait        | true
+          following lacks-time                | false | READONLY    | READONLY    | wait        | true
+          following stalled                   | false | READONLY    | MASTERDOWN  | MASTERDOWN  | true
+          stalled                             | false | wait        | wait        | wait        | true
           handing-over                        | false | wait        | wait        | wait        | true
           election-overdue                    | false | MASTERDOWN  | MASTERDOWN  | MASTERDOWN  | true
           election-overdue                    | true  | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN | true
@@ -250,7 +251,7 @@ class RoutingRulesTest {
       case "serving" -> member.with(new GroupRole.Serving(leadership, SELF));
       case "handing-over" -> member.with(new GroupRole.HandingOver(leadership));
       case "never-current" -> member.with(Flag.WAS_CURRENT, false);
-      case "clock-skew", "diverged", "disk-full" ->
+      case "stalled", "diverged", "disk-full" ->
           member.with(member.alarms().with(Alarm.valueOf(constant), "a test"));
       default -> member.with(Flag.valueOf(constant), true);
     };

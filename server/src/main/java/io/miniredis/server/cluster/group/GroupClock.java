@@ -1,0 +1,275 @@
+package io.miniredis.server.cluster.group;
+
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.group.ClockBounds.Reading;
+import io.miniredis.server.cluster.group.GroupStatus.Flag;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.MemberClock;
+import io.miniredis.server.engine.clock.MonotonicMillis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one time of a group. The leader reads the machines' clocks before it serves and once per
+ * second, and keeps its time within their {@link ClockBounds}. Followers copy it from the replies
+ * of the {@link ReadIndex}. Embedded nodes share one clock, and need none of this.
+ *
+ * <p>Two clocks that are wrong in turn can look like a majority. So a round uses no earlier
+ * answers, and a step beyond {@code cluster-max-clock-skew} needs two successive rounds.
+ *
+ * <p>The ticks of the job queue never go back, so they begin with those of the log. They follow the
+ * group's time until it is <em>settled</em>: its bounds have once been within that skew.
+ *
+ * <p>Rounds run on the control loop. Any thread may write or copy the time.
+ */
+public final class GroupClock {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupClock.class);
+  private static final long TOLERANCE_MILLIS = 50;
+  private static final long INTERVAL_NANOS = SECONDS.toNanos(1);
+
+  private record Answer(
+      Reading machine, Reading time, boolean hasTime, boolean isSettled, long tick) {}
+
+  private final NodeAddress self;
+  private final GroupMember member;
+  private final ClusterRpc rpc;
+  private final ControlLoop loop;
+  private final Config config;
+  private final MemberClock clock;
+  private final boolean isShared;
+  private final MonotonicMillis ticks;
+  private final Runnable serve;
+  private volatile boolean isSettled;
+  private volatile long checkedTerm = GroupStatus.NOT_ELECTED;
+  private @Nullable ClockBounds lastBounds;
+  private long askedTerm;
+  private long askedNanos;
+  private boolean isAsking;
+  private boolean hasWarned;
+
+  public GroupClock(
+      NodeAddress self,
+      GroupMember member,
+      ClusterRpc rpc,
+      ControlLoop loop,
+      Config config,
+      Clock clock,
+      MonotonicMillis ticks) {
+    this.self = self;
+    this.member = member;
+    this.rpc = rpc;
+    this.loop = loop;
+    this.config = config;
+    this.ticks = ticks;
+    serve = loop.coalescing(member::maintain);
+    isShared = !(clock instanceof MemberClock);
+    this.clock = isShared ? new MemberClock(clock) : (MemberClock) clock;
+    if (!isShared) {
+      ticks.startAtZero();
+      member.set(Flag.LACKS_TIME, true);
+    }
+    rpc.handleOnDataPath(
+        ClusterRpc.Request.CLOCK, (in, out) -> CompletableFuture.completedFuture(write(out)));
+  }
+
+  /** Whether all members run on one clock, as embedded ones do. */
+  public boolean isShared() {
+    return isShared;
+  }
+
+  /** Whether this member is elected, and must not serve before a round has checked its time. */
+  public boolean awaitsRound() {
+    long term = member.status().electedTerm();
+    return !isShared && term != GroupStatus.NOT_ELECTED && term != checkedTerm;
+  }
+
+  /** The time of this machine, in milliseconds since the epoch. */
+  public long machineMillis() {
+    return clock.machine().millis();
+  }
+
+  /** The milliseconds by which this machine's clock is ahead of the group's; 0 if unknown. */
+  public long skewMillis() {
+    return isShared || !hasTime()
+        ? 0
+        : MICROSECONDS.toMillis(clock.machineOffset() - clock.offset());
+  }
+
+  private boolean hasTime() {
+    return !member.status().is(Flag.LACKS_TIME);
+  }
+
+  /** The moment of a question, for {@link #copy}. */
+  long now() {
+    return clock.monotonicMicros();
+  }
+
+  WireWriter write(WireWriter out) {
+    out.flag(hasTime()).flag(isSettled); // first, so that they hold for the times
+    return out.number(clock.machine().micros()).number(clock.micros()).number(ticks.now() - 1);
+  }
+
+  private Answer read(WireReader in, long asked) {
+    boolean hasTime = in.flag();
+    boolean settled = in.flag();
+    return new Answer(
+        reading(in.number(), asked), reading(in.number(), asked), hasTime, settled, in.number());
+  }
+
+  private Reading reading(long micros, long asked) {
+    return new Reading(micros - now(), micros - asked);
+  }
+
+  /** Takes the time from a reply of the leader. */
+  void copy(WireReader in, long asked) {
+    if (!isShared && member.status().electedTerm() == GroupStatus.NOT_ELECTED) {
+      Answer leader = read(in, asked);
+      correct(new ClockBounds(leader.time, leader.time), hasTime());
+      ticks.continueFrom(leader.tick); // they stand still in a suspended virtual machine
+      adopted(leader.isSettled);
+    }
+  }
+
+  /** Begins a round if one is due, and reports a wrong clock of this machine. */
+  public void tick() {
+    long term = member.status().electedTerm();
+    boolean isDue = term != checkedTerm || loop.nanos() - askedNanos >= INTERVAL_NANOS;
+    if (!isShared && term != GroupStatus.NOT_ELECTED && isDue && !isAsking) {
+      beginRound(term);
+    }
+    long skew = skewMillis();
+    long limit = config.number(Settings.CLUSTER_MAX_CLOCK_SKEW);
+    if (!hasWarned && Math.abs(skew) > limit) {
+      hasWarned = true;
+      LOG.warn(
+          "This machine's clock is {} ms {} the group's time, which exceeds cluster-max-clock-skew."
+              + " The member uses the group's time. Check the time synchronization (NTP)",
+          Math.abs(skew),
+          skew > 0 ? "ahead of" : "behind");
+    } else if (hasWarned && Math.abs(skew) < limit / 2) {
+      hasWarned = false;
+      LOG.info("This machine's clock agrees with the group's time again");
+    }
+  }
+
+  private void beginRound(long term) {
+    isAsking = true;
+    lastBounds = term == askedTerm ? lastBounds : null;
+    askedTerm = term;
+    askedNanos = loop.nanos();
+    List<Answer> answers = new ArrayList<>();
+    CompletableFuture<?>[] questions =
+        member.members().stream()
+            .map(node -> ask(node).thenAccept(answers::add))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture<Void> all = CompletableFuture.allOf(questions);
+    int majority = questions.length / 2 + 1;
+    var unused =
+        loop.when(
+                () -> all.isDone() || (awaitsRound() && sufficeToServe(answers, majority)),
+                config.integer(Settings.CLUSTER_ELECTION_TIMEOUT))
+            .thenRun(() -> endRound(term, answers, majority));
+  }
+
+  private CompletableFuture<Answer> ask(NodeAddress node) {
+    long asked = now();
+    CompletableFuture<WireReader> reply =
+        node.equals(self)
+            ? rpc.sendToSelf(ClusterRpc.Request.CLOCK, out -> {})
+            : rpc.send(node, ClusterRpc.Request.CLOCK, out -> {});
+    return loop.adopt(reply.thenApply(in -> read(in, asked)));
+  }
+
+  /** A failover waits for a silent member only if it needs that clock to break a tie. */
+  private boolean sufficeToServe(List<Answer> answers, int majority) {
+    return answers.size() >= majority
+        && (answers.stream().anyMatch(Answer::hasTime)
+            || bounds(answers, majority).width() <= maxSkew());
+  }
+
+  private static ClockBounds bounds(List<Answer> answers, int majority) {
+    return ClockBounds.of(answers.stream().map(Answer::machine).toList(), majority);
+  }
+
+  private void endRound(long term, List<Answer> answers, int majority) {
+    isAsking = false;
+    ClockBounds previous = lastBounds;
+    lastBounds = null;
+    if (answers.size() < majority || term != member.status().electedTerm()) {
+      return;
+    }
+    boolean isRunning = hasTime();
+    for (Answer answer : answers) {
+      if (!isRunning && answer.hasTime) {
+        correct(new ClockBounds(answer.time, answer.time), /* isRunning= */ false);
+        isRunning = true;
+      }
+    }
+    ClockBounds bounds = bounds(answers, majority);
+    lastBounds = bounds;
+    if (!isRunning || Math.abs(bounds.clamp(clock.offset()) - clock.offset()) > maxSkew()) {
+      if (previous == null) {
+        tick();
+        return;
+      }
+      bounds = bounds.union(previous);
+    }
+    correct(bounds, isRunning);
+    adopted(bounds.width() <= maxSkew());
+    if (checkedTerm != term) {
+      answers.forEach(answer -> ticks.continueFrom(Math.min(answer.tick, clock.millis())));
+      checkedTerm = term;
+      serve.run();
+    }
+  }
+
+  /**
+   * Moves a running time to the nearer bound, or starts it at the lower one. If this machine's
+   * clock agrees with that bound, it is the more exact: it is read without a round trip.
+   */
+  private void correct(ClockBounds bounds, boolean isRunning) {
+    long time = clock.offset();
+    long next = isRunning ? bounds.clamp(time) : bounds.low().earliest();
+    long tolerance = MILLISECONDS.toMicros(TOLERANCE_MILLIS);
+    if (!isRunning || Math.abs(next - time) > tolerance) {
+      Reading bound = next == bounds.low().earliest() ? bounds.low() : bounds.high();
+      long machine = clock.machineOffset();
+      boolean agrees =
+          machine >= bound.earliest() - tolerance
+              && machine <= bound.latest() + tolerance
+              && Math.abs(machine - next) <= maxSkew();
+      clock.offset(agrees ? machine : next);
+    }
+  }
+
+  private void adopted(boolean settles) {
+    if (!isSettled) {
+      Runnable leap = () -> ticks.continueFrom(clock.millis());
+      if (member.serving() == null) {
+        leap.run();
+      } else if (clock.millis() - ticks.now() > TOLERANCE_MILLIS) {
+        member.restartTimersAfter(leap);
+      }
+      isSettled = settles;
+    }
+    member.set(Flag.LACKS_TIME, false);
+  }
+
+  private long maxSkew() {
+    return MILLISECONDS.toMicros(config.number(Settings.CLUSTER_MAX_CLOCK_SKEW));
+  }
+}

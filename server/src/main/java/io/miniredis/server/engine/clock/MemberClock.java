@@ -1,0 +1,55 @@
+package io.miniredis.server.engine.clock;
+
+/**
+ * The clock of a member of a group: the machine's monotonic clock plus an offset, which the group
+ * sets. It starts at the machine's time of day, and ignores later changes of it. Thread-safe.
+ */
+public final class MemberClock implements Clock {
+  private final Clock machine;
+  private volatile long offset;
+
+  public MemberClock(Clock machine) {
+    this.machine = machine;
+    offset = machineOffset();
+  }
+
+  @Override
+  public long millis() {
+    return Math.floorDiv(micros(), 1000);
+  }
+
+  @Override
+  public long micros() {
+    return monotonicMicros() + offset;
+  }
+
+  @Override
+  public long nanos() {
+    return machine.nanos();
+  }
+
+  /** The clock of the machine, whose time of day may be wrong. */
+  public Clock machine() {
+    return machine;
+  }
+
+  /** {@link #nanos} in microseconds. */
+  public long monotonicMicros() {
+    return Math.floorDiv(nanos(), 1000);
+  }
+
+  /** The time of this clock minus {@link #monotonicMicros}, in microseconds. */
+  public long offset() {
+    return offset;
+  }
+
+  /** Sets the {@link #offset()}. */
+  public void offset(long micros) {
+    offset = micros;
+  }
+
+  /** The {@link #offset()} with which this clock would show the machine's time. */
+  public long machineOffset() {
+    return machine.micros() - monotonicMicros();
+  }
+}
