@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster;
 
+import io.miniredis.server.cluster.health.LoadHandover;
+import java.util.Optional;
 import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.config.BusGuard;
@@ -134,6 +136,7 @@ public final class ClusterNode {
   private final MemoryLimits memoryLimits;
   private final DiskLimits diskLimits;
   private final AlarmHandover alarmHandover;
+  private final LoadHandover loadHandover;
   private final Eligibility eligibility;
   private final ProgressWatchdog progress;
   private final Reachability reachability;
@@ -271,6 +274,7 @@ public final class ClusterNode {
             loop,
             engine.busy(),
             () -> heartbeats.memberReports().size());
+    loadHandover = new LoadHandover(member, services.log(), heartbeats, failover, config, loop);
     progress =
         new ProgressWatchdog(
             member,
@@ -329,6 +333,7 @@ public final class ClusterNode {
             heartbeats,
             groupClock,
             alarmHandover,
+            loadHandover,
             progress,
             failover,
             bootstrap,
@@ -867,6 +872,11 @@ public final class ClusterNode {
     }
 
     @Override
+    public Optional<NodeAddress> successorDuringReload() {
+      return loadHandover.successor();
+    }
+
+    @Override
     public void beforeFollowing() {
       bootstrap.leadershipLost();
       formerLeader.electionEnded();
@@ -951,6 +961,7 @@ public final class ClusterNode {
 
   private void tick() {
     member.flush();
+    member.reloadIfDirty();
     groupClock.tick();
     users.tick();
     router.tick();
@@ -959,6 +970,7 @@ public final class ClusterNode {
     health.tick();
     diskLimits.tick();
     alarmHandover.tick();
+    loadHandover.tick();
 
     role.tick();
     writeRefusal.goodMembers(role.goodReplicas());

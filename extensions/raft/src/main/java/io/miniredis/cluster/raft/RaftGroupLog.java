@@ -1,5 +1,7 @@
 package io.miniredis.cluster.raft;
 
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import io.miniredis.cluster.bus.BusService;
@@ -324,6 +326,14 @@ public final class RaftGroupLog implements GroupLog {
   public boolean isInstallingSnapshot() {
     RaftMember running = member;
     return running != null && running.isInstallingSnapshot();
+  }
+
+  @Override
+  public void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    RaftMember running = member;
+    if (running != null && running.isStarted()) {
+      running.betweenEntries(task);
+    }
   }
 
   @Override

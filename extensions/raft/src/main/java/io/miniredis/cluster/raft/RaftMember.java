@@ -1,5 +1,7 @@
 package io.miniredis.cluster.raft;
 
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -161,6 +163,10 @@ final class RaftMember {
    */
   void resign() {
     options.resignedTerm = options.file.getTerm();
+  }
+
+  void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    machine.betweenEntries(task);
   }
 
   void campaign() {

@@ -1,5 +1,8 @@
 package io.miniredis.cluster.raft;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.miniredis.server.cluster.spi.CommittedEntry.History;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import com.alipay.sofa.jraft.Closure;
@@ -33,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes SOFAJRaft's events to the server's state machine, and keeps its snapshots. */
+/** Passes SOFAJRaft's events to the server's state machine, and keeps its snapshots. Its monitor keeps entries and snapshots apart from the task of {@link #betweenEntries}. */
 final class RaftStateMachine extends StateMachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(RaftStateMachine.class);
   private static final String SNAPSHOT_FILE = "state";
@@ -57,6 +60,7 @@ final class RaftStateMachine extends StateMachineAdapter {
   private final Executor workers;
   private final Consumer<IOException> failed;
   private final Runnable onApplied;
+  private final AtomicBoolean hasTask = new AtomicBoolean();
   private @Nullable SnapshotSource offered;
   private volatile boolean stopped;
 
@@ -93,15 +97,17 @@ final class RaftStateMachine extends StateMachineAdapter {
     } catch (IOException e) {
       failed.accept(e);
     } catch (RuntimeException e) {
+      if (!stopped) { // a shutdown closes the log under a reload
       LOG.error("The state machine has failed", e);
       failed.accept(new IOException(e));
+      }
     }
     stopped = true;
     return false;
   }
 
   @Override
-  public void onApply(Iterator entries) {
+  public synchronized void onApply(Iterator entries) {
     CommittedEntry current = new CurrentEntry(entries);
     while (entries.hasNext()) {
       if (isNoOp(entries.getData()) || deliver(() -> machine.apply(current))) {
@@ -154,14 +160,38 @@ final class RaftStateMachine extends StateMachineAdapter {
     @Override
     public void readHistory(History reader) throws IOException {
       entries.commit(); // makes the entries of this batch readable
-      UserLog entry = node.readCommittedUserLog(readSnapshot(reader) + 1);
-      while (entry.getIndex() < entries.getIndex()) {
-        if (!isNoOp(entry.getData())) {
-          reader.entry(entry.getData().duplicate());
-        }
-        entry = node.readCommittedUserLog(entry.getIndex() + 1);
+      readThrough(entries.getIndex() - 1, reader);
+    }
+  }
+
+  void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    if (!hasTask.getAndSet(true)) {
+      workers.execute(() -> runTask(task));
+    }
+  }
+
+  /** SOFAJRaft makes entries readable only at the end of their batch. */
+  private synchronized void runTask(CommittedEntry.Continuation<AppliedLog> task) {
+    if (node.getLastAppliedLogIndex() >= appliedIndex && options.installs.get() == 0) {
+      deliver(() -> task.accept(reader -> readThrough(appliedIndex, reader)));
+    }
+    hasTask.set(false);
+  }
+
+  /** Waits for the task. */
+  @Override
+  public synchronized void onShutdown() {}
+
+  private void readThrough(long lastIndex, History reader) throws IOException {
+    long index = readSnapshot(reader);
+    while (index < lastIndex) {
+      UserLog entry = node.readCommittedUserLog(index + 1); // skips changes of the members
+      index = entry.getIndex();
+      if (index <= lastIndex && !isNoOp(entry.getData())) {
+        reader.entry(entry.getData().duplicate());
       }
     }
+  }
 
     private long readSnapshot(History reader) throws IOException {
       try (SnapshotReader snapshot = options.snapshots.open()) {
@@ -175,7 +205,6 @@ final class RaftStateMachine extends StateMachineAdapter {
         return snapshot.load().getLastIncludedIndex();
       }
     }
-  }
 
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
@@ -203,7 +232,7 @@ final class RaftStateMachine extends StateMachineAdapter {
   }
 
   @Override
-  public boolean onSnapshotLoad(SnapshotReader snapshot) {
+  public synchronized boolean onSnapshotLoad(SnapshotReader snapshot) {
     try {
       return deliver(() -> load(snapshot));
     } finally {

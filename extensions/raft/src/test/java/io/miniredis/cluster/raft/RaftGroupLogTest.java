@@ -129,6 +129,25 @@ class RaftGroupLogTest {
 
   @Test
   @Tag("slow")
+  void theAppliedEntriesCanBeReadWithoutALeader() throws IOException {
+    startGroup();
+    snapshot(1);
+    commit(group, "last");
+    b.stop();
+    c.stop();
+
+    until(
+        "the task has run",
+        () -> {
+          a.log.betweenEntries(applied -> a.history = TestMember.readHistory(applied));
+          return a.history != null;
+        });
+
+    assertThat(a.history).isEqualTo(a.words).endsWith("last");
+  }
+
+  @Test
+  @Tag("slow")
   void aMemberThatMayNotLeadPassesItsNewerEntriesToOneThatMay() throws IOException {
     b.mayLead = false;
     startGroup();

@@ -1,5 +1,6 @@
 package io.miniredis.cluster.raft;
 
+import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.cluster.bus.TcpBus;
@@ -107,9 +108,9 @@ final class TestMember implements StateMachine {
     public void close() {}
   }
 
-  private static List<String> readHistory(CommittedEntry entry) throws IOException {
+  static List<String> readHistory(AppliedLog applied) throws IOException {
     Set<String> read = new LinkedHashSet<>();
-    entry.readHistory(
+    applied.readHistory(
         new CommittedEntry.History() {
           @Override
           public void snapshot(SeekableByteChannel snapshot) throws IOException {

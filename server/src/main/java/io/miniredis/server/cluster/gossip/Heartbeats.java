@@ -238,7 +238,7 @@ public final class Heartbeats {
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
         filesId.get(),
-        member.isRestoring(),
+        member.isRestoring(), member.status().mustLoad(),
         unreachable);
   }
 

@@ -21,6 +21,7 @@ import java.util.List;
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  * @param filesId changes with the users and settings in its files
  * @param isRestoring whether it receives or loads a snapshot
+ * @param mustLoad whether it may have to load its data before it could serve
  * @param unreachable the members whose port for clients has failed its last probe
  */
 public record MemberReport(
@@ -33,6 +34,7 @@ public record MemberReport(
     List<String> alarms,
     FilesId filesId,
     boolean isRestoring,
+    boolean mustLoad,
     List<NodeAddress> unreachable) {
   /** Whether it has no alarm that makes it unfit to serve. */
   public boolean isFit() {
@@ -51,7 +53,7 @@ public record MemberReport(
         .number(caughtUpMillis)
         .list(alarms, out::text)
         .value(filesId::write)
-        .flag(isRestoring)
+        .flag(isRestoring).flag(mustLoad)
         .list(unreachable, out::text);
   }
 
@@ -65,6 +67,7 @@ public record MemberReport(
         in.number(),
         in.list(in::text),
         FilesId.read(in),
+        in.flag(),
         in.flag(),
         in.list(in::address));
   }

@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.Optional;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,6 +31,9 @@ public interface GroupListener {
 
   /** Whether this node may become the leader now. The listener must not block. */
   boolean mayLead();
+
+  /** The member that should lead while this one reloads its data, if any. */
+  Optional<NodeAddress> successorDuringReload();
 
   /** This node is about to follow a leader. All shards are locked. */
   void beforeFollowing();

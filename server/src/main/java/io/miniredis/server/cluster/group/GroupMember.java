@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.control.ControlLoop;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * The role of a node in its group: it leads in a {@link Leadership}, or replays committed entries.
  *
  * <p>A leader's memory is ahead of the log. If it is deposed with changes in flight, it is dirty:
- * it serves no data, and rebuilds its memory from the log before it applies the next entry. A new
+ * it serves no data, and rebuilds its memory from the log at once, and before the next entry. A new
  * leader serves once its own first entry is committed.
  *
  * <p>The {@link GroupRole} changes only under the locks of all shards, so never in the middle of a
@@ -527,15 +528,36 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       shards.exclusively(this::stepDown);
     }
     if (status().isDirty()) {
-      LOG.info("Discarding changes that were not committed: reloading the data from the log");
-      reloads.increment();
-      load(() -> committed.readHistory(data));
+      reload(committed);
     }
     if (entry.kind() == Kind.DATASET && log.isOnDisk()) {
       data.apply(entry); // the import of a new group, before which no member serves reads
     } else { // nobody may see a part of an entry that does not fit
       data.changeAndServe(() -> withinHeap(() -> applyLocked(entry, committed)));
     }
+  }
+
+  private void reload(AppliedLog applied) throws IOException {
+    LOG.info("Discarding changes that were not committed: reloading the data from the log");
+    reloads.increment();
+    load(() -> applied.readHistory(data));
+    data.changeAndServe(() -> {});
+  }
+
+  /** Begins a reload that is due. It does not wait for the next entry, which needs a leader. */
+  public void reloadIfDirty() {
+    if (mustReload() && !isLoading()) {
+      log.betweenEntries(
+          applied -> {
+            if (mustReload()) {
+              withinHeap(() -> reload(applied));
+            }
+          });
+    }
+  }
+
+  private boolean mustReload() {
+    return status().isDirty() && !hasStarted() && !lacksMemory() && !failed.get();
   }
 
   private void applyLocked(ReplicationEntry entry, CommittedEntry committed) throws IOException {
@@ -714,6 +736,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     Leadership own = leadership();
     if (own != null && own.hasEnded()) {
       stepDown();
+      listener.changed();
     }
   }
 
@@ -808,6 +831,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private CompletableFuture<Void> resumeLeadership() {
     if (!(status().role() instanceof Elected elected) || failed.get()) {
       return Futures.done();
+    }
+    if (mustReload()) {
+      return listener
+          .successorDuringReload()
+          .map(this::passLeadership)
+          .orElseGet(() -> loop.exclusively(this::beginLeadership));
     }
     return (elected.isPostponed()
             ? listener.prepareToServe()

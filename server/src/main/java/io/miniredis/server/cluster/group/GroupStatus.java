@@ -63,6 +63,11 @@ public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
     return is(Flag.DIRTY);
   }
 
+  /** Whether it may have to load a snapshot, or replay a long log, before it could serve. */
+  public boolean mustLoad() {
+    return isDirty() || isStarting();
+  }
+
   /** The term in which the log regards this node as the leader, or {@link #NOT_ELECTED}. */
   long electedTerm() {
     if (role instanceof GroupRole.Leading leading) {

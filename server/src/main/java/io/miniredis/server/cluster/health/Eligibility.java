@@ -18,6 +18,7 @@ public final class Eligibility {
   private final Heartbeats heartbeats;
   private final GroupClock clock;
   private final AlarmHandover alarmHandover;
+  private final LoadHandover loadHandover;
   private final ProgressWatchdog progress;
   private final Failover failover;
   private final GroupBootstrap bootstrap;
@@ -30,6 +31,7 @@ public final class Eligibility {
       Heartbeats heartbeats,
       GroupClock clock,
       AlarmHandover alarmHandover,
+      LoadHandover loadHandover,
       ProgressWatchdog progress,
       Failover failover,
       GroupBootstrap bootstrap,
@@ -39,6 +41,7 @@ public final class Eligibility {
     this.heartbeats = heartbeats;
     this.clock = clock;
     this.alarmHandover = alarmHandover;
+    this.loadHandover = loadHandover;
     this.progress = progress;
     this.failover = failover;
     this.bootstrap = bootstrap;
@@ -51,7 +54,7 @@ public final class Eligibility {
    * the group. So does one that has the data to import.
    */
   public boolean mayLead() {
-    if (!alarmsAllowLeading() || !progress.mayLead()) {
+    if (!alarmsAllowLeading() || !progress.mayLead() || loadHandover.successor().isPresent()) {
       return false;
     }
     if (heartbeats.isPromotable(view.self()) || failover.isTakingOver() || hasDataToImport()) {

@@ -7,7 +7,7 @@ import java.nio.channels.WritableByteChannel;
 import java.util.concurrent.CompletableFuture;
 
 /** A proposed entry that a majority has stored. Valid during {@link StateMachine#apply} only. */
-public interface CommittedEntry {
+public interface CommittedEntry extends AppliedLog {
   /**
    * The proposed bytes, from position to limit of a buffer that has an array. They never change.
    */
@@ -21,6 +21,7 @@ public interface CommittedEntry {
   void saveSnapshot(SnapshotSource source);
 
   /** Reads the last snapshot, if any, and the entries between it and this one (exclusive). */
+  @Override
   void readHistory(History reader) throws IOException;
 
   /**

@@ -57,6 +57,12 @@ public interface GroupLog extends AutoCloseable {
   /** Begins an election although there may be a leader. For a log that {@link #isOnDisk}. */
   default void campaign() {}
 
+  /**
+   * Runs a task in the background, while no entry or snapshot is applied; other events go on. Its
+   * failure is fatal. The log may skip the task, for instance if it is busy applying.
+   */
+  default void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {}
+
   /** Whether this member is receiving or loading its leader's snapshot. */
   default boolean isInstallingSnapshot() {
     return false;

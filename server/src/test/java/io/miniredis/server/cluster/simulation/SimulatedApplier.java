@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
@@ -32,6 +33,9 @@ final class SimulatedApplier {
     void run(StateMachine machine) throws IOException;
   }
 
+  /** An event that waits for the task of {@link #betweenEntries}. */
+  private interface DataEvent extends Event {}
+
   private final Simulation simulation;
   private final SimulatedGroup group;
   private final NodeAddress self;
@@ -46,6 +50,9 @@ final class SimulatedApplier {
   private boolean isHeld;
   private boolean isSaving;
   private int maxDelayMillis;
+  private int appliedIndex;
+  private int reloadMillis;
+  private boolean isReloading;
 
   SimulatedApplier(
       Simulation simulation,
@@ -93,6 +100,38 @@ final class SimulatedApplier {
     scheduleNext();
   }
 
+  /** Sets how long the task of {@link #betweenEntries} takes. */
+  void reloadIn(int millis) {
+    reloadMillis = millis;
+  }
+
+  void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    if (!isReloading && !isWaiting) {
+      isReloading = true;
+      loop.schedule(
+          () -> {
+            isReloading = false;
+            run(target -> task.accept(reader -> readThrough(appliedIndex, reader)));
+            scheduleNext();
+          },
+          reloadMillis + simulation.random.nextInt(100));
+    }
+  }
+
+  private void readThrough(int lastIndex, CommittedEntry.History reader) throws IOException {
+    simulation.count("reloads");
+    Snapshot snapshot = storage.snapshot;
+    if (snapshot != null) {
+      reader.snapshot(open(snapshot));
+    }
+    for (int i = snapshot == null ? 1 : snapshot.last.index + 1; i <= lastIndex; i++) {
+      byte[] data = group.entry(i).data;
+      if (data != null) {
+        reader.entry(ByteBuffer.wrap(data));
+      }
+    }
+  }
+
   boolean mayLead() {
     return requireNonNull(machine).mayLead();
   }
@@ -107,7 +146,8 @@ final class SimulatedApplier {
 
   void apply(Entry entry) {
     enqueue(
-        target -> {
+        (DataEvent) target -> {
+ appliedIndex = entry.index;
           if (entry.data == null) {
             simulation.trace.add(
                 self, "applies", entry.index, "with members:", entry.members.size());
@@ -122,7 +162,7 @@ final class SimulatedApplier {
   /** Installs the leader's snapshot. As in Raft, that waits until an own one is saved. */
   void install(Snapshot snapshot) {
     enqueue(
-        new Event() {
+        new DataEvent() {
           @Override
           public void run(StateMachine target) throws IOException {
             if (isSaving) {
@@ -140,6 +180,7 @@ final class SimulatedApplier {
   }
 
   private void restore(StateMachine target, Snapshot snapshot) throws IOException {
+    appliedIndex = snapshot.last.index;
     target.restore(open(snapshot));
     target.membersChanged(snapshot.last.members);
   }
@@ -178,14 +219,18 @@ final class SimulatedApplier {
   }
 
   private void runNext() {
-    if (isHeld) {
+    if (isHeld || (isReloading && events.element() instanceof DataEvent)) {
       isScheduled = false;
       return;
     }
+    run(events.remove());
+    isScheduled = false;
+    scheduleNext();
+  }
+
+  private void run(Event event) {
     try {
-      events.remove().run(requireNonNull(machine));
-      isScheduled = false;
-      scheduleNext();
+      event.run(requireNonNull(machine));
     } catch (IOException | RuntimeException e) {
       simulation.fail("the state machine of " + self.port() + " has thrown " + e, e);
     }
@@ -209,7 +254,7 @@ final class SimulatedApplier {
       var unused =
           download.thenAcceptAsync(
               value -> {
-                events.addFirst(target -> rest.accept(value));
+                events.addFirst((DataEvent) target -> rest.accept(value));
                 resume();
               },
               loop);
@@ -243,17 +288,7 @@ final class SimulatedApplier {
 
     @Override
     public void readHistory(History reader) throws IOException {
-      simulation.count("reloads");
-      Snapshot snapshot = storage.snapshot;
-      if (snapshot != null) {
-        reader.snapshot(open(snapshot));
-      }
-      for (int i = snapshot == null ? 1 : snapshot.last.index + 1; i < entry.index; i++) {
-        byte[] data = group.entry(i).data;
-        if (data != null) {
-          reader.entry(ByteBuffer.wrap(data));
-        }
-      }
+      readThrough(entry.index - 1, reader);
     }
   }
 }

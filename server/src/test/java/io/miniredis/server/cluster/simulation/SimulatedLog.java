@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
@@ -222,6 +224,11 @@ final class SimulatedLog implements GroupLog {
     simulation.trace.add(self, "resigns");
     simulation.count("resignations");
     resignedTerm = storage.term;
+  }
+
+  @Override
+  public void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    applier.betweenEntries(task);
   }
 
   @Override

@@ -1,0 +1,77 @@
+package io.miniredis.server.cluster.health;
+
+import io.miniredis.server.cluster.group.Failover;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.GroupStatus;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Ticker;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a member that {@linkplain GroupStatus#mustLoad must load} from leading while another has
+ * the data, so that a failover does not wait for the load. If that leaves the group without a
+ * leader for five election timeouts, or if the operator asks, it leads anyway. An embedded group has no elections.
+ */
+public final class LoadHandover {
+  private static final Logger LOG = LoggerFactory.getLogger(LoadHandover.class);
+  private static final int ELECTIONS_SKIPPED = 5;
+
+  private final GroupMember member;
+  private final GroupLog log;
+  private final Heartbeats heartbeats;
+  private final Failover failover;
+  private final Config config;
+  private final Stall leaderless;
+  private final Stall elected;
+
+  public LoadHandover(
+      GroupMember member, GroupLog log, Heartbeats heartbeats, Failover failover, Config config, Ticker ticker) {
+    this.member = member;
+    this.log = log;
+    this.heartbeats = heartbeats;
+    this.failover = failover;
+    this.config = config;
+    leaderless = new Stall(ticker);
+    elected = new Stall(ticker);
+  }
+
+  /** The member that should lead instead of this one, if any. For any thread. */
+  public Optional<NodeAddress> successor() {
+    return leaderless.millis() < ELECTIONS_SKIPPED * electionMillis()
+        ? candidate()
+        : Optional.empty();
+  }
+
+  private Optional<NodeAddress> candidate() {
+    if (!log.isOnDisk() || !member.status().mustLoad() || failover.isTakingOver()) {
+      return Optional.empty();
+    }
+    return heartbeats.memberReports().entrySet().stream()
+        .filter(other -> !other.getValue().mustLoad())
+        .map(Map.Entry::getKey)
+        .filter(heartbeats::isEligible)
+        .max(Comparator.comparingLong(other -> heartbeats.link(other).offset()));
+  }
+
+  /** A member that is elected while it loads sends its entries, but its log cannot hand over. */
+  public void tick() {
+    leaderless.update(member.leader() == null && candidate().isPresent(), 0);
+    elected.update(log.isLeader() && successor().isPresent(), 0);
+    if (elected.millis() >= electionMillis() / 2) {
+      LOG.info("Giving up the leadership to a member that need not load the data");
+      member.resign();
+    }
+  }
+
+  private long electionMillis() {
+    return config.integer(Settings.CLUSTER_ELECTION_TIMEOUT);
+  }
+}

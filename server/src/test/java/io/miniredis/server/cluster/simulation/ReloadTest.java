@@ -1,0 +1,124 @@
+package io.miniredis.server.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The length of a failover does not depend on the time that a member needs to load its data. */
+@Tag("slow")
+class ReloadTest {
+  private static final int LOAD_MILLIS = 20_000;
+
+  /** Returns the followers, once the heartbeats have told that they have the data. */
+  private static List<SimulatedNode> begin(Simulation simulation) {
+    assertThat(simulation.leader().call("SET key old")).isEqualTo("+OK");
+    simulation.runFor(1500);
+    simulation.leader().server().log().applier.reloadIn(LOAD_MILLIS);
+    return simulation.followers(simulation.leader().group);
+  }
+
+  private static void deposeWithAnUncommittedWrite(Simulation simulation, SimulatedNode leader) {
+    leader.connect().begin("SET key new");
+    simulation.runUntil("it steps down", () -> !leader.leads());
+  }
+
+  private static long millisUntilOneLeads(Simulation simulation, List<SimulatedNode> nodes) {
+    long start = simulation.now();
+    simulation.runUntil(
+        "one of " + nodes + " leads", () -> nodes.stream().anyMatch(SimulatedNode::leads));
+    return simulation.now() - start;
+  }
+
+  @Test
+  void aDeposedLeaderReloadsWithoutWaitingForAnElection() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          simulation.followers(leader.group).forEach(SimulatedNode::crash);
+          deposeWithAnUncommittedWrite(simulation, leader);
+          simulation.runFor(500);
+          assertThat(simulation.counts).containsEntry("reloads", 1L);
+        });
+  }
+
+  @Test
+  void aLeaderThatLosesAWriteButNotItsTermHandsOver() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          List<SimulatedNode> followers = begin(simulation);
+          leader.server().log().refuseProposal(true);
+          deposeWithAnUncommittedWrite(simulation, leader);
+
+          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(500);
+          assertThat(simulation.leader().call("GET key")).isEqualTo("old");
+        });
+  }
+
+  @Test
+  void aLoadingMemberPassesOnItsEntriesAndCountsForTheMajority() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          List<SimulatedNode> followers = begin(simulation);
+          followers.getLast().crash();
+          Runnable heal = simulation.isolate(leader);
+          deposeWithAnUncommittedWrite(simulation, leader);
+          heal.run();
+
+          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(7000);
+          assertThat(followers.getFirst().call("APPEND key s", "GET key")).isEqualTo("news");
+        });
+  }
+
+  @Test
+  void aMemberThatStillReplaysItsLogAfterARestartIsNotElected() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode restarted = followers.getFirst();
+          restarted.crash();
+          restarted.start();
+          restarted.server().log().applier.hold(true);
+          simulation.runFor(1500);
+          simulation.leader().crash();
+          restarted.server().log().campaign();
+
+          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(2000);
+        });
+  }
+
+  @Test
+  void itLeadsIfNoOtherMemberMay() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          begin(simulation).forEach(node -> node.call("CONFIG SET replica-priority 0"));
+          simulation.runFor(1500);
+          long term = leader.group.term();
+          leader.server().log().applier.reloadIn(3000);
+          leader.server().log().refuseProposal(true);
+          deposeWithAnUncommittedWrite(simulation, leader);
+
+          assertThat(millisUntilOneLeads(simulation, List.of(leader))).isLessThan(3500);
+          assertThat(leader.group.term()).isEqualTo(term);
+        });
+  }
+
+  @Test
+  void itLeadsIfTheMemberWithTheDataDoesNotTakeOver() {
+    Scenario.play(
+        Simulation.Shape.group(3, "cluster-disk-timeout 60000"), // no alarm tells the reason
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          List<SimulatedNode> restarted = List.of(simulation.leader(), followers.getFirst());
+          followers.getLast().server().log().stallDisk(true);
+          restarted.forEach(SimulatedNode::crash);
+          restarted.forEach(SimulatedNode::start);
+
+          assertThat(millisUntilOneLeads(simulation, restarted)).isBetween(5000L, 8000L);
+        });
+  }
+}
