@@ -1,5 +1,6 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.protocol.ReplyTooLargeException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.changelog.ChangeLog;
@@ -146,6 +147,10 @@ public final class CommandRunner {
       if (slot >= 0 && outcome == Outcome.DONE) {
         gate.countUsage(slot, clock.nanos() - begin, call, reply.sizeSince(mark));
       }
+      if (call.session().cluster().takeOverdue() && barrier != null && barrier.hasEnded()) {
+        replyDiscarded(call.session(), reply, mark);
+        barrier = null;
+      }
     } else {
       refuse(row, reply, refusal);
       gate.refused(call.session(), row.spec());
@@ -156,6 +161,18 @@ public final class CommandRunner {
       gate.ended(call.session(), barrier);
     }
     return outcome;
+  }
+
+  /**
+   * Replaces the reply to a script, or to its transaction, that has cost the leadership. Its
+   * outcome is certain, so it needs no commit. An earlier reply that does still closes the
+   * connection.
+   */
+  private void replyDiscarded(Session session, ReplyWriter reply, long mark) {
+    reply.rewind(mark);
+    settled = 0;
+    reply.error(BusyScript.OVERDUE + " Its writes, and those of its transaction, are discarded.");
+    session.closeAfterReply();
   }
 
   /** Runs a command that has passed all checks, and counts it for HOTKEYS. */

@@ -126,6 +126,9 @@ final class ScriptRunner {
       throw CommandError.of(e.getMessage() + suffix(program, e.source(), e.line()));
     } finally {
       session.database(database);
+      if (busy.isOverdue()) {
+ session.cluster().markOverdue();
+}
       busy.end();
       thread.reset();
       scriptWatchdog.end();

@@ -88,7 +88,7 @@ final class ScriptWatchdog implements LuaState.Watch {
       LOG.warn(
           "Aborted the script {}. None of its writes takes effect", requireNonNull(program).name);
       throw new LuaState.Stopped(
-          "ERR Script aborted, since it has exceeded cluster-progress-timeout.");
+          BusyScript.OVERDUE);
     }
     return STEPS;
   }

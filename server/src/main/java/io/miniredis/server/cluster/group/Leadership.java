@@ -385,6 +385,7 @@ public final class Leadership implements CommitBarrier {
     return sealed;
   }
 
+  @Override
   public boolean hasEnded() {
     return ended;
   }

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Work is a round that waits for its commit, the first round of the {@link GroupClock}, a script, or a probe in an event loop. Clients that
  * are blocked or paused are none. A loop that finishes commands makes progress, however late it is.
  *
+ * <p>An overdue script that has not written is ended instead, as by SCRIPT KILL.
+ *
  * <p>A member that has resigned stays out of the next elections. If no other member serves
  * meanwhile, it leads again, and waits twice as long the next time.
  *
@@ -44,6 +46,9 @@ public final class ProgressWatchdog {
 
   /** Less than the time after which the followers of a stalled leader count as behind. */
   private static final long UNREADY_MILLIS = 2000;
+
+  /** The time for an overdue script to end, and for the event loops to respond again. */
+  private static final long GRACE_MILLIS = 1000;
 
   private static final int ELECTIONS_SKIPPED = 5;
   private static final int MAX_BACKOFF = 8;
@@ -61,7 +66,8 @@ public final class ProgressWatchdog {
   private final Stall commits;
   private final Stall unexplainedCommits;
   private final AtomicLong resignations = new AtomicLong();
-  private volatile long overdueScript;
+  private volatile long writingScript = -1; // it is overdue, and cannot be ended alone
+  private long graceUntilNanos;
   private volatile long engineMillis;
   private volatile boolean staysOut;
   private long resignedNanos;
@@ -86,6 +92,7 @@ public final class ProgressWatchdog {
     this.busy = busy;
     this.config = config;
     this.ticker = ticker;
+    graceUntilNanos = ticker.nanos();
     loops = new EventLoopProbes(ticker);
     script = new Stall(ticker);
     commits = new Stall(ticker);
@@ -105,14 +112,21 @@ public final class ProgressWatchdog {
   }
 
   /**
-   * A follower's script only reads. A leader's may end only once nothing of it can be committed.
+   * A script may end after a write, also one of its transaction, only once that cannot be committed.
    */
   private boolean abortsScript(ChangeLog changeLog) {
     if (member.isDeposed()) {
       changeLog.unit().markIncomplete();
       return true;
     }
-    return member.serving() == null && busy.current() == overdueScript;
+    if (!busy.isOverdue()) {
+      return false;
+    }
+    if (member.serving() != null && changeLog.unit().hasWrites()) {
+      writingScript = busy.current();
+      return false;
+    }
+    return true;
   }
 
   public void tick() {
@@ -125,6 +139,11 @@ public final class ProgressWatchdog {
     // a sole member is as a single server
     long stalled =
         member.members().size() == 1 ? 0 : Math.max(engineMillis, unexplainedCommits.millis());
+    if (ticker.nanos() - graceUntilNanos < 0
+        && busy.current() != writingScript
+        && stalled < timeout + GRACE_MILLIS) {
+      stalled = Math.min(stalled, timeout - 1);
+    }
     if (stalled >= timeout) {
       member.raise(
           Alarm.STALLED,
@@ -148,7 +167,12 @@ public final class ProgressWatchdog {
   private void measure(long timeout) {
     long running = busy.current();
     script.update(running != 0, running);
-    overdueScript = script.millis() >= timeout ? running : -1;
+    if (script.millis() > timeout - GRACE_MILLIS) { // the other stalls may be a little older
+      graceUntilNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS);
+    }
+    if (script.millis() >= timeout && member.members().size() > 1) {
+      busy.markOverdue(running);
+    }
     engineMillis = Math.max(script.millis(), loops.tick());
 
     GroupRole role = member.status().role();

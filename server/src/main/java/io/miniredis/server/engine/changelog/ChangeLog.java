@@ -141,12 +141,12 @@ public final class ChangeLog {
 
   /** Logs the deletion of a key that expired or was evicted. */
   public void deleted(int database, byte[] key, int offset, int length) {
-    unit().begin(database, "DEL").add(key, offset, length).end();
+    unit().beginRemoval(database, "DEL").add(key, offset, length).end();
   }
 
   /** Logs the removal of a hash field or a set member that expired, by this command. */
   public void elementRemoved(int database, String command, byte[] key, Slice element) {
-    unit().begin(database, command).add(key, 0, key.length).add(element).end();
+    unit().beginRemoval(database, command).add(key, 0, key.length).add(element).end();
   }
 
   /** Sets the listener for new pinned values, whose writes Redis cannot replay. */

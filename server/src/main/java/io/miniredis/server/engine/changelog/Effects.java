@@ -39,6 +39,7 @@ public final class Effects {
   private byte[] bytes = new byte[FIRST_CAPACITY];
   private int length = FRONT;
   private int commands;
+  private int removals; // of those commands
   private int firstDatabase = NONE;
   private int database = NONE;
 
@@ -74,6 +75,17 @@ public final class Effects {
     this.database = database;
     open();
     return add(name);
+  }
+
+  /** As {@link #begin}, for an expiry or an eviction, which even a read may cause. */
+  Effects beginRemoval(int database, String name) {
+    removals++;
+    return begin(database, name);
+  }
+
+  /** Whether it has other effects than expiries and evictions. */
+  public boolean hasWrites() {
+    return commands > removals;
   }
 
   private void open() {
@@ -244,6 +256,7 @@ public final class Effects {
     open = false;
     incomplete = false;
     commands = 0;
+    removals = 0;
     firstDatabase = NONE;
     database = NONE;
     trim();

@@ -14,6 +14,7 @@ public final class ClientClusterState {
   private boolean readOnly;
   private @Nullable GatherStep step;
   private boolean gathers;
+  private boolean isOverdue;
   private byte asking; // commands that ASKING still applies to, itself included
 
   /** The leadership whose commit its unsent replies wait for, or null. */
@@ -32,6 +33,18 @@ public final class ClientClusterState {
 
   public void barrier(@Nullable CommitBarrier barrier) {
     this.barrier = barrier;
+  }
+
+  /** Records that a script of its command has exceeded {@code cluster-progress-timeout}. */
+  public void markOverdue() {
+    isOverdue = true;
+  }
+
+  /** Returns and resets that mark. */
+  public boolean takeOverdue() {
+    boolean was = isOverdue;
+    isOverdue = false;
+    return was;
   }
 
   /** The step that its commands run for a query on all groups. */

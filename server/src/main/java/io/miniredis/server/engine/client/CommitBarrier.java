@@ -20,6 +20,11 @@ public interface CommitBarrier {
     return false;
   }
 
+  /** Whether the leadership is over, so that nothing of a running command will be committed. */
+  default boolean hasEnded() {
+    return false;
+  }
+
   /** As {@link #await}, for a caller that is not an event loop. */
   default CompletableFuture<Boolean> commit() {
     CompletableFuture<Boolean> result = new CompletableFuture<>();

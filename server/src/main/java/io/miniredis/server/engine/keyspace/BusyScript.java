@@ -45,6 +45,10 @@ public final class BusyScript {
     DONE
   }
 
+  /** The error for a script that {@link #isOverdue}. */
+  public static final String OVERDUE =
+      "ERR Script aborted, since it has exceeded cluster-progress-timeout.";
+
   private static final int NOTHING = 0;
   private static final int RUNNING = 1;
   private static final int WROTE = 2;
@@ -57,6 +61,7 @@ public final class BusyScript {
   private final AtomicInteger script = new AtomicInteger(); // set lazily: it is for every script
   private Kind kind = Kind.SCRIPT; // published by the script's mark
   private long begun; // likewise
+  private volatile long overdue = -1;
   private volatile BooleanSupplier mustAbort = () -> false;
   private volatile @Nullable Running function;
   volatile boolean on;
@@ -159,6 +164,16 @@ public final class BusyScript {
    */
   public void abortWhen(BooleanSupplier condition) {
     mustAbort = condition;
+  }
+
+  /** Records that a script, by its {@link #current} number, has run too long for a group. */
+  public void markOverdue(long number) {
+    overdue = number;
+  }
+
+  /** Whether the running script is overdue. For its own thread. */
+  public boolean isOverdue() {
+    return overdue == begun;
   }
 
   /** See {@link #abortWhen}. */

@@ -106,6 +106,22 @@ class ProgressTest {
   }
 
   @Test
+  void anOverdueScriptThatDoesNotEndCostsTheLeadershipASecondLater() {
+    play(
+        simulation -> {
+          simulation.expectError("a script has not ended");
+          SimulatedNode leader = simulation.leader();
+          long start = simulation.now();
+          leader.freeze();
+          leader.server().engine().busy().begin(BusyScript.Kind.SCRIPT);
+
+          simulation.runUntil("it resigns", () -> !leader.server().log().isLeader());
+
+          assertThat(simulation.now() - start).isBetween(TIMEOUT + 1000L, TIMEOUT + 1500L);
+        });
+  }
+
+  @Test
   void aFirewallBetweenAllMembersCausesNoElection() {
     playInOneTerm(
         simulation ->
