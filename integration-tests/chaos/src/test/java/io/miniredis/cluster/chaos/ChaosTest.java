@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("external")
 class ChaosTest {
-  private static final long SEED = 21;
+  private static final long SEED = Long.getLong("seed", 21);
+
+  /** Half the election timeout: a shorter stall of the machine explains no election. */
+  private static final long STALL_MILLIS = 500;
 
   @TempDir Path directory;
 
@@ -44,6 +47,7 @@ class ChaosTest {
         assertThat(cluster.check()).isEqualTo(new KeyHistory.Verdict());
         assertThat(losesWritesWithEarlyReplies(cluster, nemesis)).isTrue();
       } catch (AssertionError e) {
+        e.addSuppressed(new AssertionError("Repeat it with -Dseed=" + SEED));
         for (NodeProcess node : cluster.machines) {
           e.addSuppressed(new AssertionError("The log of " + node.address + ":\n" + node.log()));
         }
@@ -52,19 +56,26 @@ class ChaosTest {
     }
   }
 
-  /** A busy machine may cause an election of its own, so a stall gets a second attempt. */
-  private static void requireProgress(ChaosCluster cluster, Nemesis nemesis, Fault stall)
+  /** Repeats a fault once, and only if the machine itself has stalled during the first attempt. */
+  private static void requireProgress(ChaosCluster cluster, Nemesis nemesis, Fault fault)
       throws IOException {
-    try {
-      nemesis.inject(stall);
+    MachineStalls stalls = new MachineStalls();
+    try (stalls) {
+      nemesis.inject(fault);
     } catch (AssertionError first) {
-      System.err.println("Repeating " + stall + ": " + first.getMessage());
+      long millis = stalls.longestMillis();
+      String stall = "the longest stall of the machine was " + millis + " ms";
+      if (millis < STALL_MILLIS) {
+        first.addSuppressed(new AssertionError("Not repeated: " + stall));
+        throw first;
+      }
+      System.err.println("Repeating " + fault + ", since " + stall + ": " + first.getMessage());
       cluster.awaitReady();
-      nemesis.inject(stall);
+      nemesis.inject(fault);
     }
   }
 
-  /** An election on a busy machine may spoil an attempt. */
+  /** Tests the checker, not the server: whether forged replies lose a write is a matter of chance. */
   private static boolean losesWritesWithEarlyReplies(ChaosCluster cluster, Nemesis nemesis)
       throws IOException {
     for (int attempt = 0; attempt < 5; attempt++) {
