@@ -1,5 +1,6 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.protocol.ArrayPool;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.protocol.ReplyWriter;
@@ -245,6 +246,16 @@ public final class Call extends Arguments {
     return (keys.mode == CallMode.SCRIPT || keys.mode == CallMode.QUEUED) && !isReplayed()
         ? loop.micros
         : parts.clock().micros();
+  }
+
+  /**
+   * A timestamp, or {@link #time} if it is negative or in the future. A member that replays its log
+   * before it has the group's time cannot tell the future, and keeps the timestamp.
+   */
+  public long notAfterNow(long millis) {
+    boolean knowsTime = !(parts.clock() instanceof MemberClock clock) || clock.isSet();
+    long now = time();
+    return millis < 0 || (knowsTime && millis > now) ? now : millis;
   }
 
   /** The clock of timers that belong to values, such as delayed jobs. */

@@ -62,7 +62,7 @@ class AlarmsTest {
   void aMemberWithIntactDataLeadsOnlyWhileNoOtherCan() {
     EmbeddedReplicationGroup group = groups.start("cluster-ping-interval 50");
     List<ClusterNode> others = List.of(node(group.node(1)), node(group.node(2)));
-    others.forEach(other -> raise(other, Alarm.STALLED));
+    others.forEach(other -> raise(other, Alarm.DISK_STALLED));
 
     group.node(0).stop();
 
@@ -71,7 +71,7 @@ class AlarmsTest {
         .containsExactly("+OK", "v");
 
     ClusterNode mended = others.get(others.get(0).leads() ? 1 : 0);
-    mended.member.clear(Alarm.STALLED);
+    mended.member.clear(Alarm.DISK_STALLED);
 
     Await.until("the mended member leads", mended::leads);
   }

@@ -1,5 +1,6 @@
 package io.miniredis.search.index;
 
+import java.util.concurrent.TimeUnit;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldType;
@@ -48,7 +49,7 @@ public final class SearchIndex {
   private volatile CommandError failure = CommandError.OUT_OF_HEAP;
   private volatile boolean dropped;
   private volatile boolean stopped;
-  private volatile long lastUse;
+  private volatile long lastUseNanos; // the time of day steps when a member joins its group
 
   /** Whether SKIPINITIALSCAN has left work that the next build must do. */
   private boolean hasSkippedKeys;
@@ -93,13 +94,13 @@ public final class SearchIndex {
 
   void touch() {
     if (definition.isTemporary()) {
-      lastUse = engine.clock().millis();
+      lastUseNanos = engine.clock().nanos();
     }
   }
 
   boolean isIdle() {
     Indexer current = indexer.get();
-    return engine.clock().millis() - lastUse >= definition.idleMillis()
+    return TimeUnit.NANOSECONDS.toMillis(engine.clock().nanos() - lastUseNanos) >= definition.idleMillis()
         && (current == null || !current.isBuildingInBackground());
   }
 

@@ -48,8 +48,6 @@ final class XClaimOptions {
         throw CommandError.of("ERR Unrecognized XCLAIM option '" + options.word() + "'");
       }
     }
-    if (deliveredAt < 0 || deliveredAt > call.time()) {
-      deliveredAt = call.time();
-    }
+    deliveredAt = call.notAfterNow(deliveredAt);
   }
 }

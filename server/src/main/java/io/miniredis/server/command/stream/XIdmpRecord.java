@@ -59,7 +59,7 @@ final class XIdmpRecord implements Command {
       throw NO_ENTRY;
     }
     if (known == null) {
-      long sent = Long.compareUnsigned(id.ms(), call.time()) < 0 ? id.ms() : call.time();
+      long sent = call.notAfterNow(id.ms());
       stream.getOrCreateProducers().add(call.arg(2), call.arg(3), id, sent);
       call.changed(1, KeyspaceEvent.UNPUBLISHED);
     }

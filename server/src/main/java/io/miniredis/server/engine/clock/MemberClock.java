@@ -7,6 +7,7 @@ package io.miniredis.server.engine.clock;
 public final class MemberClock implements Clock {
   private final Clock machine;
   private volatile long offset;
+  private volatile boolean isSet;
 
   public MemberClock(Clock machine) {
     this.machine = machine;
@@ -46,6 +47,12 @@ public final class MemberClock implements Clock {
   /** Sets the {@link #offset()}. */
   public void offset(long micros) {
     offset = micros;
+    isSet = true;
+  }
+
+  /** Whether the group has set it. Until then it may be wrong by any amount. */
+  public boolean isSet() {
+    return isSet;
   }
 
   /** The {@link #offset()} with which this clock would show the machine's time. */

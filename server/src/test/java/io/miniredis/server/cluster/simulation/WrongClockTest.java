@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.simulation;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.miniredis.server.engine.Engine;
 import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
@@ -365,6 +366,33 @@ class WrongClockTest {
           assertThat(resumed.call("TTL lease")).isEqualTo(":3588");
           Engine engine = resumed.server().engine();
           assertThat(engine.monotonicMillis().now()).isCloseTo(engine.clock().millis(), TOLERANCE);
+        });
+  }
+
+  @ParameterizedTest(name = "off by {0} ms, snapshots after {1} bytes")
+  @CsvSource({"7200000, 1gb", "-7200000, 1gb", "7200000, 1", "-7200000, 1"})
+  void aMemberThatLoadsWithAWrongClockKeepsTheTimesOfStreams(long skew, String logSize) {
+    Scenario.play(
+        Shape.group(3, "cluster-snapshot-log-size " + logSize),
+        simulation -> {
+          SimulatedNode wrong = simulation.follower();
+          SimulatedNode leader = simulation.leader();
+          String add = "XADD events IDMP producer message * field value";
+          String id = leader.call(add);
+          leader.call("XGROUP CREATE events all 0", "XREADGROUP GROUP all one STREAMS events >");
+          leader.call("SET filler " + "x".repeat(10_000));
+          simulation.runFor(2000);
+          wrong.crash();
+          wrong.skewClock(skew);
+          simulation.network.muted.add(wrong.address); // it replays before it gets the time
+          wrong.start();
+          simulation.runFor(500);
+          simulation.network.muted.clear();
+          simulation.awaitReady();
+          assertThat(wrong.call("CLUSTER FAILOVER")).isEqualTo("+OK");
+
+          assertThat(wrong.call("XPENDING events all IDLE 60000 - + 1")).isEqualTo("[]");
+          assertThat(wrong.call(add)).isEqualTo(id);
         });
   }
 
