@@ -1,8 +1,5 @@
 package io.miniredis.server.cluster;
 
-import io.miniredis.server.cluster.health.LoadHandover;
-import java.util.Optional;
-import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.config.BusGuard;
 import io.miniredis.server.cluster.config.ClusterUsers;
@@ -33,6 +30,7 @@ import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.FormerLeader;
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.group.GroupListener;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.LeaderWatch;
@@ -46,6 +44,7 @@ import io.miniredis.server.cluster.health.AlarmHandover;
 import io.miniredis.server.cluster.health.DiskLimits;
 import io.miniredis.server.cluster.health.Eligibility;
 import io.miniredis.server.cluster.health.GroupHealth;
+import io.miniredis.server.cluster.health.LoadHandover;
 import io.miniredis.server.cluster.health.ProgressWatchdog;
 import io.miniredis.server.cluster.health.Reachability;
 import io.miniredis.server.cluster.membership.ClusterMembership;
@@ -97,6 +96,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -281,8 +281,8 @@ public final class ClusterNode {
             services.log(),
             heartbeats,
             readIndex,
- groupClock,
- engine.busy(),
+            groupClock,
+            engine.busy(),
             engine.changeLog(),
             config,
             loop);

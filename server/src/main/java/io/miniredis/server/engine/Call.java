@@ -1,12 +1,12 @@
 package io.miniredis.server.engine;
 
-import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.protocol.ArrayPool;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Databases;

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine;
 
-import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.protocol.ReplyTooLargeException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.changelog.ChangeLog;
@@ -13,6 +12,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.TrackingState;
 import io.miniredis.server.engine.client.Transaction;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;

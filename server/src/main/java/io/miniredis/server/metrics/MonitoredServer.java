@@ -19,7 +19,9 @@ public interface MonitoredServer {
   /** The reason why clients should not come, such as {@code starting}; null if they may. */
   @Nullable String unavailable();
 
-  /** The reasons of the active alarms of a group's member, by names such as {@code disk-stalled}. */
+  /**
+   * The reasons of the active alarms of a group's member, by names such as {@code disk-stalled}.
+   */
   Map<String, String> alarms();
 
   /** The error that writes get now; null if they are accepted. */

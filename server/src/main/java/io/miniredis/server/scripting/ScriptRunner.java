@@ -127,8 +127,8 @@ final class ScriptRunner {
     } finally {
       session.database(database);
       if (busy.isOverdue()) {
- session.cluster().markOverdue();
-}
+        session.cluster().markOverdue();
+      }
       busy.end();
       thread.reset();
       scriptWatchdog.end();

@@ -87,8 +87,7 @@ final class ScriptWatchdog implements LuaState.Watch {
     if (busy.mustAbort()) {
       LOG.warn(
           "Aborted the script {}. None of its writes takes effect", requireNonNull(program).name);
-      throw new LuaState.Stopped(
-          BusyScript.OVERDUE);
+      throw new LuaState.Stopped(BusyScript.OVERDUE);
     }
     return STEPS;
   }

@@ -1,7 +1,5 @@
 package io.miniredis.cluster.raft;
 
-import io.miniredis.server.cluster.spi.CommittedEntry;
-import io.miniredis.server.cluster.spi.AppliedLog;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import io.miniredis.cluster.bus.BusService;
@@ -15,6 +13,8 @@ import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.dns.NodeResolver;
+import io.miniredis.server.cluster.spi.AppliedLog;
+import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;

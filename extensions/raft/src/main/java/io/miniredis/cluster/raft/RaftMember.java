@@ -1,7 +1,5 @@
 package io.miniredis.cluster.raft;
 
-import io.miniredis.server.cluster.spi.CommittedEntry;
-import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -21,6 +19,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.server.cluster.spi.AppliedLog;
+import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.config.type.FileErrors;

@@ -1,8 +1,5 @@
 package io.miniredis.cluster.raft;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.miniredis.server.cluster.spi.CommittedEntry.History;
-import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import com.alipay.sofa.jraft.Closure;
@@ -20,7 +17,9 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.miniredis.cluster.storage.SnapshotFile;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.CommittedEntry.History;
 import io.miniredis.server.cluster.spi.CommittedEntry.SnapshotSource;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -30,13 +29,17 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes SOFAJRaft's events to the server's state machine, and keeps its snapshots. Its monitor keeps entries and snapshots apart from the task of {@link #betweenEntries}. */
+/**
+ * Passes SOFAJRaft's events to the server's state machine, and keeps its snapshots. Its monitor
+ * keeps entries and snapshots apart from the task of {@link #betweenEntries}.
+ */
 final class RaftStateMachine extends StateMachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(RaftStateMachine.class);
   private static final String SNAPSHOT_FILE = "state";
@@ -98,8 +101,8 @@ final class RaftStateMachine extends StateMachineAdapter {
       failed.accept(e);
     } catch (RuntimeException e) {
       if (!stopped) { // a shutdown closes the log under a reload
-      LOG.error("The state machine has failed", e);
-      failed.accept(new IOException(e));
+        LOG.error("The state machine has failed", e);
+        failed.accept(new IOException(e));
       }
     }
     stopped = true;
@@ -193,18 +196,18 @@ final class RaftStateMachine extends StateMachineAdapter {
     }
   }
 
-    private long readSnapshot(History reader) throws IOException {
-      try (SnapshotReader snapshot = options.snapshots.open()) {
-        if (snapshot == null) {
-          return 0;
-        }
-        options.snapshots.verify(Path.of(snapshot.getPath())); // it may have lain there for months
-        try (FileChannel in = FileChannel.open(Path.of(snapshot.getPath(), SNAPSHOT_FILE))) {
-          reader.snapshot(in);
-        }
-        return snapshot.load().getLastIncludedIndex();
+  private long readSnapshot(History reader) throws IOException {
+    try (SnapshotReader snapshot = options.snapshots.open()) {
+      if (snapshot == null) {
+        return 0;
       }
+      options.snapshots.verify(Path.of(snapshot.getPath())); // it may have lain there for months
+      try (FileChannel in = FileChannel.open(Path.of(snapshot.getPath(), SNAPSHOT_FILE))) {
+        reader.snapshot(in);
+      }
+      return snapshot.load().getLastIncludedIndex();
     }
+  }
 
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {

@@ -1,11 +1,11 @@
 package io.miniredis.cluster.raft;
 
-import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.cluster.testing.VolatileDisk;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.CommittedEntry.SnapshotSource;
 import io.miniredis.server.cluster.spi.NodeAddress;

@@ -1,6 +1,5 @@
 package io.miniredis.search.index;
 
-import java.util.concurrent.TimeUnit;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldType;
@@ -15,6 +14,7 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -100,7 +100,8 @@ public final class SearchIndex {
 
   boolean isIdle() {
     Indexer current = indexer.get();
-    return TimeUnit.NANOSECONDS.toMillis(engine.clock().nanos() - lastUseNanos) >= definition.idleMillis()
+    return TimeUnit.NANOSECONDS.toMillis(engine.clock().nanos() - lastUseNanos)
+            >= definition.idleMillis()
         && (current == null || !current.isBuildingInBackground());
   }
 

@@ -63,6 +63,15 @@ class IndexLifecycleTest extends SearchTestBase {
   }
 
   @Test
+  void aTemporaryIndexOutlastsTheCorrectionOfAClockThatWasBehind() {
+    time.advance(Duration.ofHours(-2));
+    given("FT.CREATE idx TEMPORARY 10 SCHEMA t TEXT", "HSET a t x");
+    time.advance(Duration.ofHours(2));
+    advance(Duration.ofSeconds(1));
+    assertThat(found("x")).isEqualTo("a");
+  }
+
+  @Test
   void anAliasMovesBetweenIndexes() {
     given("FT.CREATE one PREFIX 1 a SCHEMA t TEXT", "FT.CREATE two PREFIX 1 b SCHEMA t TEXT");
     given("HSET a t x", "HSET b t x", "FT.ALIASADD idx one");

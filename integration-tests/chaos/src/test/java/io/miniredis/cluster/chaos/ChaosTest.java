@@ -75,7 +75,9 @@ class ChaosTest {
     }
   }
 
-  /** Tests the checker, not the server: whether forged replies lose a write is a matter of chance. */
+  /**
+   * Tests the checker, not the server: whether forged replies lose a write is a matter of chance.
+   */
   private static boolean losesWritesWithEarlyReplies(ChaosCluster cluster, Nemesis nemesis)
       throws IOException {
     for (int attempt = 0; attempt < 5; attempt++) {

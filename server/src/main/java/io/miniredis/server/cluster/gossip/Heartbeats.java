@@ -1,8 +1,8 @@
 package io.miniredis.server.cluster.gossip;
 
-import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -238,7 +238,8 @@ public final class Heartbeats {
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
         filesId.get(),
-        member.isRestoring(), member.status().mustLoad(),
+        member.isRestoring(),
+        member.status().mustLoad(),
         unreachable);
   }
 
@@ -437,8 +438,8 @@ public final class Heartbeats {
               + Math.max(0, intervalNanos() - INTERVAL_NANOS);
     }
     if (!groupClock.isShared()) {
-compareClock(address, peer, report.timeMillis(), sent);
-}
+      compareClock(address, peer, report.timeMillis(), sent);
+    }
     gossip.markFailed(address, false);
   }
 

@@ -53,7 +53,8 @@ public record MemberReport(
         .number(caughtUpMillis)
         .list(alarms, out::text)
         .value(filesId::write)
-        .flag(isRestoring).flag(mustLoad)
+        .flag(isRestoring)
+        .flag(mustLoad)
         .list(unreachable, out::text);
   }
 

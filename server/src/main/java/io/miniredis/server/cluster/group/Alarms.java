@@ -50,8 +50,8 @@ public final class Alarms {
   }
 
   /**
-   * The first alarm that makes the member unfit, with its reason, as {@code alarm disk-stalled: ...};
-   * null if none.
+   * The first alarm that makes the member unfit, with its reason, as {@code alarm disk-stalled:
+   * ...}; null if none.
    */
   public @Nullable String describe() {
     return description;

@@ -1,8 +1,8 @@
 package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
-import java.util.Optional;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The events of a {@link GroupMember}, for the server that is built on it. */

@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.group;
 
-import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.control.ControlLoop;
@@ -15,6 +14,7 @@ import io.miniredis.server.cluster.group.GroupRole.Serving;
 import io.miniredis.server.cluster.group.GroupRole.Starting;
 import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;

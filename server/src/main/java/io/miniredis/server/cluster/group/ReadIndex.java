@@ -55,7 +55,12 @@ public final class ReadIndex {
    * @param onProgress runs when a round has passed or is overdue; it must not block
    */
   public ReadIndex(
-      NodeAddress self, GroupMember member, GroupClock clock, ClusterRpc rpc, ControlLoop loop, Runnable onProgress) {
+      NodeAddress self,
+      GroupMember member,
+      GroupClock clock,
+      ClusterRpc rpc,
+      ControlLoop loop,
+      Runnable onProgress) {
     this.self = self;
     this.member = member;
     this.clock = clock;
@@ -65,7 +70,8 @@ public final class ReadIndex {
     progressNanos = loop.nanos();
     currentNanos = progressNanos;
     rpc.handleOnDataPath(
-        ClusterRpc.Request.READ_INDEX, (in, out) -> respond().thenApply(out::number).thenAccept(clock::write));
+        ClusterRpc.Request.READ_INDEX,
+        (in, out) -> respond().thenApply(out::number).thenAccept(clock::write));
   }
 
   private CompletableFuture<Long> respond() {
@@ -151,8 +157,8 @@ public final class ReadIndex {
                   (in, failure) -> {
                     if (failure == null) {
                       long offset = in.number();
-clock.copy(in, sent);
-answered(new Answer(round, offset));
+                      clock.copy(in, sent);
+                      answered(new Answer(round, offset));
                     } else {
                       failed(round);
                     }

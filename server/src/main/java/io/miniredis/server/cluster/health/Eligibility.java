@@ -1,11 +1,11 @@
 package io.miniredis.server.cluster.health;
 
-import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.Failover;
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.state.FeatureNegotiation;
 import io.miniredis.server.cluster.topology.Topology;
@@ -68,7 +68,10 @@ public final class Eligibility {
 
   /** See {@link GroupListener#mayServe}. */
   public boolean mayServe() {
-    return !clock.awaitsRound() && knowsMemoryLimits() && bootstrap.isReady() && alarmsAllowLeading();
+    return !clock.awaitsRound()
+        && knowsMemoryLimits()
+        && bootstrap.isReady()
+        && alarmsAllowLeading();
   }
 
   /** See {@link GroupListener#prepareToServe}. */

@@ -1,7 +1,7 @@
 package io.miniredis.server.cluster.health;
 
-import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.GroupStatus;
 import io.miniredis.server.cluster.spi.GroupLog;
@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a member that {@linkplain GroupStatus#mustLoad must load} from leading while another has
  * the data, so that a failover does not wait for the load. If that leaves the group without a
- * leader for five election timeouts, or if the operator asks, it leads anyway. An embedded group has no elections.
+ * leader for five election timeouts, or if the operator asks, it leads anyway. An embedded group
+ * has no elections.
  */
 public final class LoadHandover {
   private static final Logger LOG = LoggerFactory.getLogger(LoadHandover.class);
@@ -33,7 +34,12 @@ public final class LoadHandover {
   private final Stall elected;
 
   public LoadHandover(
-      GroupMember member, GroupLog log, Heartbeats heartbeats, Failover failover, Config config, Ticker ticker) {
+      GroupMember member,
+      GroupLog log,
+      Heartbeats heartbeats,
+      Failover failover,
+      Config config,
+      Ticker ticker) {
     this.member = member;
     this.log = log;
     this.heartbeats = heartbeats;

@@ -1,9 +1,9 @@
 package io.miniredis.server.cluster.health;
 
-import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.GroupRole;
 import io.miniredis.server.cluster.group.Leadership;
@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * cluster-progress-timeout}, resigns. Raft alone would keep it, since heartbeats need neither the
  * engine nor the connection that carries entries. This class takes no lock of the data.
  *
- * <p>Work is a round that waits for its commit, the first round of the {@link GroupClock}, a script, or a probe in an event loop. Clients that
- * are blocked or paused are none. A loop that finishes commands makes progress, however late it is.
+ * <p>Work is a round that waits for its commit, the first round of the {@link GroupClock}, a
+ * script, or a probe in an event loop. Clients that are blocked or paused are none. A loop that
+ * finishes commands makes progress, however late it is.
  *
  * <p>An overdue script that has not written is ended instead, as by SCRIPT KILL.
  *
@@ -112,7 +113,8 @@ public final class ProgressWatchdog {
   }
 
   /**
-   * A script may end after a write, also one of its transaction, only once that cannot be committed.
+   * A script may end after a write, also one of its transaction, only once that cannot be
+   * committed.
    */
   private boolean abortsScript(ChangeLog changeLog) {
     if (member.isDeposed()) {
@@ -179,7 +181,8 @@ public final class ProgressWatchdog {
     Leadership own = role instanceof GroupRole.Leading leading ? leading.leadership() : null;
     boolean hasWork =
         own == null
-            ? clock.awaitsRound() || !(role instanceof GroupRole.Elected elected && elected.isPostponed())
+            ? clock.awaitsRound()
+                || !(role instanceof GroupRole.Elected elected && elected.isPostponed())
             : own.hasEnded() || own.hasWork();
     long progress = member.offset() + (own == null ? 0 : own.completedRounds());
     commits.update(hasWork && log.isLeader() && !member.isLoading(), progress);
@@ -227,7 +230,9 @@ public final class ProgressWatchdog {
 
   private String cause() {
     if (responds()) {
-      return clock.awaitsRound() ? "no majority has reported its time" : "nothing has been committed";
+      return clock.awaitsRound()
+          ? "no majority has reported its time"
+          : "nothing has been committed";
     }
     return script.millis() > 0 ? "a script has not ended" : "an event loop has not responded";
   }

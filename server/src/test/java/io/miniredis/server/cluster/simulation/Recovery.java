@@ -228,8 +228,7 @@ final class Recovery {
   private void replaceUnfitLeader(SimulatedGroup group) {
     restoreRedundancy(group);
     SimulatedNode unfit = simulation.leader(group);
-    Kind kind =
-        simulation.anyOf(List.of(Kind.CRASH, Kind.ISOLATE, Kind.STALLED_DISK));
+    Kind kind = simulation.anyOf(List.of(Kind.CRASH, Kind.ISOLATE, Kind.STALLED_DISK));
     long start = simulation.now();
     faults.inject(kind, unfit, FAILOVER_MILLIS);
     simulation.runUntil(

@@ -1,11 +1,11 @@
 package io.miniredis.server.cluster.simulation;
 
-import io.miniredis.server.cluster.spi.AppliedLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
 import io.miniredis.server.cluster.simulation.SimulatedLog.Snapshot;
 import io.miniredis.server.cluster.simulation.SimulatedLog.Storage;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -146,17 +146,19 @@ final class SimulatedApplier {
 
   void apply(Entry entry) {
     enqueue(
-        (DataEvent) target -> {
- appliedIndex = entry.index;
-          if (entry.data == null) {
-            simulation.trace.add(
-                self, "applies", entry.index, "with members:", entry.members.size());
-            target.membersChanged(entry.members);
-          } else {
-            simulation.trace.add(self, "applies", entry.index, "with bytes:", entry.data.length);
-            target.apply(new Committed(entry));
-          }
-        });
+        (DataEvent)
+            target -> {
+              appliedIndex = entry.index;
+              if (entry.data == null) {
+                simulation.trace.add(
+                    self, "applies", entry.index, "with members:", entry.members.size());
+                target.membersChanged(entry.members);
+              } else {
+                simulation.trace.add(
+                    self, "applies", entry.index, "with bytes:", entry.data.length);
+                target.apply(new Committed(entry));
+              }
+            });
   }
 
   /** Installs the leader's snapshot. As in Raft, that waits until an own one is saved. */

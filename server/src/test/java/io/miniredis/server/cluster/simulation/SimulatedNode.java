@@ -1,7 +1,5 @@
 package io.miniredis.server.cluster.simulation;
 
-import java.util.concurrent.TimeUnit;
-import io.miniredis.server.engine.clock.Clock;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -19,8 +17,9 @@ import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.ClusterRouting.Access;
-import io.miniredis.server.engine.clock.MemberClock;
+import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Environment;
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.net.SimulatedTransport;
@@ -41,6 +40,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +114,8 @@ final class SimulatedNode {
     SimulatedScheduler.Host host = simulation.scheduler.newHost();
     host.adjustClock(skewMillis);
     Config config = config();
-    Environment environment = host.environment().withClock(new MemberClock(new MachineClock(host.clock())));
+    Environment environment =
+        host.environment().withClock(new MemberClock(new MachineClock(host.clock())));
     int databases = simulation.shape.hasSlots() ? 1 : DATABASES;
     Engine engine =
         new Engine(

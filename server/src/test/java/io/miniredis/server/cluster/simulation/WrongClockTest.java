@@ -1,22 +1,20 @@
 package io.miniredis.server.cluster.simulation;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.miniredis.server.engine.Engine;
-import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
-import org.assertj.core.data.Offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import io.miniredis.server.engine.Engine;
+import java.util.ArrayList;
 import java.util.List;
+import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A group has one time: the rules of docs/guides/cluster-unequal-members.md.
- */
+/** A group has one time: the rules of docs/guides/cluster-unequal-members.md. */
 @Tag("slow")
 class WrongClockTest {
   private static final long TWO_HOURS = 7_200_000;
@@ -241,7 +239,8 @@ class WrongClockTest {
   @ValueSource(longs = {TWO_HOURS, -TWO_HOURS})
   void aJumpOfTheLeadersClockIsReportedAndCausesNoFailover(long jump) {
     List<String> trace = new ArrayList<>();
-    try (Simulation simulation = new Simulation(Long.getLong("seed", 1), Shape.group(3), trace::add)) {
+    try (Simulation simulation =
+        new Simulation(Long.getLong("seed", 1), Shape.group(3), trace::add)) {
       simulation.awaitReady();
       begin(simulation);
       SimulatedNode leader = simulation.leader();
