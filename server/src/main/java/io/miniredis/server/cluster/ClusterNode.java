@@ -19,7 +19,6 @@ import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
-import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.CurrentStatus;
 import io.miniredis.server.cluster.gossip.GossipState;
@@ -31,6 +30,7 @@ import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.FormerLeader;
+import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.group.GroupListener;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.LeaderWatch;
@@ -44,9 +44,9 @@ import io.miniredis.server.cluster.health.AlarmHandover;
 import io.miniredis.server.cluster.health.DiskLimits;
 import io.miniredis.server.cluster.health.Eligibility;
 import io.miniredis.server.cluster.health.GroupHealth;
+import io.miniredis.server.cluster.health.LoadHandover;
 import io.miniredis.server.cluster.health.ProgressWatchdog;
 import io.miniredis.server.cluster.health.Reachability;
-import io.miniredis.server.cluster.health.StartupCheck;
 import io.miniredis.server.cluster.membership.ClusterMembership;
 import io.miniredis.server.cluster.membership.Exclusion;
 import io.miniredis.server.cluster.membership.MemberChanges;
@@ -96,6 +96,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -123,6 +124,7 @@ public final class ClusterNode {
   final ReplicatedKeyspace keyspace;
   final GroupMember member;
   private final Failover failover;
+  private final GroupClock groupClock;
   private final ReadIndex readIndex;
   private final UncommittedMessages messages;
   private final FormerLeader formerLeader;
@@ -131,11 +133,10 @@ public final class ClusterNode {
   // gossip
   private final ClusterView view;
   private final Heartbeats heartbeats;
-  private final ClockSkew clocks;
   private final MemoryLimits memoryLimits;
   private final DiskLimits diskLimits;
-  private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
+  private final LoadHandover loadHandover;
   private final Eligibility eligibility;
   private final ProgressWatchdog progress;
   private final Reachability reachability;
@@ -238,11 +239,11 @@ public final class ClusterNode {
 
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc, loop);
-    readIndex = new ReadIndex(self, member, rpc, loop, this::readIndexPassed);
+    groupClock = new GroupClock(self, member, rpc, loop, config, clock, engine.monotonicMillis());
+    readIndex = new ReadIndex(self, member, groupClock, rpc, loop, this::readIndexPassed);
     messages = new UncommittedMessages(member, engine.pubsub(), messageThread, memory);
 
     view = new ClusterView(self, status, state);
-    clocks = new ClockSkew(member, config, clock, engine.monotonicMillis());
     heartbeats =
         new Heartbeats(
             view,
@@ -255,7 +256,7 @@ public final class ClusterNode {
             config,
             clock,
             memory,
-            clocks,
+            groupClock,
             files::id);
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
@@ -273,12 +274,14 @@ public final class ClusterNode {
             loop,
             engine.busy(),
             () -> heartbeats.memberReports().size());
+    loadHandover = new LoadHandover(member, services.log(), heartbeats, failover, config, loop);
     progress =
         new ProgressWatchdog(
             member,
             services.log(),
             heartbeats,
             readIndex,
+            groupClock,
             engine.busy(),
             engine.changeLog(),
             config,
@@ -323,14 +326,14 @@ public final class ClusterNode {
             memoryLimits,
             clock,
             loop);
-    startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc);
     eligibility =
         new Eligibility(
             view,
             member,
             heartbeats,
-            startupCheck,
+            groupClock,
             alarmHandover,
+            loadHandover,
             progress,
             failover,
             bootstrap,
@@ -768,7 +771,8 @@ public final class ClusterNode {
     fields.put("cluster_reloads", member.reloads());
     health.addStatistics(fields);
     fields.put("cluster_memory_limit", view.state().smallestMemoryLimit());
-    clocks.addStatistics(fields);
+    fields.put("cluster_clock_offset_ms", groupClock.skewMillis());
+    fields.put("cluster_max_clock_difference_ms", heartbeats.maxClockDifference());
     consistency.addStatistics(fields);
     fields.putAll(services.log().statistics());
     fields.computeIfPresent("cluster_raft_caught_up", (name, value) -> isCaughtUp() ? value : 0L);
@@ -873,6 +877,11 @@ public final class ClusterNode {
     }
 
     @Override
+    public Optional<NodeAddress> successorDuringReload() {
+      return loadHandover.successor();
+    }
+
+    @Override
     public void beforeFollowing() {
       bootstrap.leadershipLost();
       formerLeader.electionEnded();
@@ -910,6 +919,7 @@ public final class ClusterNode {
 
   private void react() {
     ticks.speedUp();
+    groupClock.tick();
     pausedCommands.release();
     reportLeader();
     readIndex.tick();
@@ -956,15 +966,16 @@ public final class ClusterNode {
 
   private void tick() {
     member.flush();
-    clocks.tick();
+    member.reloadIfDirty();
+    groupClock.tick();
     users.tick();
     router.tick();
     readIndex.tick();
     heartbeats.tick();
     health.tick();
     diskLimits.tick();
-    startupCheck.tick();
     alarmHandover.tick();
+    loadHandover.tick();
 
     role.tick();
     writeRefusal.goodMembers(role.goodReplicas());

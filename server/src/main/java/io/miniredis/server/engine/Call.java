@@ -6,6 +6,7 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Databases;
@@ -245,6 +246,16 @@ public final class Call extends Arguments {
     return (keys.mode == CallMode.SCRIPT || keys.mode == CallMode.QUEUED) && !isReplayed()
         ? loop.micros
         : parts.clock().micros();
+  }
+
+  /**
+   * A timestamp, or {@link #time} if it is negative or in the future. A member that replays its log
+   * before it has the group's time cannot tell the future, and keeps the timestamp.
+   */
+  public long notAfterNow(long millis) {
+    boolean knowsTime = !(parts.clock() instanceof MemberClock clock) || clock.isSet();
+    long now = time();
+    return millis < 0 || (knowsTime && millis > now) ? now : millis;
   }
 
   /** The clock of timers that belong to values, such as delayed jobs. */

@@ -19,7 +19,6 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -181,15 +180,6 @@ class GroupMemberTest {
     log.runUntil(member, () -> member.reloads() == 1 && member.serving() != null);
     assertThat(committed("MGET", "{k}debit", "{k}credit")).isEqualTo("[1 1]");
     assertThat(TestLogs.takeWarnings().toString()).contains("its writes are undone");
-  }
-
-  @Test
-  void aJumpOfTheClockIsLoggedAndLosesNothing() {
-    server.clock().adjust(Duration.ofHours(-1));
-    Await.until(
-        "it is logged",
-        () -> TestLogs.takeWarnings().toString().contains("clock has jumped by -3600 seconds"));
-    assertThat(committed("GET", "k")).isEqualTo("old");
   }
 
   @Test

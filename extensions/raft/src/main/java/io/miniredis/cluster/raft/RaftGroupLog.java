@@ -13,6 +13,8 @@ import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.dns.NodeResolver;
+import io.miniredis.server.cluster.spi.AppliedLog;
+import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -324,6 +326,14 @@ public final class RaftGroupLog implements GroupLog {
   public boolean isInstallingSnapshot() {
     RaftMember running = member;
     return running != null && running.isInstallingSnapshot();
+  }
+
+  @Override
+  public void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    RaftMember running = member;
+    if (running != null && running.isStarted()) {
+      running.betweenEntries(task);
+    }
   }
 
   @Override

@@ -19,6 +19,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.server.cluster.spi.AppliedLog;
+import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.config.type.FileErrors;
@@ -161,6 +163,10 @@ final class RaftMember {
    */
   void resign() {
     options.resignedTerm = options.file.getTerm();
+  }
+
+  void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    machine.betweenEntries(task);
   }
 
   void campaign() {

@@ -17,12 +17,11 @@ import java.util.List;
  * @param memoryLimit the limits of its own heap
  * @param diskSpace of its log
  * @param timeMillis the clock of its machine, since the epoch
- * @param clockJumps how often that clock has jumped since the start of the node
- * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUpMillis how much longer it counts as caught up with its group; 0 if it does not
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  * @param filesId changes with the users and settings in its files
  * @param isRestoring whether it receives or loads a snapshot
+ * @param mustLoad whether it may have to load its data before it could serve
  * @param unreachable the members whose port for clients has failed its last probe
  */
 public record MemberReport(
@@ -31,12 +30,11 @@ public record MemberReport(
     MemoryLimit memoryLimit,
     DiskSpace diskSpace,
     long timeMillis,
-    long clockJumps,
-    boolean clockConfirmed,
     long caughtUpMillis,
     List<String> alarms,
     FilesId filesId,
     boolean isRestoring,
+    boolean mustLoad,
     List<NodeAddress> unreachable) {
   /** Whether it has no alarm that makes it unfit to serve. */
   public boolean isFit() {
@@ -52,12 +50,11 @@ public record MemberReport(
     out.number(diskSpace.free()).number(diskSpace.reserve());
     out.number(diskSpace.log()).number(diskSpace.snapshots());
     out.number(timeMillis)
-        .number(clockJumps)
-        .flag(clockConfirmed)
         .number(caughtUpMillis)
         .list(alarms, out::text)
         .value(filesId::write)
         .flag(isRestoring)
+        .flag(mustLoad)
         .list(unreachable, out::text);
   }
 
@@ -69,10 +66,9 @@ public record MemberReport(
         new DiskSpace(in.number(), in.number(), in.number(), in.number()),
         in.number(),
         in.number(),
-        in.flag(),
-        in.number(),
         in.list(in::text),
         FilesId.read(in),
+        in.flag(),
         in.flag(),
         in.list(in::address));
   }

@@ -1,6 +1,8 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.spi.NodeAddress;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The events of a {@link GroupMember}, for the server that is built on it. */
@@ -29,6 +31,9 @@ public interface GroupListener {
 
   /** Whether this node may become the leader now. The listener must not block. */
   boolean mayLead();
+
+  /** The member that should lead while this one reloads its data, if any. */
+  Optional<NodeAddress> successorDuringReload();
 
   /** This node is about to follow a leader. All shards are locked. */
   void beforeFollowing();

@@ -14,6 +14,7 @@ import io.miniredis.server.cluster.group.GroupRole.Serving;
 import io.miniredis.server.cluster.group.GroupRole.Starting;
 import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
+import io.miniredis.server.cluster.spi.AppliedLog;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * The role of a node in its group: it leads in a {@link Leadership}, or replays committed entries.
  *
  * <p>A leader's memory is ahead of the log. If it is deposed with changes in flight, it is dirty:
- * it serves no data, and rebuilds its memory from the log before it applies the next entry. A new
+ * it serves no data, and rebuilds its memory from the log at once, and before the next entry. A new
  * leader serves once its own first entry is committed.
  *
  * <p>The {@link GroupRole} changes only under the locks of all shards, so never in the middle of a
@@ -82,7 +83,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private final GroupListener listener;
   private final AtomicReference<ReplicatedData.@Nullable Image> nextSnapshot =
       new AtomicReference<>();
-  private final AtomicReference<@Nullable Runnable> beforeReload = new AtomicReference<>();
 
   private final WorkerDrain drain;
   private final Sequence maintenance;
@@ -153,13 +153,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
         .changeMember(last -> last.with(last.alarms().with(alarm, reason)))
         .alarms()
         .isActive(alarm);
-  }
-
-  /** Sets {@link Flag#CHECKS_PENDING}. */
-  public void setChecksPending(boolean arePending) {
-    if (set(Flag.CHECKS_PENDING, arePending) && !arePending) {
-      alarmsChanged();
-    }
   }
 
   private void alarmsChanged() {
@@ -271,17 +264,18 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /**
-   * Makes this member run a task and rebuild its memory, before it replays the next entry. It does
-   * not block.
+   * Lets the ticks of a leader leap, which counts as a downtime: timers are set again, and workers
+   * get time to extend their leases. For the control loop.
    */
-  public void reloadAfter(Runnable task) {
-    beforeReload.set(task);
-    set(Flag.RELOAD_WANTED, true);
-  }
-
-  /** Whether {@link #reloadAfter} waits for an entry. */
-  public boolean awaitsReload() {
-    return status().awaitsReload();
+  void restartTimersAfter(Runnable leap) {
+    var unused =
+        loop.exclusively(
+            () -> {
+              leap.run();
+              if (serving() != null) {
+                role.becomeMaster();
+              }
+            });
   }
 
   /**
@@ -534,18 +528,36 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       shards.exclusively(this::stepDown);
     }
     if (status().isDirty()) {
-      LOG.info(
-          status().is(Flag.DIRTY)
-              ? "Discarding changes that were not committed: reloading the data from the log"
-              : "The clock was wrong at the start: reloading the data from the log");
-      reloads.increment();
-      load(() -> committed.readHistory(data));
+      reload(committed);
     }
     if (entry.kind() == Kind.DATASET && log.isOnDisk()) {
       data.apply(entry); // the import of a new group, before which no member serves reads
     } else { // nobody may see a part of an entry that does not fit
       data.changeAndServe(() -> withinHeap(() -> applyLocked(entry, committed)));
     }
+  }
+
+  private void reload(AppliedLog applied) throws IOException {
+    LOG.info("Discarding changes that were not committed: reloading the data from the log");
+    reloads.increment();
+    load(() -> applied.readHistory(data));
+    data.changeAndServe(() -> {});
+  }
+
+  /** Begins a reload that is due. It does not wait for the next entry, which needs a leader. */
+  public void reloadIfDirty() {
+    if (mustReload() && !isLoading()) {
+      log.betweenEntries(
+          applied -> {
+            if (mustReload()) {
+              withinHeap(() -> reload(applied));
+            }
+          });
+    }
+  }
+
+  private boolean mustReload() {
+    return status().isDirty() && !hasStarted() && !lacksMemory() && !failed.get();
   }
 
   private void applyLocked(ReplicationEntry entry, CommittedEntry committed) throws IOException {
@@ -604,11 +616,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   private void load(Shards.Work<IOException> source) throws IOException {
     set(Flag.DIRTY, true);
-    set(Flag.RELOAD_WANTED, false);
-    Runnable task = beforeReload.getAndSet(null);
-    if (task != null) {
-      shards.exclusively(task::run);
-    }
     data.reload(
         () -> {
           source.run();
@@ -729,11 +736,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     Leadership own = leadership();
     if (own != null && own.hasEnded()) {
       stepDown();
+      listener.changed();
     }
   }
 
   private void beginServing(Leadership own) throws IOException {
-    if (!listener.mayServe() || awaitsReload()) {
+    if (!listener.mayServe()) {
       stepDown();
       become(new Elected(own.term(), /* isPostponed= */ true));
       return;
@@ -824,6 +832,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (!(status().role() instanceof Elected elected) || failed.get()) {
       return Futures.done();
     }
+    if (mustReload()) {
+      return listener
+          .successorDuringReload()
+          .map(this::passLeadership)
+          .orElseGet(() -> loop.exclusively(this::beginLeadership));
+    }
     return (elected.isPostponed()
             ? listener.prepareToServe()
             : CompletableFuture.completedFuture(true))
@@ -833,11 +847,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private CompletableFuture<Void> maintainAsLeader() {
     if (transfer != null) {
       transfer.maintain();
-    }
-    Leadership own = serving();
-    if (own != null && awaitsReload()) {
-      own.fail(); // the first entry of its next leadership brings the reload
-      return Futures.done();
     }
     return serving() == null
         ? Futures.done()

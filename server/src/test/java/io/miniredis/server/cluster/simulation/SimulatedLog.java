@@ -3,6 +3,8 @@ package io.miniredis.server.cluster.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
+import io.miniredis.server.cluster.spi.AppliedLog;
+import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -222,6 +224,11 @@ final class SimulatedLog implements GroupLog {
     simulation.trace.add(self, "resigns");
     simulation.count("resignations");
     resignedTerm = storage.term;
+  }
+
+  @Override
+  public void betweenEntries(CommittedEntry.Continuation<AppliedLog> task) {
+    applier.betweenEntries(task);
   }
 
   @Override

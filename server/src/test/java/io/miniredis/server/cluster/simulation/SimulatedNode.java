@@ -17,8 +17,9 @@ import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.ClusterRouting.Access;
-import io.miniredis.server.engine.clock.CorrectedClock;
+import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Environment;
+import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.net.SimulatedTransport;
@@ -39,6 +40,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,7 @@ final class SimulatedNode {
   private @Nullable Server server;
   private byte @Nullable [] snapshotFile;
   private long skewMillis;
+  private long suspendedNanos;
 
   SimulatedNode(Simulation simulation, SimulatedGroup group, NodeAddress address) {
     this.simulation = simulation;
@@ -111,7 +114,8 @@ final class SimulatedNode {
     SimulatedScheduler.Host host = simulation.scheduler.newHost();
     host.adjustClock(skewMillis);
     Config config = config();
-    Environment environment = host.environment().withClock(new CorrectedClock(host.clock()));
+    Environment environment =
+        host.environment().withClock(new MemberClock(new MachineClock(host.clock())));
     int databases = simulation.shape.hasSlots() ? 1 : DATABASES;
     Engine engine =
         new Engine(
@@ -212,6 +216,14 @@ final class SimulatedNode {
     }
   }
 
+  /** Pauses it as a virtual machine, whose monotonic clock stands still, and resumes it. */
+  void suspendFor(long millis) {
+    pause();
+    simulation.runFor(millis);
+    suspendedNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    resume();
+  }
+
   void resume() {
     if (simulation.network.paused.remove(address)) {
       simulation.trace.add(address, "resumes");
@@ -309,6 +321,29 @@ final class SimulatedNode {
   @Override
   public String toString() {
     return Integer.toString(address.port());
+  }
+
+  private final class MachineClock implements Clock {
+    private final Clock host;
+
+    MachineClock(Clock host) {
+      this.host = host;
+    }
+
+    @Override
+    public long millis() {
+      return host.millis();
+    }
+
+    @Override
+    public long micros() {
+      return host.micros();
+    }
+
+    @Override
+    public long nanos() {
+      return host.nanos() - suspendedNanos;
+    }
   }
 
   private final class Control implements ServerControl {
