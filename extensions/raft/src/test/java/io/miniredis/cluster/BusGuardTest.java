@@ -196,27 +196,6 @@ class BusGuardTest {
     assertThat(send(empty, "CONFIG SET maxclients 77")).contains("until this node has");
   }
 
-  @Test
-  void aFailedSaveDoesNotKeepTheFilesFromRevokingAPassword() throws IOException {
-    MiniRedis.Builder builder = node(self, "cluster-secret bus", "aclfile users.acl");
-    Path aclFile = directory.resolve(self.id()).resolve("users.acl");
-    Files.writeString(aclFile, "user app on >first");
-    MiniRedis first = start(builder);
-    first.execute("ACL", "SETUSER", "app", "resetpass", ">second");
-    Files.delete(aclFile);
-    Files.createDirectory(aclFile);
-    assertThat(send(first, "ACL SAVE")).contains("error trying to save");
-    first.execute("ACL", "SETUSER", "app", ">leaked");
-    first.close();
-    Files.delete(aclFile);
-    Files.writeString(aclFile, "user app on >second");
-
-    MiniRedis second = start(builder);
-
-    patiently("it is revoked", () -> send(second, "AUTH app leaked").startsWith("-WRONGPASS"));
-    assertThat(send(second, "AUTH app second")).isEqualTo("+OK");
-  }
-
   /** Asks the node to commit an administrator, as a member would. */
   private void sendIntruder(String secret) throws IOException {
     Config config = new Config();

@@ -88,6 +88,7 @@ class UsersAndSettingsTest {
     final String address = "127.0.0.1:" + port + "@" + FreePorts.next();
     final Path dir = directory.resolve("member-" + members.size());
     Value files = Value.FIRST;
+    Value startedWith = Value.FIRST;
     @Nullable ChildProcess process;
 
     Member() {
@@ -117,6 +118,7 @@ class UsersAndSettingsTest {
     }
 
     void start() {
+      startedWith = files;
       process = program().start();
     }
 
@@ -239,13 +241,16 @@ class UsersAndSettingsTest {
     }
   }
 
-  /** The followers restart with their files, and go on without the leader. */
+  /** The followers restart with their files, whose changes wait for the return of the leader. */
   private void failOver(Change change) {
     Member leader = leader();
     List<Member> others = members.stream().filter(member -> member != leader).toList();
     others.forEach(Member::restart);
     leader.kill();
-    assertInForce(others, change.result);
+    boolean awaitsLeader =
+        leader.files != leader.startedWith && change != Change.IN_THE_FILES_OF_ONE;
+    Value before = change == Change.BY_COMMAND_THEN_IN_ALL_FILES ? Value.BY_COMMAND : Value.FIRST;
+    assertInForce(others, awaitsLeader ? before : change.result);
     leader.start();
   }
 
@@ -264,10 +269,7 @@ class UsersAndSettingsTest {
       members.get(1).writeFiles(Value.FIRST);
       restartAll();
     }
-    Value inFiles =
-        change == Change.BY_COMMAND_SAVED_AND_CHANGED_AGAIN
-            ? Value.BY_COMMAND
-            : members.get(0).files;
+    Value inFiles = members.get(0).files;
     assertUsers(members, inFiles == Value.NONE ? Value.FIRST : inFiles);
     members.get(2).await("CONFIG GET timeout", reply -> reply.contains(Value.FIRST.timeout()));
     if (inFiles == Value.IN_FILES) {
@@ -363,7 +365,7 @@ class UsersAndSettingsTest {
   }
 
   @Test
-  void inAClusterTheShardWithSlot0DecidesAboutUsers() {
+  void inAClusterAllShardsMustAgreeOnUsers() {
     Member home = new Member();
     Member other = new Member();
     options =
@@ -376,13 +378,12 @@ class UsersAndSettingsTest {
     home.await("CONFIG GET timeout", reply -> reply.contains(Value.FIRST.timeout()));
 
     other.writeFiles(Value.IN_FILES);
-    home.kill();
     other.restart();
     other.await("CONFIG GET timeout", reply -> reply.contains(Value.IN_FILES.timeout()));
     assertUsers(List.of(other), Value.BY_COMMAND);
 
     home.writeFiles(Value.IN_FILES);
-    home.start();
+    home.restart();
     assertInForce(members, Value.IN_FILES);
 
     // a new shard with other files takes the users, and undoes nothing when it gets slot 0

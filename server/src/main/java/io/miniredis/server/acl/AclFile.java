@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.TextFile;
+import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +52,23 @@ public final class AclFile {
       }
     }
     return new Contents(List.copyOf(parsed.values()), errors);
+  }
+
+  /**
+   * As {@link #read}.
+   *
+   * @throws ConfigException if the file cannot be read, or a line is invalid
+   */
+  public Contents readValid() {
+    try {
+      Contents contents = read();
+      if (!contents.errors().isEmpty()) {
+        throw new ConfigException(String.join("; ", contents.errors()));
+      }
+      return contents;
+    } catch (IOException e) {
+      throw new ConfigException("aclfile cannot be read: " + FileErrors.describe(e));
+    }
   }
 
   /** Parses a line. Returns the error, or an empty text. */

@@ -6,10 +6,8 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
-import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,17 +46,10 @@ public final class InitialUsers {
   }
 
   private static void load(AclFile file, Users users) {
-    try {
-      AclFile.Contents contents = file.read();
-      if (!contents.errors().isEmpty()) {
-        throw new ConfigException(String.join("; ", contents.errors()));
-      }
-      users.replace(contents);
-      if (contents.users().stream().anyMatch(user -> user.name().equals(Users.DEFAULT))) {
-        users.defaultIsDefined();
-      }
-    } catch (IOException e) {
-      throw new ConfigException("aclfile cannot be read: " + FileErrors.describe(e));
+    AclFile.Contents contents = file.readValid();
+    users.replace(contents);
+    if (contents.users().stream().anyMatch(user -> user.name().equals(Users.DEFAULT))) {
+      users.defaultIsDefined();
     }
   }
 

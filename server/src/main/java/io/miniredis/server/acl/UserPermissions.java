@@ -60,6 +60,11 @@ record UserPermissions(
     return on && (matches || noPassword);
   }
 
+  /** The rules apart from the passwords, and from {@code on} or {@code off}. */
+  String rights() {
+    return new UserPermissions(false, false, sanitizes, List.of(), selectors).toString();
+  }
+
   /** The rules that recreate these permissions. */
   @Override
   public String toString() {

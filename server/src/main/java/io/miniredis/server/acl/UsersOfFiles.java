@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -13,6 +14,59 @@ import java.util.TreeMap;
  */
 public final class UsersOfFiles {
   private UsersOfFiles() {}
+
+  /**
+   * Applies to a user the parts in which its line has changed: the passwords, {@code on} or {@code
+   * off}, and the rights. An empty line stands for no user.
+   *
+   * @param revoked hashes that a command has removed while the new line was being rolled out
+   */
+  public static String afterChange(
+      Users users, String oldLine, String newLine, String inForce, List<String> revoked)
+      throws AclRuleException {
+    if (newLine.isEmpty()) {
+      return "";
+    }
+    User user = users.parse(newLine);
+    UserPermissions next = user.userPermissions();
+    UserPermissions old = permissionsOf(users, oldLine);
+    UserPermissions current = permissionsOf(users, inForce);
+    List<String> passwords = without(next.passwords(), revoked);
+    if (!current.noPassword()) {
+      passwords = without(passwords, without(old.passwords(), current.passwords()));
+    }
+    boolean areAllRevoked = passwords.isEmpty() && !next.passwords().isEmpty();
+    if (inForce.isEmpty() && passwords.isEmpty() && (areAllRevoked || !oldLine.isEmpty())) {
+      return ""; // a command has deleted it
+    }
+    if (areAllRevoked) { // those that have replaced them stay, or nobody could sign in
+      passwords = without(current.passwords(), old.passwords());
+    }
+    boolean isWhole = oldLine.isEmpty() || inForce.isEmpty();
+    boolean takesPasswords =
+        isWhole
+            || current.noPassword() // or strangers would get what the line grants for a password
+            || next.noPassword() != old.noPassword()
+            || !Set.copyOf(next.passwords()).equals(Set.copyOf(old.passwords()));
+    UserPermissions rights = isWhole || !next.rights().equals(old.rights()) ? next : current;
+    UserPermissions merged =
+        new UserPermissions(
+            (isWhole || next.on() != old.on() ? next : current).on(),
+            takesPasswords && next.noPassword(),
+            rights.sanitizes(),
+            takesPasswords ? passwords : current.passwords(),
+            rights.selectors());
+    String line = new User(user.name(), merged).toLine();
+    return inForce.isEmpty() ? line : withoutOpening(users, inForce, line);
+  }
+
+  private static UserPermissions permissionsOf(Users users, String line) throws AclRuleException {
+    return line.isEmpty() ? UserPermissions.NONE : users.parse(line).userPermissions();
+  }
+
+  private static List<String> without(List<String> all, List<String> some) {
+    return all.stream().filter(each -> !some.contains(each)).toList();
+  }
 
   /**
    * The user of the files, without what would drop the need for a password or open the default

@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.config.ConfigFiles;
 import io.miniredis.server.cluster.config.ConfigLines;
 import io.miniredis.server.cluster.config.ConfigMaintenance;
 import io.miniredis.server.cluster.config.EnforcedConfig;
+import io.miniredis.server.cluster.config.FilesReporter;
 import io.miniredis.server.cluster.config.MetadataFile;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
@@ -205,7 +206,7 @@ public final class ClusterNode {
     rpc = new ClusterRpc(services.bus(), loop);
 
     ConfigLines syntax = new ConfigLines(engine.users());
-    ConfigFiles files = new ConfigFiles(syntax, engine.users(), config, loop::newId);
+    ConfigFiles files = new ConfigFiles(syntax, engine.users(), config, services.log().isOnDisk());
     CurrentStatus status =
         new CurrentStatus(
             NodeStatus.initial(
@@ -255,8 +256,7 @@ public final class ClusterNode {
             config,
             clock,
             memory,
-            clocks,
-            files::id);
+            clocks);
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
         new SnapshotOffers(self, member, keyspace, rpc, loop, memoryLimits::lackingMemory));
@@ -376,20 +376,15 @@ public final class ClusterNode {
             editor,
             heartbeats,
             rpc,
-            loop,
             syntax,
             files,
             enforced,
             users,
             busGuard,
-            config,
-            clock);
+            config);
     metadataFile = new MetadataFile(gossip, enforced, services.log(), loop);
-    drift = new ConfigDrift(view, syntax, files, enforced, users, config, loop);
+    drift = new ConfigDrift(self, syntax, files, enforced, users, config, loop);
 
-    configMaintenance =
-        new ConfigMaintenance(
-            enforced, users, configEditor, drift, readIndex, loop, services.log().isOnDisk());
     longRequests = new LongRequests(self, rpc, loop, memory);
     consistency =
         new ConsistencyCheck(
@@ -450,6 +445,11 @@ public final class ClusterNode {
             engine.users(),
             engine.access(),
             config);
+    FilesReporter reporter =
+        new FilesReporter(view, files, enforced, configCommands, readIndex, rpc, loop);
+    configMaintenance =
+        new ConfigMaintenance(
+            enforced, users, configEditor, drift, readIndex, loop, files, reporter);
     membership =
         new ClusterMembership(
             view,
@@ -523,7 +523,7 @@ public final class ClusterNode {
     saveMetadata = loop.coalescing(metadataFile::save);
     maintain = loop.coalescing(member::maintain);
     raiseFeatureVersion =
-        loop.coalescing(() -> features.raiseIfReported(configMaintenance::hasCountedFiles));
+        loop.coalescing(() -> features.raiseIfReported(configMaintenance::awaitsFeatureLimit));
     checkBus = loop.coalescing(() -> busGuard.checkReplicatedUsers(loop));
     react = loop.coalescing(() -> Futures.done().thenRun(this::react));
   }
@@ -586,6 +586,11 @@ public final class ClusterNode {
   /** Whether this node has the users of its group, and not only those of its own files. */
   public boolean hasUsers() {
     return users.areKnown();
+  }
+
+  /** Whether the log has recorded this node's files, which readiness waits for. */
+  public boolean hasReportedFiles() {
+    return configMaintenance.hasReportedFiles();
   }
 
   /** The version of the users that this node enforces. */
@@ -766,7 +771,8 @@ public final class ClusterNode {
     clocks.addStatistics(fields);
     consistency.addStatistics(fields);
     fields.putAll(services.log().statistics());
-    fields.computeIfPresent("cluster_raft_caught_up", (name, value) -> isCaughtUp() ? value : 0L);
+    fields.computeIfPresent(
+        "cluster_raft_caught_up", (name, value) -> isCaughtUp() && hasReportedFiles() ? value : 0L);
     return fields;
   }
 
@@ -973,6 +979,7 @@ public final class ClusterNode {
   private boolean isSettled() {
     return isCaughtUp()
         && hasUsers()
+        && hasReportedFiles()
         && migrations.areSettled()
         && !member.needsAttention()
         && diskLimits.hasAmpleSpace()

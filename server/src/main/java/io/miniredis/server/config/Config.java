@@ -65,7 +65,6 @@ public final class Config {
   private volatile List<ConfigDirective> users = List.of();
   private volatile @Nullable Supplier<List<String>> userLines;
   private volatile List<String> warnings = List.of();
-  private volatile List<ConfigDirective> outsideFile = List.of();
   private volatile Map<Setting<?>, ConfigDirective> secretsFromFiles = Map.of();
   private volatile @Nullable Path temporaryDirectory;
 
@@ -194,20 +193,7 @@ public final class Config {
     secretsFromFiles = joined(secretsFromFiles, loader.secretsFromFiles());
     users = Stream.concat(users.stream(), loader.users().stream()).toList();
     warnings = loader.warnings();
-    if (file != null) {
-      outsideFile =
-          Stream.concat(outsideFile.stream(), directives.stream().filter(this::isOutsideFile))
-              .toList();
-    }
-  }
-
-  private boolean isOutsideFile(ConfigDirective directive) {
-    return !directive.where().contains(":") || !String.valueOf(file).endsWith(directive.source());
-  }
-
-  /** The directives of variables, options and included files, which {@link #rewrite()} leaves. */
-  public List<ConfigDirective> directivesOutsideFile() {
-    return outsideFile;
+    if (file != null) {}
   }
 
   private static <K, V> Map<K, V> joined(Map<K, V> a, Map<K, V> b) {
@@ -266,20 +252,27 @@ public final class Config {
    * @throws ConfigException with the error to reply, including its code
    */
   public void rewrite() {
-    rewrite(false);
+    rewrite(false, false);
   }
 
-  /** As {@link #rewrite()}; {@code withDefaults} rewrites every setting. */
-  public void rewrite(boolean withDefaults) {
+  /**
+   * As {@link #rewrite()}.
+   *
+   * @param withDefaults rewrites every setting
+   * @param isMember leaves the lines of users and replicated settings as they are. The file must
+   *     then exist, since a new one would lack them
+   */
+  public void rewrite(boolean withDefaults, boolean isMember) {
     if (file == null) {
       throw new ConfigException("ERR The server is running without a config file");
     }
     try {
-      byte[] old = Files.exists(file) ? TextFile.read(file) : new byte[0];
+      byte[] old = isMember || Files.exists(file) ? TextFile.read(file) : new byte[0];
       Supplier<List<String>> lines = userLines;
-      List<String> now = lines == null ? null : lines.get();
+      List<String> now = isMember || lines == null ? null : lines.get();
       ConfigFile.write(
-          file, ConfigRewriter.rewrite(file, old, values, now, secretsFromFiles, withDefaults));
+          file,
+          ConfigRewriter.rewrite(file, old, values, now, secretsFromFiles, withDefaults, isMember));
     } catch (IOException e) {
       throw new ConfigException("ERR Rewriting config file: " + FileErrors.reason(e));
     } catch (ConfigException e) {
@@ -349,7 +342,6 @@ public final class Config {
     copy.renamedCommands = renamedCommands;
     copy.users = users;
     copy.warnings = warnings;
-    copy.outsideFile = outsideFile;
     copy.secretsFromFiles = secretsFromFiles;
     return copy;
   }

@@ -36,13 +36,13 @@ final class ConfigRewriter {
   private boolean signed;
 
   private final @Nullable List<String> users;
-  private final Set<Setting<?>> secretsFromFiles;
+  private final Set<Setting<?>> untouched;
 
   private ConfigRewriter(
-      SettingValues now, @Nullable List<String> users, Set<Setting<?>> secretsFromFiles) {
+      SettingValues now, @Nullable List<String> users, Set<Setting<?>> untouched) {
     this.now = now;
     this.users = users;
-    this.secretsFromFiles = secretsFromFiles;
+    this.untouched = untouched;
   }
 
   /**
@@ -52,6 +52,7 @@ final class ConfigRewriter {
    * @param users the lines that define users; null keeps those of the file
    * @param secretsFromFiles the settings that {@code _FILE} variables set
    * @param withDefaults whether every setting is rewritten
+   * @param isMember whether replicated settings keep their lines
    */
   static byte[] rewrite(
       Path file,
@@ -59,7 +60,8 @@ final class ConfigRewriter {
       SettingValues now,
       @Nullable List<String> users,
       Map<Setting<?>, ConfigDirective> secretsFromFiles,
-      boolean withDefaults) {
+      boolean withDefaults,
+      boolean isMember) {
     secretsFromFiles.forEach(
         (setting, directive) -> {
           if (!directive.args().equals(List.of(now.text(setting)))) {
@@ -71,7 +73,11 @@ final class ConfigRewriter {
                     directive.where());
           }
         });
-    ConfigRewriter rewrite = new ConfigRewriter(now, users, secretsFromFiles.keySet());
+    Set<Setting<?>> untouched = new HashSet<>(secretsFromFiles.keySet());
+    if (isMember) {
+      Settings.all().stream().filter(Settings::isReplicated).forEach(untouched::add);
+    }
+    ConfigRewriter rewrite = new ConfigRewriter(now, users, untouched);
     if (withDefaults) {
       rewrite.forced.addAll(Settings.all());
     }
@@ -103,7 +109,7 @@ final class ConfigRewriter {
   }
 
   private boolean mustChange(Setting<?> setting) {
-    if (secretsFromFiles.contains(setting)) {
+    if (untouched.contains(setting)) {
       return false;
     }
     if (setting == Settings.PRELOAD_FILE) {

@@ -63,6 +63,6 @@ final class Readiness {
     if (!node.hasLeader()) {
       return "no master";
     }
-    return node.isCaughtUp() ? null : "catching up";
+    return node.isCaughtUp() && node.hasReportedFiles() ? null : "catching up";
   }
 }

@@ -7,11 +7,15 @@ import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.ConcurrentChanges;
 import io.miniredis.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +59,19 @@ class SharedSettingsTest {
     for (MiniRedis node : group.nodes()) {
       assertThat(get(node, "maxmemory-policy")).isEqualTo("noeviction");
       assertThat(nodes.client(node).send("ACL", "USERS")).isEqualTo("[default]");
+    }
+  }
+
+  @Test
+  void aclLoadAppliesAChangedFileAgainAfterAReset(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("users.acl"), "");
+    EmbeddedReplicationGroup group = nodes.start("aclfile " + file);
+    Files.writeString(file, "user app on >pw");
+
+    for (int round = 0; round < 2; round++) {
+      assertThat(nodes.client(group.node(1)).pipeline("ACL USERS", "ACL LOAD", "ACL USERS"))
+          .containsExactly("[default]", "+OK", "[app default]");
+      group.reset();
     }
   }
 
@@ -139,10 +156,8 @@ class SharedSettingsTest {
         "ACL SETUSER app on",
         "ACL DELUSER app",
         "ACL LOAD",
-        "ACL SAVE",
         "CONFIG SET requirepass pw",
         "CONFIG SET maxclients 77 maxmemory 1gb",
-        "CONFIG REWRITE",
         "CLUSTER CONFIG-REVERT"
       })
   void aTransactionWithAChangeIsRefusedBeforeAnythingRuns(String change) {

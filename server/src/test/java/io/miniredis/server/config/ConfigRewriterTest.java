@@ -67,7 +67,7 @@ class ConfigRewriterTest {
 
   @Test
   void aForcedRecoveryIsNeverSavedButCanBeTurnedOff() throws IOException {
-    started("port 7000\n", "--cluster-force-recovery", "yes").rewrite(true);
+    started("port 7000\n", "--cluster-force-recovery", "yes").rewrite(true, false);
     assertThat(restarted().get(Settings.CLUSTER_FORCE_RECOVERY)).isFalse();
 
     Config config = started("cluster-force-recovery yes\n");
@@ -217,7 +217,7 @@ class ConfigRewriterTest {
         CommandLine.parse(List.of(file.toString()))
             .configure(InputStream.nullInputStream(), environment);
 
-    config.rewrite(true);
+    config.rewrite(true, false);
     assertThat(Files.readString(file)).doesNotContain("s3cret");
 
     set(config, "cluster-secret", "s3cret, the next");
@@ -280,7 +280,7 @@ class ConfigRewriterTest {
   @Test
   void everySettingCanBeWrittenAndReadAgain() throws IOException {
     Config config = started("");
-    config.rewrite(true);
+    config.rewrite(true, false);
     assertThat(Files.readAllLines(file)).contains("port 6379");
     assertThat(restarted().match(List.of("*"))).isEqualTo(config.match(List.of("*")));
   }

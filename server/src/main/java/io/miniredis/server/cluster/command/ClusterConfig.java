@@ -57,7 +57,7 @@ final class ClusterConfig {
           .docs(
               "0.1.0",
               "O(N) for N users",
-              "Returns to the users and shared settings in the files of the majority.");
+              "Returns to the users and shared settings that the files of all nodes last agreed on.");
 
   /** Changes nothing if that would take a password away, or open the default user. */
   static void revert(Call call, ClusterNode node) {

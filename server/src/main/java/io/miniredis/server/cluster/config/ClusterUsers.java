@@ -14,6 +14,7 @@ import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class ClusterUsers {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterUsers.class);
   private static final int MAX_WAIT_TICKS = 100;
 
-  private static final CommandError NO_HOME =
+  static final CommandError NO_HOME =
       CommandError.of(
           "CLUSTERDOWN Users cannot be changed while no shard has slot 0. Nothing has changed");
 
@@ -105,11 +106,9 @@ public final class ClusterUsers {
     return owner == null ? topology.own() : owner;
   }
 
-  /** Whether another shard has slot 0. */
-  boolean areOrderedElsewhere() {
-    Topology topology = view.topology();
-    GroupInfo owner = topology.owner(HOME_SLOT);
-    return owner != null && !owner.equals(topology.own());
+  /** The nodes whose files must agree: all for users, and those of this group for settings. */
+  List<NodeAddress> nodes(boolean forUsers) {
+    return forUsers && view.hasSlots() ? view.topology().nodes() : view.topology().own().members();
   }
 
   /** Whether this leader may change the users of its state now. All shards are locked. */

@@ -2,8 +2,11 @@ package io.miniredis.server.cluster.config;
 
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -15,18 +18,16 @@ record ConfigChange(Kind kind, List<String> words) {
     SET_USER(true),
     /** Names. */
     DELETE_USERS(true),
-    /** Lines. The default user stays as it is unless it has one. */
+    /** Lines. */
     REPLACE_USERS(true),
-    /** A node, and the lines of its ACL file. */
-    LOAD_USERS(true),
-    /** The same for a shard that does not order the users, but may do so later. */
-    REMEMBER_LOAD(false),
+    /** Nodes, separated by spaces, then the keys and lines of their files. */
+    REPORT_USERS(true),
     REVERT_USERS(true),
     /** Names and values, in turn. */
     SET_SETTINGS(false),
     REVERT_SETTINGS(false),
-    /** A member and the reading of its files, then keys and lines that it is about to write. */
-    SAVE_FILES(false);
+    /** As {@link #REPORT_USERS}. */
+    REPORT_SETTINGS(false);
 
     /** Whether the home of the users orders it, and not the node's own group. */
     final boolean isOfUsers;
@@ -40,6 +41,13 @@ record ConfigChange(Kind kind, List<String> words) {
     return new ConfigChange(
         Kind.SET_SETTINGS,
         pairs.stream().flatMap(pair -> Stream.of(pair.name(), pair.value())).toList());
+  }
+
+  static ConfigChange report(Kind kind, List<NodeAddress> nodes, Map<String, String> lines) {
+    List<String> words = new ArrayList<>();
+    words.add(String.join(" ", nodes.stream().map(NodeAddress::toString).toList()));
+    lines.forEach((key, line) -> words.addAll(List.of(key, line)));
+    return new ConfigChange(kind, words);
   }
 
   /** The words from an index on, two at a time. */

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.config.ConfigChange.Kind;
-import io.miniredis.server.cluster.config.ConfigFiles.Contents;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
@@ -18,9 +17,7 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
-import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
@@ -30,7 +27,6 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigCommands implements ReplicatedConfig {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
-  private static final long MAX_RETRY_MILLIS = 10_000;
+  static final long MAX_RETRY_MILLIS = 10_000;
   private static final long RETRY_MILLIS = 20;
   private static final long MAX_LAG_MILLIS = TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS);
 
@@ -79,6 +75,7 @@ public final class ConfigCommands implements ReplicatedConfig {
   private final ConfigFiles files;
   private final EnforcedConfig enforced;
   private final ClusterUsers clusterUsers;
+  private final ConfigEditor editor;
   private final Supplier<CompletableFuture<Void>> requireCurrent;
   private final Users users;
   private final AccessControl access;
@@ -113,6 +110,7 @@ public final class ConfigCommands implements ReplicatedConfig {
     this.files = files;
     this.enforced = enforced;
     this.clusterUsers = clusterUsers;
+    this.editor = editor;
     this.requireCurrent = requireCurrent;
     this.users = users;
     this.access = access;
@@ -133,6 +131,11 @@ public final class ConfigCommands implements ReplicatedConfig {
   @Override
   public boolean hasUsers() {
     return clusterUsers.areKnown();
+  }
+
+  @Override
+  public boolean isLoadingUsers() {
+    return member.status().isStarting() || !hasUsers();
   }
 
   @Override
@@ -161,111 +164,67 @@ public final class ConfigCommands implements ReplicatedConfig {
     return run(call, commit -> commit.apply(new ConfigChange(Kind.DELETE_USERS, names)));
   }
 
-  /** See {@link FilesRule#load}. */
   @Override
   public void loadUsers(Call call, Supplier<List<User>> read) {
-    run(call, commit -> loop.compute(read).thenCompose(loaded -> load(commit, loaded)));
+    run(
+        call,
+        commit ->
+            loop.compute(() -> files.withDefault(read.get()))
+                .thenCompose(loaded -> load(commit, loaded)));
   }
 
-  private CompletableFuture<Long> load(Commit commit, List<User> loaded) {
-    List<String> words = new ArrayList<>(List.of(view.self().toString()));
-    loaded.forEach(user -> words.add(user.toLine()));
+  /** The first round changes nothing. After the second, each node reports, as after a start. */
+  private CompletableFuture<Long> load(Commit commit, Map<String, String> loaded) {
+    if (!files.areReported()) {
+      return commit.apply(ConfigChange.report(Kind.REPORT_USERS, clusterUsers.nodes(true), loaded));
+    }
+    // an empty change checks the client's permission, and that there is a leader to report to
+    ConfigChange empty = new ConfigChange(Kind.DELETE_USERS, List.of());
     return commit
-        .apply(new ConfigChange(Kind.LOAD_USERS, words))
-        .thenCompose(done -> notifyOtherShards(new ConfigChange(Kind.REMEMBER_LOAD, words)))
-        .thenApply(done -> setFiles(files.withAclFile(loaded)));
-  }
-
-  /** The change is in force without them, so a shard that is down does not fail the command. */
-  private CompletableFuture<?> notifyOtherShards(ConfigChange change) {
-    GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
-    return Futures.all(
-        view.topology().groups().stream()
-            .filter(shard -> home != null && !shard.equals(home))
-            .map(shard -> request(shard.leader(), ClusterRpc.Request.CHANGE_CONFIG, change::write))
-            .map(answer -> loop.when(loop.adopt(answer)::isDone, MAX_LAG_MILLIS))
-            .toList());
-  }
-
-  private long setFiles(Contents contents) {
-    files.set(contents);
-    return 0;
-  }
-
-  @Override
-  public void saveUsers(Call call, Runnable write) {
-    run(call, commit -> save(commit, () -> files.withAclFile(users.all()), write));
-  }
-
-  @Override
-  public void rewrite(Call call, Runnable write) {
-    run(call, commit -> save(commit, files::rewritten, write));
-  }
-
-  /** The log learns of the lines first, or they could count as a change of the files. */
-  private CompletableFuture<Long> save(Commit commit, Supplier<Contents> contents, Runnable write) {
-    return versions()
+        .apply(empty)
+        .thenRun(() -> editor.requireClosedBus(enforced.users().lines(), loaded))
+        .thenCompose(done -> readOnAll(loaded, /* adopts= */ false))
+        .thenCompose(done -> readOnAll(loaded, /* adopts= */ true))
         .thenCompose(
-            before ->
-                loop.compute(contents)
-                    .thenCompose(
-                        next -> write(commit, next, () -> writeIfCurrent(before, next, write)))
-                    .thenCompose(written -> versions())
-                    .thenCompose(
-                        after -> after.equals(before) ? nothing() : save(commit, contents, write)));
-  }
-
-  /** The file would get newer lines than the log knows of, and the next attempt may never end. */
-  private void writeIfCurrent(List<ConfigVersion> versions, Contents next, Runnable write) {
-    if (enforcedVersions().equals(versions)) {
-      write.run();
-      files.set(next);
-    }
-  }
-
-  private CompletableFuture<Void> write(Commit commit, Contents next, Runnable write) {
-    GroupState state = view.committedState();
-    Map<String, String> result = syntax.resultOf(next.lines());
-    Set<String> keys =
-        new TreeSet<>(ConfigLines.differences(result, syntax.resultOf(files.lines())));
-    if (next.id().reading() != files.id().reading()) { // these users get back their vote
-      keys.addAll(
-          ConfigLines.differences(ConfigLines.usersOf(result), ConfigLines.usersOf(state.files)));
-    }
-    return record(keys, result, commit)
+            done ->
+                loop.when(() -> enforced.users().files().agreed().equals(loaded), MAX_RETRY_MILLIS))
         .thenCompose(
-            recorded ->
-                loop.run(write)
-                    .exceptionallyCompose(
-                        failure -> {
-                          // a deployment that brings these lines is a change after all
-                          Map<String, String> unwritten = new HashMap<>(state.files);
-                          unwritten.putAll(state.savedLines(view.self()));
-                          return record(keys, unwritten, commit)
-                              .thenCompose(undone -> CompletableFuture.failedFuture(failure));
-                        }));
+            isAgreed -> {
+              if (!isAgreed) {
+                throw CommandError.of(
+                    "ERR Not all nodes have reported their ACL file yet, so the outcome is unknown. See CLUSTER CONFIG-DIFF");
+              }
+              return spread(empty, /* revokes= */ true, heartbeats.removedCaughtUpNanos());
+            })
+        .thenApply(done -> 0L);
   }
 
-  /** Takes the locks, so that no change is half applied. */
-  private CompletableFuture<List<ConfigVersion>> versions() {
-    return loop.computeExclusively(this::enforcedVersions);
-  }
-
-  private List<ConfigVersion> enforcedVersions() {
-    return List.of(enforced.users().version(), enforced.settings().version());
-  }
-
-  /** Commits that this member has saved the lines with these keys. */
-  private CompletableFuture<Long> record(
-      Set<String> keys, Map<String, String> lines, Commit commit) {
-    List<String> words =
-        new ArrayList<>(List.of(view.self().toString(), Long.toString(files.id().reading())));
-    Map<String, String> present = syntax.resultOf(files.lines());
-    for (String key : keys) {
-      words.addAll(List.of(key, ConfigLines.get(lines, key)));
-      words.addAll(List.of(FilesRule.FORMER + key, ConfigLines.get(present, key)));
+  private CompletableFuture<Void> readOnAll(Map<String, String> expected, boolean adopts) {
+    Set<String> problems = new TreeSet<>();
+    Consumer<WireWriter> arguments = out -> out.texts(expected).flag(adopts);
+    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+    for (NodeAddress node : clusterUsers.nodes(true)) {
+      answers.add(
+          Futures.succeeds(
+              () -> loop.adopt(request(node, ClusterRpc.Request.READ_ACL_FILE, arguments)),
+              e ->
+                  problems.add(node.endpoint() + " (" + e.line().replaceFirst("^ERR ", "") + ")")));
     }
-    return keys.isEmpty() ? nothing() : commit.apply(new ConfigChange(Kind.SAVE_FILES, words));
+    return Futures.all(answers)
+        .thenRun(
+            () -> {
+              if (!problems.isEmpty()) {
+                throw CommandError.of(
+                    "ERR ACL LOAD needs the same users in the files of all nodes, but has failed on "
+                        + String.join(", ", problems)
+                        + (adopts ? "; the outcome is unknown" : ". Nothing has changed"));
+              }
+            });
+  }
+
+  /** Makes one attempt to record lines of this node's files in the log. */
+  CompletableFuture<Long> report(Kind kind, Map<String, String> lines) {
+    return send(ConfigChange.report(kind, List.of(view.self()), lines), () -> {}, loop.millis());
   }
 
   private static CompletableFuture<Long> nothing() {
@@ -344,7 +303,9 @@ public final class ConfigCommands implements ReplicatedConfig {
   }
 
   private CompletableFuture<Long> replaceUsers(List<User> next) {
-    return ConfigLines.ofUsers(next).equals(enforced.users().lines())
+    Map<String, String> lines = ConfigLines.ofUsers(next);
+    return lines.equals(enforced.users().lines())
+            && (files.areReported() || lines.equals(enforced.users().files().agreed()))
         ? nothing()
         : send(new ConfigChange(Kind.REPLACE_USERS, next.stream().map(User::toLine).toList()));
   }
@@ -480,8 +441,12 @@ public final class ConfigCommands implements ReplicatedConfig {
             in -> {
               long deleted = in.number();
               boolean revokes = in.flag();
+              boolean isOnlyRecord = in.flag();
               long removedNanos = in.number();
               heartbeats.learn(ClusterMetadata.read(in));
+              if (isOnlyRecord) {
+                return nothing();
+              }
               return spread(
                       change, revokes, Math.max(removedNanos, heartbeats.removedCaughtUpNanos()))
                   .thenApply(done -> deleted);
@@ -501,9 +466,6 @@ public final class ConfigCommands implements ReplicatedConfig {
    *     leader knows
    */
   private CompletableFuture<?> spread(ConfigChange change, boolean revokes, long removedNanos) {
-    if (change.kind() == Kind.SAVE_FILES) {
-      return Futures.done();
-    }
     boolean isOfUsers = change.kind().isOfUsers;
     List<CompletableFuture<Boolean>> answers = new ArrayList<>();
     for (NodeAddress node : isOfUsers ? view.topology().nodes() : member.members()) {

@@ -2,8 +2,8 @@ package io.miniredis.server.cluster.config;
 
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
-import io.miniredis.server.cluster.gossip.ClusterView;
-import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.RecordedFiles;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ public final class ConfigDrift {
   public record Difference(
       String name, @Nullable String inForce, @Nullable String inFiles, String reason) {}
 
-  private final ClusterView view;
+  private final NodeAddress self;
   private final ConfigLines syntax;
   private final ConfigFiles files;
   private final EnforcedConfig enforced;
@@ -41,17 +42,18 @@ public final class ConfigDrift {
   private final Config config;
   private final ControlLoop loop;
   private List<Object> compared = List.of();
+  private List<String> awaited = List.of();
   private volatile List<String> names = List.of();
 
   public ConfigDrift(
-      ClusterView view,
+      NodeAddress self,
       ConfigLines syntax,
       ConfigFiles files,
       EnforcedConfig enforced,
       ClusterUsers users,
       Config config,
       ControlLoop loop) {
-    this.view = view;
+    this.self = self;
     this.syntax = syntax;
     this.files = files;
     this.enforced = enforced;
@@ -68,7 +70,11 @@ public final class ConfigDrift {
   /** Compares again if something has changed, and logs the news. For the control loop. */
   public CompletableFuture<Void> update() {
     List<Object> inputs =
-        List.of(files.id(), enforced.users().version(), enforced.settings().version());
+        List.of(
+            files.users(),
+            users.nodes(true),
+            enforced.users().version(),
+            enforced.settings().version());
     if (inputs.equals(compared) || !users.areKnown()) {
       return Futures.done();
     }
@@ -90,6 +96,15 @@ public final class ConfigDrift {
     } else if (names.isEmpty() && !before.isEmpty()) {
       LOG.info("The files of this member are in force again");
     }
+    Map<String, String> own = inFiles();
+    List<String> nodes =
+        next.stream().flatMap(key -> blocking(key, ConfigLines.get(own, key))).distinct().toList();
+    if (!nodes.isEmpty() && !nodes.equals(awaited)) {
+      LOG.warn(
+          "A change in the files of this member waits for {}. Start those nodes with the same files, or remove them with CLUSTER FORGET",
+          nodes);
+    }
+    awaited = nodes;
   }
 
   private Map<String, String> inForce() {
@@ -99,13 +114,29 @@ public final class ConfigDrift {
   }
 
   private Map<String, String> inFiles() {
-    return syntax.resultOf(files.lines());
+    Map<String, String> lines = files.settings();
+    lines.putAll(files.users());
+    return lines;
+  }
+
+  private RecordedFiles recorded(String key) {
+    return (ConfigLines.isOfUsers(key) ? enforced.users() : enforced.settings()).files();
+  }
+
+  /** The other nodes that keep a line of this node from becoming the agreed one. */
+  private Stream<String> blocking(String key, String line) {
+    RecordedFiles recorded = recorded(key);
+    return line.equals(ConfigLines.get(recorded.agreed(), key))
+        ? Stream.of()
+        : users.nodes(ConfigLines.isOfUsers(key)).stream()
+            .filter(node -> !node.equals(self) && !recorded.has(node, key, line))
+            .map(NodeAddress::endpoint);
   }
 
   /** The shared settings that differ. A backup records them, even if they have their defaults. */
   public List<Setting<?>> settings() {
     List<String> keys =
-        ConfigLines.differences(enforced.settings().lines(), view.committedState().files);
+        ConfigLines.differences(enforced.settings().lines(), enforced.settings().files().agreed());
     return syntax.sharedSettings().stream().filter(each -> keys.contains(each.name())).toList();
   }
 
@@ -113,24 +144,20 @@ public final class ConfigDrift {
   public List<Difference> list() {
     Map<String, String> inForce = inForce();
     Map<String, String> inFiles = inFiles();
-    GroupState state = view.committedState();
     List<Difference> all = new ArrayList<>();
     for (String key : ConfigLines.differences(inForce, inFiles)) {
       String current = ConfigLines.get(inForce, key);
       String own = ConfigLines.get(inFiles, key);
-      boolean isUser = ConfigLines.isOfUsers(key);
+      List<String> nodes = blocking(key, own).toList();
       String reason;
-      if (isUser && users.areOrderedElsewhere()) {
-        reason = "the shard with slot 0 decides about users";
+      if (!nodes.isEmpty()) {
+        reason = "waits until these nodes have read the same: " + String.join(", ", nodes);
       } else if (syntax.opens(key, current, own)) {
         reason = "files cannot take a password away or open a user; that needs ACL SETUSER";
-      } else if (own.equals(ConfigLines.get(state.files, key))
-          || state.changedSinceLoad.contains(key)) {
-        reason = "changed by a command or a restore, or at the first start";
-      } else if (isUser && state.hasReadBeforeLoad(view.self(), files.id().reading())) {
-        reason = "ACL LOAD has read another file since this member has read its own";
+      } else if (own.equals(ConfigLines.get(recorded(key).agreed(), key))) {
+        reason = "changed by a command or a restore";
       } else {
-        reason = "no majority of the members runs with this value";
+        reason = "waits for the leader to record it, or for cluster-secret on all nodes";
       }
       all.add(new Difference(key, valueOf(key, inForce), valueOf(key, inFiles), reason));
     }

@@ -1,15 +1,9 @@
 package io.miniredis.server.cluster.config;
 
-import static java.util.Objects.requireNonNull;
-
-import io.miniredis.server.cluster.config.ConfigFiles.Contents;
-import io.miniredis.server.cluster.config.FilesRule.Files;
-import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.config.ConfigChange.Kind;
 import io.miniredis.server.cluster.control.Futures;
-import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -18,11 +12,10 @@ import io.miniredis.server.cluster.state.FeatureNegotiation;
 import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.ConfigVersion;
-import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.topology.RecordedFiles;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.settings.ConfigException;
@@ -30,10 +23,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * the members. A change is applied to the newest {@link GroupState}, under the locks of all shards,
  * so the log orders concurrent changes and loses none.
  *
- * <p>Operations that depend on the files run in one sequence, from asking the members until the
- * commit of the result, so that no ACL SAVE comes in between. For the same reason they stay within
- * one leadership.
+ * <p>Each node {@linkplain FilesReporter reports} its files. When all nodes have the same new line,
+ * the same entry makes it the agreed one and applies what has changed in it. A change of members
+ * therefore reverts nothing while one node has the agreed line.
  */
 public final class ConfigEditor {
   /** The refusal of a node that has done nothing, since it cannot order the change now. */
@@ -55,37 +50,25 @@ public final class ConfigEditor {
               + " changed");
 
   private static final Logger LOG = LoggerFactory.getLogger(ConfigEditor.class);
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** What the last look at the files has depended on. */
-  private record Ballot(
-      Leadership leadership, List<NodeAddress> members, Map<NodeAddress, FilesId> fileIds) {}
 
   /**
    * What a change has done.
    *
    * @param deleted the number of users
    * @param revokes whether a user no longer accepts a password
+   * @param isOnlyRecord whether it is a report that leaves users and settings as they are
    */
-  private record Outcome(long deleted, boolean revokes) {}
+  private record Outcome(long deleted, boolean revokes, boolean isOnlyRecord) {}
 
   private final ClusterView view;
   private final GroupMember member;
   private final GroupStateEditor editor;
-  private final Heartbeats heartbeats;
-  private final ClusterRpc rpc;
-  private final ControlLoop loop;
   private final ConfigLines syntax;
   private final ConfigFiles files;
   private final EnforcedConfig enforced;
   private final ClusterUsers users;
   private final BusGuard busGuard;
   private final Config config;
-  private final Clock clock;
-  private final Sequence onFiles;
-  private @Nullable Ballot counted;
-  private boolean hasPendingLines;
-  private long countedNanos;
 
   public ConfigEditor(
       ClusterView view,
@@ -93,41 +76,28 @@ public final class ConfigEditor {
       GroupStateEditor editor,
       Heartbeats heartbeats,
       ClusterRpc rpc,
-      ControlLoop loop,
       ConfigLines syntax,
       ConfigFiles files,
       EnforcedConfig enforced,
       ClusterUsers users,
       BusGuard busGuard,
-      Config config,
-      Clock clock) {
+      Config config) {
     this.view = view;
     this.member = member;
     this.editor = editor;
-    this.heartbeats = heartbeats;
-    this.rpc = rpc;
-    this.loop = loop;
-    onFiles = new Sequence(loop);
     this.syntax = syntax;
     this.files = files;
     this.enforced = enforced;
     this.users = users;
     this.busGuard = busGuard;
     this.config = config;
-    this.clock = clock;
-    rpc.handle(
-        ClusterRpc.Request.DESCRIBE_FILES,
-        (in, out) -> {
-          Contents own = files.contents();
-          out.number(own.id().reading()).texts(own.lines());
-        });
     rpc.handleAsync(
         ClusterRpc.Request.CHANGE_CONFIG,
         (in, out) ->
             commit(ConfigChange.read(in))
                 .thenAccept(
                     outcome -> {
-                      out.number(outcome.deleted).flag(outcome.revokes);
+                      out.number(outcome.deleted).flag(outcome.revokes).flag(outcome.isOnlyRecord);
                       view.metadata().write(out.number(heartbeats.removedCaughtUpNanos()));
                     }));
   }
@@ -143,23 +113,27 @@ public final class ConfigEditor {
       GroupState state,
       Map<NodeAddress, Map<String, String>> firstMembers,
       @Nullable PendingRestore restore) {
-    Map<String, String> all = new HashMap<>(files.lines());
-    Map<NodeAddress, Files> running = new HashMap<>();
-    firstMembers.forEach(
-        (node, lines) -> {
-          lines.forEach(all::putIfAbsent);
-          running.put(node, Files.of(syntax, 0, lines));
-        });
-    state.files = syntax.resultOf(all);
-    Map<String, String> firstUsers = ConfigLines.usersOf(state.files);
-    state.files = new FilesRule(syntax, running, running.size()).majority(state);
-    for (Files each : running.values()) { // they differ only in what some of them lack
-      String line = ConfigLines.get(each.result(), ConfigLines.DEFAULT_USER);
+    Map<String, String> all = new HashMap<>();
+    Map<NodeAddress, Map<String, String>> results = new HashMap<>();
+    for (NodeAddress node : state.group.members()) {
+      Map<String, String> lines = firstMembers.getOrDefault(node, files.lines());
+      lines.forEach(all::putIfAbsent);
+      results.put(node, syntax.resultOf(lines));
+    }
+    Map<String, String> firstUsers = ConfigLines.usersOf(syntax.resultOf(all));
+    for (Map<String, String> each : results.values()) { // they differ only in what some lack
+      String line = ConfigLines.get(each, ConfigLines.DEFAULT_USER);
       if (!syntax.isUnconfigured(line)) {
         firstUsers.put(ConfigLines.DEFAULT_USER, line);
       }
     }
-    Map<String, String> settings = ConfigLines.settingsOf(state.files);
+    Map<String, String> settings = ConfigLines.settingsOf(all);
+    RecordedFiles ofUsers = RecordedFiles.of(new HashMap<>(firstUsers));
+    RecordedFiles ofSettings = RecordedFiles.of(settings);
+    for (var each : results.entrySet()) {
+      ofUsers = ofUsers.with(each.getKey(), ConfigLines.usersOf(each.getValue()));
+      ofSettings = ofSettings.with(each.getKey(), ConfigLines.settingsOf(each.getValue()));
+    }
     if (restore != null) {
       if (!all.containsKey(ConfigLines.DEFAULT_USER) && !all.containsKey(ConfigLines.REQUIREPASS)) {
         firstUsers.remove(ConfigLines.DEFAULT_USER);
@@ -170,8 +144,10 @@ public final class ConfigEditor {
       settings = syntax.changed(settings, pairs);
     }
     boolean isHome = state.serves(ClusterUsers.HOME_SLOT) && (restore == null || !view.hasSlots());
-    state.users = new ConfigTable(ConfigVersion.NONE.next(state.group, isHome), firstUsers);
-    state.settings = new ConfigTable(ConfigVersion.NONE.next(state.group, true), settings);
+    state.users =
+        new ConfigTable(ConfigVersion.NONE.next(state.group, isHome), firstUsers, ofUsers);
+    state.settings =
+        new ConfigTable(ConfigVersion.NONE.next(state.group, true), settings, ofSettings);
   }
 
   // ---- commands
@@ -181,27 +157,23 @@ public final class ConfigEditor {
     if (own == null) {
       throw NOT_NOW;
     }
-    return switch (change.kind()) {
-      case LOAD_USERS, REMEMBER_LOAD, REVERT_USERS, REVERT_SETTINGS, SAVE_FILES ->
-          onFiles.run(() -> askMembers().thenCompose(rule -> commit(own, change, rule)));
-      default -> commit(own, change, null);
-    };
-  }
-
-  private CompletableFuture<Outcome> commit(
-      Leadership own, ConfigChange change, @Nullable FilesRule rule) {
     AtomicBoolean hasBegun = new AtomicBoolean();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Consumer<GroupState> edit =
         state -> {
           hasBegun.set(true);
-          if (rule != null) {
-            applyFiles(rule, state);
-          }
+          applyAgreed(state); // what a removal has unblocked comes before a later command
           Map<String, String> before = state.users.lines();
-          apply(change, state, rule);
+          Map<String, String> settings = state.settings.lines();
+          apply(change, state);
           Map<String, String> after = state.users.lines();
-          outcome.complete(new Outcome(before.size() - after.size(), revokes(before, after)));
+          boolean isOnlyRecord =
+              (change.kind() == Kind.REPORT_USERS || change.kind() == Kind.REPORT_SETTINGS)
+                  && before.equals(after)
+                  && settings.equals(state.settings.lines());
+          outcome.complete(
+              new Outcome(
+                  before.size() - after.size(), syntax.revokes(before, after), isOnlyRecord));
         };
     return Futures.recoverWith(
         () -> users.catchUp().thenCompose(done -> edit(own, edit)).thenCompose(done -> outcome),
@@ -223,79 +195,49 @@ public final class ConfigEditor {
             });
   }
 
-  /** The clients of a deleted user are disconnected in any case. */
-  private boolean revokes(Map<String, String> before, Map<String, String> after) {
-    return ConfigLines.differences(before, after).stream()
-        .filter(key -> before.containsKey(key) && after.containsKey(key))
-        .anyMatch(
-            key ->
-                EnforcedConfig.revokes(
-                    syntax.user(ConfigLines.get(before, key)),
-                    syntax.user(ConfigLines.get(after, key))));
-  }
-
-  private void apply(ConfigChange change, GroupState state, @Nullable FilesRule rule) {
+  private void apply(ConfigChange change, GroupState state) {
     if (change.kind().isOfUsers && !users.mayOrder(state)) {
       throw NOT_NOW;
     }
     List<String> words = change.words();
     Map<String, String> next = new HashMap<>(state.users.lines());
+    RecordedFiles ofUsers = state.users.files();
+    RecordedFiles ofSettings = state.settings.files();
     switch (change.kind()) {
       case SET_USER -> {
         String key = ConfigLines.keyOf(words.get(0));
         List<String> rules = words.subList(1, words.size());
         next.put(key, syntax.changed(words.get(0), ConfigLines.get(next, key), rules));
-        FilesRule.changedByCommand(state, key);
       }
-      case DELETE_USERS -> {
-        for (String name : words) {
-          next.remove(ConfigLines.keyOf(name));
-          FilesRule.changedByCommand(state, ConfigLines.keyOf(name));
-        }
+      case DELETE_USERS -> words.stream().map(ConfigLines::keyOf).forEach(next::remove);
+      case REPLACE_USERS -> {
+        next = ConfigLines.ofUserLines(words);
+        ofUsers = files.areReported() ? ofUsers : RecordedFiles.of(next);
       }
-      case REPLACE_USERS -> ConfigLines.replaceUsers(next, ConfigLines.ofUserLines(words));
-      case LOAD_USERS -> load(requireNonNull(rule), state, words, next);
-      case REMEMBER_LOAD -> load(requireNonNull(rule), state, words, new HashMap<>());
-      case REVERT_USERS ->
-          revertUsers(ConfigLines.usersOf(requireNonNull(rule).majority(state)), next);
+      case REPORT_USERS -> ofUsers = record(change, ofUsers);
+      case REVERT_USERS -> revertUsers(ofUsers.agreed(), next);
       case SET_SETTINGS -> changeSettings(state, change.pairs(0));
-      case REVERT_SETTINGS ->
-          setSettings(state, ConfigLines.settingsOf(requireNonNull(rule).majority(state)));
-      case SAVE_FILES -> {
-        Map<String, String> lines = new HashMap<>();
-        change.pairs(2).forEach(pair -> lines.put(pair.name(), pair.value()));
-        state.savedFiles.keySet().retainAll(member.members());
-        requireNonNull(rule)
-            .save(state, NodeAddress.parse(words.get(0)), Long.parseLong(words.get(1)), lines);
-      }
+      case REPORT_SETTINGS ->
+          setSettings(state, state.settings.lines(), record(change, ofSettings));
+      case REVERT_SETTINGS -> setSettings(state, ofSettings.agreed(), ofSettings);
     }
-    setUsers(state, next);
+    requireClosedBus(state.users.lines(), next);
+    setUsers(state, next, ofUsers);
+    applyAgreed(state);
   }
 
-  /**
-   * A member that does not answer may still run with the files of its last heartbeat. It may also
-   * have restarted unnoticed, and then seems to have read them later: a majority must answer.
-   */
-  private void load(
-      FilesRule rule, GroupState state, List<String> words, Map<String, String> inForce) {
-    List<NodeAddress> members = member.members();
-    if (rule.running().size() <= members.size() / 2) {
-      throw NOT_NOW;
+  private RecordedFiles record(ConfigChange report, RecordedFiles before) {
+    Map<String, String> lines = new HashMap<>();
+    report.pairs(1).forEach(pair -> lines.put(pair.name(), pair.value()));
+    RecordedFiles next = before;
+    for (String name : report.words().get(0).split(" ", -1)) {
+      NodeAddress node = NodeAddress.parse(name);
+      if (!users.nodes(report.kind().isOfUsers).contains(node)) {
+        throw NOT_NOW;
+      }
+      next = next.with(node, lines);
     }
-    Map<NodeAddress, Long> readings = new HashMap<>();
-    for (NodeAddress node : members) {
-      MemberReport report = heartbeats.report(node);
-      readings.put(
-          node,
-          report == null
-              ? state.readBeforeLoad.getOrDefault(node, 0L)
-              : report.filesId().reading());
-    }
-    rule.running().forEach((node, answer) -> readings.put(node, answer.reading()));
-    state.readBeforeLoad.keySet().retainAll(members);
-    state.linesBeforeLoad.keySet().retainAll(members);
-    Map<String, String> loaded = ConfigLines.ofUserLines(words.subList(1, words.size()));
-    rule.load(state, NodeAddress.parse(words.get(0)), loaded, readings, inForce);
+    return next;
   }
 
   private void revertUsers(Map<String, String> wanted, Map<String, String> inForce) {
@@ -314,7 +256,7 @@ public final class ConfigEditor {
 
   private void changeSettings(GroupState state, List<Config.Pair> pairs) {
     try {
-      setSettings(state, syntax.changed(state.settings.lines(), pairs));
+      setSettings(state, syntax.changed(state.settings.lines(), pairs), state.settings.files());
       for (Config.Pair pair : pairs) {
         if (Settings.CLUSTER_MAX_FEATURE_VERSION.equals(Settings.find(pair.name()))) {
           FeatureNegotiation.checkLimit(pair.value(), view.metadata());
@@ -325,25 +267,57 @@ public final class ConfigEditor {
     }
   }
 
-  private static void setSettings(GroupState state, Map<String, String> next) {
-    if (!next.equals(state.settings.lines())) {
-      state.settings = new ConfigTable(state.settings.version().next(state.group, true), next);
+  private static void setSettings(
+      GroupState state, Map<String, String> next, RecordedFiles recorded) {
+    if (!next.equals(state.settings.lines()) || !recorded.equals(state.settings.files())) {
+      state.settings =
+          new ConfigTable(state.settings.version().next(state.group, true), next, recorded);
     }
   }
 
-  private void setUsers(GroupState state, Map<String, String> next) {
-    if (!next.equals(state.users.lines())) {
-      String refusal = busRefusal(state, next);
-      if (refusal != null) {
-        throw CommandError.of("ERR " + refusal);
-      }
-      state.users = nextUsers(state, next);
+  private static void setUsers(GroupState state, Map<String, String> next, RecordedFiles recorded) {
+    if (!next.equals(state.users.lines()) || !recorded.equals(state.users.files())) {
+      state.users = nextUsers(state, next, withRevoked(recorded, state.users.lines(), next));
     }
   }
 
-  private static ConfigTable nextUsers(GroupState state, Map<String, String> lines) {
+  /** A rollout that is under way must not bring back a password that was removed meanwhile. */
+  private static RecordedFiles withRevoked(
+      RecordedFiles recorded, Map<String, String> before, Map<String, String> after) {
+    Map<String, List<String>> revoked = new HashMap<>();
+    for (Map<String, String> lines : recorded.differences().values()) {
+      lines.forEach(
+          (key, line) -> {
+            Set<String> hashes = new TreeSet<>(recorded.revoked().getOrDefault(key, List.of()));
+            hashes.addAll(ConfigLines.passwordsOf(ConfigLines.get(before, key)));
+            hashes.removeAll(ConfigLines.passwordsOf(ConfigLines.get(after, key)));
+            hashes.retainAll(ConfigLines.passwordsOf(line));
+            hashes.addAll(revoked.getOrDefault(key, List.of()));
+            revoked.put(key, List.copyOf(hashes));
+          });
+    }
+    revoked.values().removeIf(List::isEmpty);
+    return new RecordedFiles(recorded.agreed(), recorded.differences(), revoked);
+  }
+
+  private static ConfigTable nextUsers(
+      GroupState state, Map<String, String> lines, RecordedFiles recorded) {
     boolean isHome = state.serves(ClusterUsers.HOME_SLOT);
-    return new ConfigTable(state.users.version().next(state.group, isHome), lines);
+    return new ConfigTable(state.users.version().next(state.group, isHome), lines, recorded);
+  }
+
+  /** Refuses users that the cluster bus would bypass. */
+  void requireClosedBus(Map<String, String> before, Map<String, String> next) {
+    List<String> keys = ConfigLines.differences(before, next);
+    String refusal =
+        keys.isEmpty() ? null : busRefusal(keys.stream().map(key -> ConfigLines.get(next, key)));
+    if (refusal != null) {
+      throw CommandError.of("ERR " + refusal);
+    }
+  }
+
+  private @Nullable String busRefusal(Stream<String> lines) {
+    return busGuard.refusal(lines.filter(line -> !line.isEmpty()).map(syntax::user).toList());
   }
 
   /** Commits an edit of the state, which has the newest users that this node has fetched. */
@@ -372,7 +346,7 @@ public final class ConfigEditor {
           own,
           next -> {
             if (isFirstHome(next)) {
-              next.users = nextUsers(next, next.users.lines());
+              next.users = nextUsers(next, next.users.lines(), next.users.files());
             }
           });
     }
@@ -385,148 +359,67 @@ public final class ConfigEditor {
         && users.mayOrder(state);
   }
 
-  /** Whether {@link #commitFiles} has seen the files that the heartbeats report. */
-  public boolean hasCountedFiles() {
+  /** Commits what follows from the removal of a node, or from a bus that is no longer open. */
+  public CompletableFuture<Void> commitAgreed() {
     Leadership own = member.serving();
-    return own != null && ballot(own).equals(counted);
+    GroupState state = view.state();
+    return own != null
+            && (isDue(state.settings.files(), users.nodes(false))
+                || (users.mayOrder(state) && isDue(state.users.files(), users.nodes(true))))
+        ? edit(own, this::applyAgreed)
+        : Futures.done();
   }
 
-  private Ballot ballot(Leadership own) {
-    Map<NodeAddress, FilesId> ids = new HashMap<>();
-    for (NodeAddress node : member.members()) {
-      MemberReport report = heartbeats.report(node);
-      if (report != null && heartbeats.link(node).connected()) {
-        ids.put(node, report.filesId());
-      }
-    }
-    return new Ballot(own, member.members(), ids);
-  }
-
-  /** Applies the {@link FilesRule} if a member has started or stopped, or has other files. */
-  public CompletableFuture<Void> commitFiles() {
-    return onFiles.run(this::countFiles);
-  }
-
-  private CompletableFuture<Void> countFiles() {
-    Leadership own = member.serving();
-    if (own == null
-        || (hasCountedFiles()
-            && (!hasPendingLines || clock.nanos() - countedNanos < RETRY_NANOS))) {
-      return Futures.done();
-    }
-    Ballot ballot = ballot(own);
-    int running = ballot.fileIds.size();
-    return askMembers()
-        .thenCompose(
-            rule ->
-                commitMajority(own, rule)
-                    .thenCompose(
-                        done ->
-                            loop.compute(
-                                () ->
-                                    rule.running().size() < running
-                                        || rule.hasUpdates(view.state()))))
-        .thenAccept(
-            isPending -> {
-              hasPendingLines = isPending;
-              countedNanos = clock.nanos();
-              counted = ballot;
-            });
-  }
-
-  /** Most often nothing has changed, and that needs no entry. Many users take long to compare. */
-  private CompletableFuture<Void> commitMajority(Leadership own, FilesRule rule) {
-    List<String> changed = new ArrayList<>();
-    return loop.compute(() -> rule.hasUpdates(view.state()) && wouldChange(rule))
-        .thenCompose(
-            changes ->
-                changes
-                    ? edit(own, state -> changed.addAll(applyFiles(rule, state)))
-                    : Futures.done())
-        .thenRun(
-            () ->
-                changed.forEach(
-                    key ->
-                        LOG.info(
-                            "The files of a majority have changed '{}'",
-                            EnforcedConfig.loggable(config, key))));
-  }
-
-  private boolean wouldChange(FilesRule rule) {
-    GroupState trial = view.state().copy();
-    applyFiles(rule, trial);
-    return !trial.files.equals(view.state().files)
-        || !trial.savedFiles.equals(view.state().savedFiles)
-        || !trial.linesBeforeLoad.equals(view.state().linesBeforeLoad);
-  }
-
-  /** Returns the keys whose lines in force have changed. */
-  private List<String> applyFiles(FilesRule rule, GroupState state) {
-    Map<String, String> settings = new HashMap<>(state.settings.lines());
-    rule.apply(state, key -> !ConfigLines.isOfUsers(key), settings);
-    List<String> changed =
-        new ArrayList<>(ConfigLines.differences(settings, state.settings.lines()));
-    setSettings(state, settings);
-
-    Map<String, String> next = new HashMap<>(state.users.lines());
-    if (users.areOrderedElsewhere()) {
-      // Only remembered, so that they undo nothing if slot 0 moves here. A change stays pending
-      // while the old line is in force: the slot may move before the other shard has the new files.
-      rule.apply(state, key -> ConfigLines.isOfUsers(key) && !isInForce(state, key), next);
-    } else if (users.mayOrder(state) && busAllows(rule, state)) {
-      rule.apply(state, ConfigLines::isOfUsers, next);
-      changed.addAll(ConfigLines.differences(next, state.users.lines()));
-      setUsers(state, next);
-    }
-    return changed;
-  }
-
-  /** Whether a user is as the files last said. */
-  private static boolean isInForce(GroupState state, String key) {
-    return ConfigLines.get(state.users.lines(), key).equals(ConfigLines.get(state.files, key));
+  private boolean isDue(RecordedFiles recorded, List<NodeAddress> nodes) {
+    return !nodes.containsAll(recorded.differences().keySet())
+        || !changes(recorded, nodes).isEmpty();
   }
 
   /** The first password has to wait until no node has an open bus. */
-  private boolean busAllows(FilesRule rule, GroupState state) {
-    Map<String, String> next = new HashMap<>(state.users.lines());
-    rule.apply(state.copy(), ConfigLines::isOfUsers, next);
-    return busRefusal(state, next) == null;
+  private Map<String, String> changes(RecordedFiles recorded, List<NodeAddress> nodes) {
+    Map<String, String> changes = recorded.commonChanges(nodes);
+    changes
+        .values()
+        .removeIf(line -> ConfigLines.isOfUsers(line) && busRefusal(Stream.of(line)) != null);
+    return changes;
   }
 
-  private @Nullable String busRefusal(GroupState state, Map<String, String> next) {
-    return busGuard.refusal(
-        ConfigLines.differences(next, state.users.lines()).stream()
-            .filter(next::containsKey)
-            .map(key -> syntax.user(ConfigLines.get(next, key)))
-            .toList());
+  private void applyAgreed(GroupState state) {
+    Map<String, String> settings = new HashMap<>(state.settings.lines());
+    setSettings(state, settings, applyAgreed(state.settings, users.nodes(false), settings));
+    if (users.mayOrder(state)) {
+      Map<String, String> next = new HashMap<>(state.users.lines());
+      setUsers(state, next, applyAgreed(state.users, users.nodes(true), next));
+    }
   }
 
-  /** Asks the connected members for their files. */
-  private CompletableFuture<FilesRule> askMembers() {
-    List<NodeAddress> members = member.members();
-    Map<NodeAddress, Files> running = new HashMap<>();
-    List<CompletableFuture<Boolean>> answers =
-        members.stream()
-            .filter(node -> !node.equals(view.self()) && heartbeats.link(node).connected())
-            .map(
-                node ->
-                    Futures.succeeds(
-                        () ->
-                            rpc.call(node, ClusterRpc.Request.DESCRIBE_FILES, out -> {})
-                                .thenAccept(
-                                    in ->
-                                        running.put(
-                                            node, Files.of(syntax, in.number(), in.texts()))),
-                        e -> LOG.debug("{} has not described its files", node, e)))
-            .toList();
-    return Futures.all(answers)
-        .thenApply(
-            done -> {
-              Contents own = files.contents();
-              if (members.contains(view.self())) {
-                running.put(view.self(), Files.of(syntax, own.id().reading(), own.lines()));
-              }
-              return new FilesRule(syntax, running, members.size());
-            });
+  /** Changes {@code inForce}, a copy of the table's lines, and returns the record for it. */
+  private RecordedFiles applyAgreed(
+      ConfigTable table, List<NodeAddress> nodes, Map<String, String> inForce) {
+    Map<String, String> changes = changes(table.files(), nodes);
+    changes.forEach(
+        (key, line) -> {
+          String next = ConfigLines.isOfUsers(key) ? syntax.afterChange(table, key, line) : line;
+          String name = EnforcedConfig.loggable(config, key);
+          LOG.info("The files of all nodes have changed '{}'", name);
+          if (ConfigLines.isOfUsers(key)
+              && differInRights(inForce.get(key), table.files().agreed().get(key))
+              && differInRights(inForce.get(key), next)) {
+            LOG.warn("The files replace the rights that a command had given to '{}'", name);
+          }
+          ConfigLines.put(inForce, key, next);
+        });
+    return table.files().agreeOn(changes, nodes);
+  }
+
+  private boolean differInRights(@Nullable String line, @Nullable String other) {
+    return line != null
+        && (other == null
+            || (!other.isEmpty()
+                && !syntax
+                    .user(line)
+                    .describe()
+                    .selectors()
+                    .equals(syntax.user(other).describe().selectors())));
   }
 }

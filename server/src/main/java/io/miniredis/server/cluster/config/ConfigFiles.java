@@ -1,104 +1,80 @@
 package io.miniredis.server.cluster.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.miniredis.server.acl.AclFile;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
-import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.ConfigDirective;
-import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.SurrogateEscape;
-import java.util.Collection;
-import java.util.HashMap;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.settings.ConfigException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /**
- * What the files, the environment and the command line of this member say about users and shared
- * settings: what it has started with, and what it has written or loaded since. Thread-safe.
+ * What the files, the environment and the command line of this node said about users and shared
+ * settings at its start, or at the last ACL LOAD. Thread-safe.
  */
 public final class ConfigFiles {
-  /**
-   * @param lines see {@link ConfigLines}
-   */
-  record Contents(FilesId id, Map<String, String> lines) {}
-
   private final ConfigLines syntax;
-  private final Users users;
-  private final Config config;
-  private final LongSupplier ids;
-  private volatile Contents contents;
+  private final Users parser;
+  private final String aclFile;
+  private final boolean areReported;
+  private final Map<String, String> atStart;
+  private volatile Map<String, String> users;
 
-  /** Reads users and settings, before those of the log replace them. */
-  public ConfigFiles(ConfigLines syntax, Users users, Config config, LongSupplier ids) {
+  /**
+   * Reads users and settings, before those of the log replace them.
+   *
+   * @param areReported false in an embedded group, whose nodes have one configuration
+   */
+  public ConfigFiles(ConfigLines syntax, Users parser, Config config, boolean areReported) {
     this.syntax = syntax;
-    this.users = users;
-    this.config = config;
-    this.ids = ids;
-    contents = newReading(of(users.defined()));
+    this.parser = parser;
+    this.areReported = areReported;
+    aclFile = config.path(Settings.ACLFILE);
+    atStart = syntax.ofSettings(config);
+    atStart.putAll(ConfigLines.ofUsers(parser.defined()));
+    ConfigLines.put(atStart, ConfigLines.REQUIREPASS, ConfigLines.ofRequirepass(config));
+    users = ConfigLines.usersOf(syntax.resultOf(atStart));
   }
 
-  private Map<String, String> of(Collection<User> defined) {
-    Map<String, String> lines = syntax.ofSettings(config);
-    lines.putAll(ConfigLines.ofUsers(defined));
-    ConfigLines.put(lines, ConfigLines.REQUIREPASS, ConfigLines.ofRequirepass(config));
-    return lines;
-  }
-
-  private Contents newReading(Map<String, String> lines) {
-    return new Contents(new FilesId(ids.getAsLong(), 0), lines);
-  }
-
-  public FilesId id() {
-    return contents.id;
-  }
-
-  /** See {@link ConfigLines}. */
+  /** The lines that this node has started with: see {@link ConfigLines}. */
   public Map<String, String> lines() {
-    return contents.lines;
+    return atStart;
   }
 
-  Contents contents() {
-    return contents;
+  boolean areReported() {
+    return areReported;
   }
 
-  void set(Contents next) {
-    contents = next;
+  Map<String, String> settings() {
+    return ConfigLines.settingsOf(atStart);
   }
 
-  /** The contents when the {@code aclfile} with these users is loaded or saved. */
-  Contents withAclFile(Collection<User> all) {
-    Map<String, String> next = new HashMap<>(lines());
-    next.keySet().removeIf(ConfigLines::isOfUsers);
-    next.putAll(ConfigLines.ofUsers(all));
-    return newReading(next);
+  Map<String, String> users() {
+    return users;
   }
 
-  /** What the next start reads after a CONFIG REWRITE: variables and options override the file. */
-  Contents rewritten() {
-    Map<String, String> next = rewrittenFile();
-    for (ConfigDirective directive : config.directivesOutsideFile()) {
-      Setting<?> setting = Settings.find(directive.name());
-      String key = setting == null ? userOf(directive) : setting.name();
-      ConfigLines.put(next, key, ConfigLines.get(lines(), key));
+  void setUsers(Map<String, String> loaded) {
+    users = loaded;
+  }
+
+  /** The users that this node would have with these in its {@code aclfile}. */
+  Map<String, String> withDefault(List<User> ofAclFile) {
+    Map<String, String> lines = ConfigLines.ofUsers(ofAclFile);
+    lines.put(ConfigLines.REQUIREPASS, ConfigLines.get(atStart, ConfigLines.REQUIREPASS));
+    return syntax.resultOf(lines);
+  }
+
+  /** The users that this node would start with now. It blocks on the disk. */
+  Map<String, String> readUsers() {
+    try {
+      return aclFile.isEmpty()
+          ? users
+          : withDefault(new AclFile(parser, Path.of(aclFile)).readValid().users());
+    } catch (ConfigException e) {
+      throw CommandError.of("ERR " + e.getMessage());
     }
-    return new Contents(new FilesId(id().reading(), id().rewrites() + 1), next);
-  }
-
-  private Map<String, String> rewrittenFile() {
-    if (config.path(Settings.ACLFILE).isEmpty()) {
-      return of(users.all().stream().filter(user -> !users.isAsConfigured(user)).toList());
-    }
-    Map<String, String> next = of(List.of());
-    next.putAll(ConfigLines.usersOf(lines()));
-    return next;
-  }
-
-  private static String userOf(ConfigDirective directive) {
-    String name = directive.args().isEmpty() ? "" : directive.args().get(0);
-    return directive.name() + " " + new String(SurrogateEscape.encode(name), ISO_8859_1);
   }
 }

@@ -4,6 +4,7 @@ import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.acl.UsersOfFiles;
+import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
@@ -50,10 +51,6 @@ public final class ConfigLines {
     } else {
       lines.put(key, line);
     }
-  }
-
-  static boolean has(Map<String, String> lines, Map.Entry<String, String> line) {
-    return get(lines, line.getKey()).equals(line.getValue());
   }
 
   /** The keys whose lines differ, in order. */
@@ -115,12 +112,6 @@ public final class ConfigLines {
     return lines;
   }
 
-  /** Replaces the users among some lines. The default user stays unless {@code with} has it. */
-  static void replaceUsers(Map<String, String> lines, Map<String, String> with) {
-    lines.keySet().removeIf(key -> isOfUsers(key) && !key.equals(DEFAULT_USER));
-    lines.putAll(with);
-  }
-
   boolean isUnconfigured(String defaultUser) {
     return defaultUser.equals(users.unconfiguredLine());
   }
@@ -130,21 +121,43 @@ public final class ConfigLines {
     return changed(Users.DEFAULT, users.unconfiguredLine(), rulesOfRequirepass(requirepass));
   }
 
-  /** What a line of the files makes of the current one: see {@link UsersOfFiles#withoutOpening}. */
-  String withoutOpening(String key, String current, String ofFiles) {
-    if (!isOfUsers(key) || current.isEmpty() || ofFiles.isEmpty()) {
-      return ofFiles;
-    }
+  /** What a new agreed line makes of a user: see {@link UsersOfFiles#afterChange}. */
+  String afterChange(ConfigTable table, String key, String line) {
+    List<String> revoked = table.files().revoked().getOrDefault(key, List.of());
     try {
-      return UsersOfFiles.withoutOpening(users, current, ofFiles);
+      return UsersOfFiles.afterChange(
+          users, get(table.files().agreed(), key), line, get(table.lines(), key), revoked);
     } catch (AclRuleException e) {
       throw invalid(key, e);
     }
   }
 
-  /** Whether files cannot apply the whole of a line. */
+  /** Whether files cannot apply the whole of a line: see {@link UsersOfFiles#withoutOpening}. */
   boolean opens(String key, String current, String ofFiles) {
-    return !withoutOpening(key, current, ofFiles).equals(ofFiles);
+    try {
+      return isOfUsers(key)
+          && !current.isEmpty()
+          && !ofFiles.isEmpty()
+          && !UsersOfFiles.withoutOpening(users, current, ofFiles).equals(ofFiles);
+    } catch (AclRuleException e) {
+      throw invalid(key, e);
+    }
+  }
+
+  /** The hashes in the line of a user. */
+  static List<String> passwordsOf(String line) {
+    return Stream.of(line.split(" "))
+        .skip(2)
+        .filter(rule -> rule.startsWith("#"))
+        .map(rule -> rule.substring(1))
+        .toList();
+  }
+
+  /** Whether a user no longer accepts a password. A deleted one loses its clients in any case. */
+  boolean revokes(Map<String, String> before, Map<String, String> after) {
+    return differences(before, after).stream()
+        .filter(key -> before.containsKey(key) && after.containsKey(key))
+        .anyMatch(key -> EnforcedConfig.revokes(user(get(before, key)), user(get(after, key))));
   }
 
   /** See {@link UsersOfFiles#afterRestore}. */
@@ -201,7 +214,7 @@ public final class ConfigLines {
 
   static Map<String, String> settingsOf(Map<String, String> result) {
     Map<String, String> lines = new HashMap<>(result);
-    lines.keySet().removeIf(ConfigLines::isOfUsers);
+    lines.keySet().removeIf(key -> isOfUsers(key) || key.equals(REQUIREPASS));
     return lines;
   }
 

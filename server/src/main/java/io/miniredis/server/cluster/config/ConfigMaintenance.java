@@ -3,11 +3,12 @@ package io.miniredis.server.cluster.config;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.config.table.Settings;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Keeps a node's users and shared settings current between commands: it enforces the newest ones,
- * commits them and the changes of the files as the leader, and reports drift.
+ * commits them as the leader, and reports its files and their drift.
  */
 public final class ConfigMaintenance {
   private final EnforcedConfig enforced;
@@ -15,12 +16,10 @@ public final class ConfigMaintenance {
   private final ConfigEditor editor;
   private final ConfigDrift drift;
   private final ReadIndex readIndex;
-  private final boolean hasFiles;
+  private final ConfigFiles files;
+  private final FilesReporter reporter;
   private final Runnable trigger;
 
-  /**
-   * @param hasFiles false for the nodes of an embedded group
-   */
   public ConfigMaintenance(
       EnforcedConfig enforced,
       ClusterUsers users,
@@ -28,13 +27,15 @@ public final class ConfigMaintenance {
       ConfigDrift drift,
       ReadIndex readIndex,
       ControlLoop loop,
-      boolean hasFiles) {
+      ConfigFiles files,
+      FilesReporter reporter) {
     this.enforced = enforced;
     this.users = users;
     this.editor = editor;
     this.drift = drift;
     this.readIndex = readIndex;
-    this.hasFiles = hasFiles;
+    this.files = files;
+    this.reporter = reporter;
     trigger = loop.coalescing(this::maintain);
   }
 
@@ -45,17 +46,18 @@ public final class ConfigMaintenance {
 
   /** A node that has caught up may take its first users, or be in touch again. For any thread. */
   public void readIndexPassed() {
-    if (enforced.isOutOfDate() || enforced.wasBehind()) {
+    if (enforced.isOutOfDate() || enforced.wasBehind() || !hasReportedFiles()) {
       schedule();
     }
   }
 
   private CompletableFuture<Void> maintain() {
-    if (!hasFiles) {
+    if (!files.areReported()) {
       return catchUp();
     }
+    reporter.schedule();
     return catchUp()
-        .thenCompose(done -> editor.commitFiles())
+        .thenCompose(done -> editor.commitAgreed())
         .thenCompose(done -> readIndex.isCaughtUp() ? drift.update() : Futures.done());
   }
 
@@ -69,8 +71,15 @@ public final class ConfigMaintenance {
     return users.catchUpWithHome().thenCompose(done -> editor.commitUsers());
   }
 
-  /** Whether the settings in the files of a majority are in force. For a leader. */
-  public boolean hasCountedFiles() {
-    return !hasFiles || editor.hasCountedFiles();
+  /** Whether readiness no longer waits for the report of this node's files. For any thread. */
+  public boolean hasReportedFiles() {
+    return reporter.isReady();
+  }
+
+  /** Whether this node's files limit the feature version, and the members are yet to agree. */
+  public boolean awaitsFeatureLimit() {
+    String key = Settings.CLUSTER_MAX_FEATURE_VERSION.name();
+    String line = files.lines().get(key);
+    return line != null && !line.equals(enforced.settings().files().agreed().get(key));
   }
 }

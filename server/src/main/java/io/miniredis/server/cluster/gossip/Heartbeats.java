@@ -8,7 +8,6 @@ import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import io.miniredis.server.cluster.topology.Topology;
@@ -30,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,7 +92,6 @@ public final class Heartbeats {
   private final Clock clock;
   private final MemoryBudget memory;
   private final ClockSkew clocks;
-  private final Supplier<FilesId> filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
   private long removals;
@@ -112,8 +109,7 @@ public final class Heartbeats {
       Config config,
       Clock clock,
       MemoryBudget memory,
-      ClockSkew clocks,
-      Supplier<FilesId> filesId) {
+      ClockSkew clocks) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -125,7 +121,6 @@ public final class Heartbeats {
     this.clock = clock;
     this.memory = memory;
     this.clocks = clocks;
-    this.filesId = filesId;
     removedCaughtUpUntilNanos = loop.nanos();
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
@@ -236,7 +231,6 @@ public final class Heartbeats {
         clocks.isConfirmed(),
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
-        filesId.get(),
         member.isRestoring(),
         unreachable);
   }

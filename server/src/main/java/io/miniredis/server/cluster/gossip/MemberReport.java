@@ -5,7 +5,6 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import java.util.List;
 
@@ -21,7 +20,6 @@ import java.util.List;
  * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUpMillis how much longer it counts as caught up with its group; 0 if it does not
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
- * @param filesId changes with the users and settings in its files
  * @param isRestoring whether it receives or loads a snapshot
  * @param unreachable the members whose port for clients has failed its last probe
  */
@@ -35,7 +33,6 @@ public record MemberReport(
     boolean clockConfirmed,
     long caughtUpMillis,
     List<String> alarms,
-    FilesId filesId,
     boolean isRestoring,
     List<NodeAddress> unreachable) {
   /** Whether it has no alarm that makes it unfit to serve. */
@@ -56,7 +53,6 @@ public record MemberReport(
         .flag(clockConfirmed)
         .number(caughtUpMillis)
         .list(alarms, out::text)
-        .value(filesId::write)
         .flag(isRestoring)
         .list(unreachable, out::text);
   }
@@ -72,7 +68,6 @@ public record MemberReport(
         in.flag(),
         in.number(),
         in.list(in::text),
-        FilesId.read(in),
         in.flag(),
         in.list(in::address));
   }

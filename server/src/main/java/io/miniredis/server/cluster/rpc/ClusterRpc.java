@@ -36,7 +36,7 @@ public final class ClusterRpc {
     CHANGE_CONFIG,
     ENFORCE_CONFIG,
     FETCH_USERS,
-    DESCRIBE_FILES,
+    READ_ACL_FILE,
     NEXT_ENTRY,
     SNAPSHOT_PIECE,
     DESCRIBE,

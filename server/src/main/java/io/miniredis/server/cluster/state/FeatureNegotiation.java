@@ -87,14 +87,14 @@ public final class FeatureNegotiation {
   /**
    * Calls {@link #raise} if the heartbeats say that it would succeed.
    *
-   * @param hasCountedFiles whether a limit that is new in the files of the members is in force
+   * @param awaitsLimit whether the files have a new limit that is not in force yet
    */
-  public CompletableFuture<Void> raiseIfReported(BooleanSupplier hasCountedFiles) {
+  public CompletableFuture<Void> raiseIfReported(BooleanSupplier awaitsLimit) {
     FeatureSupport own = own();
     boolean isDue =
         own.allowed() > own.active()
             && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
-            && hasCountedFiles.getAsBoolean();
+            && !awaitsLimit.getAsBoolean();
     return isDue ? raise() : Futures.done();
   }
 

@@ -9,9 +9,11 @@ import java.util.Map;
  *
  * @param lines as in a configuration file, by {@code user NAME} or by the name of the setting.
  *     Users have only hashes of passwords, and a setting with its default has no line
+ * @param files travel with the lines, so that a move of slot 0 loses nothing
  */
-public record ConfigTable(ConfigVersion version, Map<String, String> lines) {
-  public static final ConfigTable NONE = new ConfigTable(ConfigVersion.NONE, Map.of());
+public record ConfigTable(ConfigVersion version, Map<String, String> lines, RecordedFiles files) {
+  public static final ConfigTable NONE =
+      new ConfigTable(ConfigVersion.NONE, Map.of(), RecordedFiles.of(Map.of()));
 
   /** This table, unless the other one is newer. */
   public ConfigTable newer(ConfigTable other) {
@@ -19,10 +21,10 @@ public record ConfigTable(ConfigVersion version, Map<String, String> lines) {
   }
 
   public void write(WireWriter out) {
-    out.value(version::write).texts(lines);
+    out.value(version::write).texts(lines).value(files::write);
   }
 
   public static ConfigTable read(WireReader in) {
-    return new ConfigTable(ConfigVersion.read(in), in.texts());
+    return new ConfigTable(ConfigVersion.read(in), in.texts(), RecordedFiles.read(in));
   }
 }

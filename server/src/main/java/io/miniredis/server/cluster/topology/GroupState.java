@@ -19,21 +19,6 @@ public final class GroupState {
    */
   public record Handoff(String attempt, String target, SlotSet slots) {}
 
-  /**
-   * Some lines of the files of a member; empty for a user or setting that they lack.
-   *
-   * @param reading the {@link FilesId#reading} of that member when they were recorded
-   */
-  public record MemberLines(long reading, Map<String, String> lines) {
-    private WireWriter write(WireWriter out) {
-      return out.number(reading).texts(lines);
-    }
-
-    private static MemberLines read(WireReader in) {
-      return new MemberLines(in.number(), in.texts());
-    }
-  }
-
   public final GroupForm form;
   public GroupInfo group;
   public ClusterMetadata metadata = ClusterMetadata.EMPTY;
@@ -57,21 +42,6 @@ public final class GroupState {
 
   /** The shared settings. */
   public ConfigTable settings = ConfigTable.NONE;
-
-  /** What the files of a majority of the members last said about users and settings. */
-  public Map<String, String> files = Map.of();
-
-  /** What the members have saved, where it differs from {@link #files}. */
-  public Map<NodeAddress, MemberLines> savedFiles = Map.of();
-
-  /** The {@link FilesId#reading} of each member at the last ACL LOAD. */
-  public Map<NodeAddress, Long> readBeforeLoad = Map.of();
-
-  /** The users that the other members had then, where they differ from {@link #files}. */
-  public Map<NodeAddress, MemberLines> linesBeforeLoad = Map.of();
-
-  /** The keys of those users that a command has changed since. */
-  public List<String> changedSinceLoad = List.of();
 
   /** The fingerprints of the data files that the first members had. */
   public List<String> initialData = List.of();
@@ -153,17 +123,6 @@ public final class GroupState {
     return smallest;
   }
 
-  /** See {@link #savedFiles}. */
-  public Map<String, String> savedLines(NodeAddress member) {
-    MemberLines saved = savedFiles.get(member);
-    return saved == null ? Map.of() : saved.lines;
-  }
-
-  /** Whether an ACL LOAD has superseded the users that a member has read. */
-  public boolean hasReadBeforeLoad(NodeAddress member, long reading) {
-    return Long.valueOf(reading).equals(readBeforeLoad.get(member));
-  }
-
   public GroupState copy() {
     return read(new WireReader(write(new WireWriter()).toBytes()));
   }
@@ -174,11 +133,7 @@ public final class GroupState {
     out.map(migrating, (slot, other) -> out.number(slot).text(other));
     out.map(importing, (slot, other) -> out.number(slot).text(other));
     out.map(memoryLimits, (member, limit) -> limit.write(out.text(member)));
-    out.value(users::write).value(settings::write).texts(files);
-    out.map(savedFiles, (member, saved) -> saved.write(out.text(member)));
-    out.map(readBeforeLoad, (member, reading) -> out.text(member).number(reading));
-    out.map(linesBeforeLoad, (member, lines) -> lines.write(out.text(member)));
-    out.list(changedSinceLoad, out::text);
+    out.value(users::write).value(settings::write);
     out.list(initialData, out::text).flag(isDisputed).flag(handoff != null);
     return handoff == null
         ? out
@@ -197,11 +152,6 @@ public final class GroupState {
     state.memoryLimits = in.map(in::address, () -> MemoryLimit.read(in));
     state.users = ConfigTable.read(in);
     state.settings = ConfigTable.read(in);
-    state.files = in.texts();
-    state.savedFiles = in.map(in::address, () -> MemberLines.read(in));
-    state.readBeforeLoad = in.map(in::address, in::number);
-    state.linesBeforeLoad = in.map(in::address, () -> MemberLines.read(in));
-    state.changedSinceLoad = in.list(in::text);
     state.initialData = in.list(in::text);
     state.isDisputed = in.flag();
     state.handoff = in.flag() ? new Handoff(in.text(), in.text(), SlotSet.read(in)) : null;

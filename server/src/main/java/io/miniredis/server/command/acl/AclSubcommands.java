@@ -192,21 +192,18 @@ final class AclSubcommands {
   static final CommandSpec ACL_SAVE =
       CommandSpec.server("ACL SAVE", 2, "")
           .admin()
-          .changesConfig()
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .docs("6.0.0", "O(N) where N is the number of users", "Saves the users to the ACL file.");
 
   /**
    * Writes the users to the ACL file (setting {@code aclfile}). The reply follows the fsync; other
-   * clients do not wait for it.
+   * clients do not wait for it. A member writes nothing, since its log has the users.
    */
   void save(Call call) {
     AclFile file = file();
     ReplicatedConfig group = cluster.get().replicatedConfig();
     if (group == null) {
       call.offload(Executors.callable(() -> write(file)));
-    } else {
-      group.saveUsers(call, () -> write(file));
     }
     call.reply().simple(SharedReplies.OK);
   }

@@ -46,7 +46,7 @@ public final class ConnectionCommands {
         new ClientSubcommands(
             engine.sessionRegistry(), engine.pausedCommands(), engine.blockedClients());
     return List.of(
-        command(Auth.AUTH, new Auth(engine.access(), engine.users())),
+        command(Auth.AUTH, new Auth(engine.access(), engine.users(), server.cluster())),
         container(
             CommandGroup.CONNECTION,
             "CLIENT",

@@ -75,7 +75,7 @@ final class Hello implements Command {
       }
     }
     if (auth > 0) {
-      Auth.prove(call, call.arg(auth + 1), call.arg(auth + 2), access, users);
+      Auth.prove(call, call.arg(auth + 1), call.arg(auth + 2), access, users, cluster);
     }
     greet(call, version, name);
   }

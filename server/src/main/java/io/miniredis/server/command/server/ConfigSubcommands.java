@@ -3,7 +3,6 @@ package io.miniredis.server.command.server;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.CurrentMode;
-import io.miniredis.server.command.shared.ReplicatedConfig;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
@@ -74,7 +73,6 @@ final class ConfigSubcommands {
   static final CommandSpec CONFIG_REWRITE =
       CommandSpec.server("CONFIG REWRITE", 2, "")
           .admin()
-          .changesConfig()
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .docs(
               "2.8.0",
@@ -90,14 +88,9 @@ final class ConfigSubcommands {
   }
 
   static void rewriteFile(Call call, boolean withDefaults, Config config, CurrentMode cluster) {
-    ReplicatedConfig group = cluster.get().replicatedConfig();
-    Runnable write = () -> config.rewrite(withDefaults);
+    boolean isMember = cluster.get().hasLog();
     try {
-      if (group == null || config.file() == null) {
-        call.offload(Executors.callable(write));
-      } else {
-        group.rewrite(call, write);
-      }
+      call.offload(Executors.callable(() -> config.rewrite(withDefaults, isMember)));
     } catch (ConfigException e) {
       LOG.warn("CONFIG REWRITE failed: {}", e.getMessage());
       throw of(e);

@@ -14,20 +14,17 @@ public interface ReplicatedConfig {
   /** Whether this node has the users of its group, and not only those of its own files. */
   boolean hasUsers();
 
+  /** Whether this node has not caught up since its start, so that it may lack valid passwords. */
+  boolean isLoadingUsers();
+
   /** ACL SETUSER. */
   void setUser(Call call, String name, List<String> rules);
 
   /** ACL DELUSER; returns how many of the users existed. */
   long deleteUsers(Call call, List<String> names);
 
-  /** ACL LOAD, for which {@code read} returns the users of the file. */
+  /** ACL LOAD, for which {@code read} returns the users of this node's file. */
   void loadUsers(Call call, Supplier<List<User>> read);
-
-  /** ACL SAVE, of which {@code write} does the writing. */
-  void saveUsers(Call call, Runnable write);
-
-  /** CONFIG REWRITE, of which {@code write} does the writing. */
-  void rewrite(Call call, Runnable write);
 
   /** Replaces all users and shared settings, and blocks until that is committed. */
   void replace(List<User> users, Config settings);

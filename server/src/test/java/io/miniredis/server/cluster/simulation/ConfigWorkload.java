@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * An administrator who adds and deletes users and passwords and changes a shared setting on any
@@ -42,8 +41,6 @@ final class ConfigWorkload {
   private final Set<Attempt> refused = new HashSet<>(); // after they were accepted
   private final List<SimulatedClient> sessionsOfDeleted = new ArrayList<>();
   private int last;
-  private int loads; // that have begun
-  private int openLoads; // that may still take effect
 
   ConfigWorkload(Simulation simulation) {
     this.simulation = simulation;
@@ -69,37 +66,16 @@ final class ConfigWorkload {
     valid.add(login);
   }
 
-  /** Expects nothing of a login any more. */
-  void disregard(String login) {
-    valid.remove(login);
-  }
-
   /** Expects a login never to work again. */
   void forbid(String login) {
     revoked.add(login);
   }
 
-  /** Begins an ACL LOAD of a file without the users of commands. The result takes its reply. */
-  Consumer<String> replaceUsers() {
-    List<String> replaced = List.copyOf(valid);
-    valid.clear();
-    loads++;
-    openLoads++;
-    return reply -> {
-      if (reply.equals(OK)) {
-        loads++;
-        openLoads--;
-        revoked.addAll(replaced);
-      }
-    };
-  }
-
   private void add(SimulatedNode node, String user, String password) {
-    int loadsBefore = loads;
     node.send(
         "ACL SETUSER " + user + " on ~* +@all >" + password,
         reply -> {
-          if (reply.equals(OK) && loads == loadsBefore && openLoads == 0) {
+          if (reply.equals(OK)) {
             simulation.count("changes of users");
             valid.add(user + " " + password);
           } else if (reply.startsWith("-") && !reply.contains("the outcome is unknown")) {
@@ -112,7 +88,6 @@ final class ConfigWorkload {
     String[] words = login.split(" ", -1);
     boolean deletes = !words[0].equals("app") && !simulation.oneIn(4);
     String rule = words[0].equals("app") || simulation.oneIn(2) ? " <" + words[1] : " off";
-    int loadsBefore = loads;
     simulation.members().forEach(each -> intrude(each, login));
     SimulatedClient session = simulation.anyOf(simulation.members()).connect();
     List<String> signIn = session.begin("AUTH " + login);
@@ -120,9 +95,7 @@ final class ConfigWorkload {
         deletes ? "ACL DELUSER " + words[0] : "ACL SETUSER " + words[0] + rule,
         reply -> {
           boolean isMissing = reply.equals(":0") || reply.contains("does not exist");
-          simulation.require(
-              !isMissing || loads != loadsBefore || words[0].equals("legacy"),
-              () -> "the login " + login + " was lost");
+          simulation.require(!isMissing, () -> "the login " + login + " was lost");
           if (reply.equals(OK) || reply.equals(":1")) {
             simulation.count(deletes ? "deleted users" : "changes of users");
             revoked.add(login);

@@ -2,46 +2,39 @@ package io.miniredis.server.cluster.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.acl.User;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A deployment that gives each node its own configuration file and ACL file, and changes them while
  * nodes fail. {@link ConfigWorkload} checks that no restart undoes a command.
  *
- * <p>The files define the user {@code svc} and a shared setting, which follow their version; the
- * user {@code legacy}, which a command may delete; and users that only one node has, and that must
- * never be in force.
+ * <p>Each version changes the password of {@code svc}, a shared setting, and the rights of {@code
+ * legacy} and {@code app}, whose passwords commands change. Some users are in the files of only one
+ * node, and must never be in force. A node may join with the files of an earlier version.
  */
 final class FilesWorkload {
   private static final String OK = "+OK";
   private static final String SETTING = "busy-reply-threshold";
   private static final int FIRST_VALUE = 6000;
 
-  /** The security guide warns against mixing these. */
-  private enum Habit {
-    RESTARTS,
-    LOADS,
-    SAVES
-  }
-
   private final Simulation simulation;
   private final ConfigWorkload config;
   private final Faults faults;
   private final Path directory;
-  private final Habit habit;
   private final boolean hasAclFile;
-  private final List<SimulatedNode.Server> outdated = new ArrayList<>();
+  private final Map<SimulatedNode, Integer> onDisk = new HashMap<>();
+  private final Map<SimulatedNode, Integer> enforced = new HashMap<>();
+  private final Map<SimulatedNode, SimulatedNode.Server> observed = new HashMap<>();
+  private final Map<SimulatedNode, SimulatedNode.Server> outdated = new HashMap<>();
   private int version = 1;
-  private boolean isLoading;
-  private boolean mayBeRolledBack;
 
   /** Writes the files. The nodes have not started yet. */
   FilesWorkload(Simulation simulation, ConfigWorkload config, Faults faults, Path directory) {
@@ -49,44 +42,41 @@ final class FilesWorkload {
     this.config = config;
     this.faults = faults;
     this.directory = directory;
-    habit = simulation.anyOf(List.of(Habit.values()));
-    hasAclFile = habit == Habit.LOADS || simulation.oneIn(2);
+    hasAclFile = !simulation.oneIn(3);
     for (SimulatedNode node : simulation.nodes) {
       node.configFile = directory.resolve(node + ".conf");
       write(node.configFile, hasAclFile ? List.of("aclfile " + usersFile(node)) : List.of());
-      edit(usersFile(node), "user legacy ", "on >legacy ~* +@all");
       writeVersion(node);
     }
     config.allow("legacy legacy");
   }
 
-  /**
-   * Whether members may change: the files of a new one would roll back what others have saved. In a
-   * rollout that deletes a user, a change could give the old files the majority again.
-   */
-  boolean allowsNewMembers() {
-    mayBeRolledBack |=
-        habit == Habit.RESTARTS && simulation.nodes.stream().anyMatch(this::isOutdated);
-    return habit == Habit.RESTARTS
-        || (habit == Habit.LOADS && simulation.nodes.stream().noneMatch(this::isOutdated));
-  }
-
-  /** Begins one step of the habit. */
+  /** Begins one random step. A rollout begins only when the last one is in force. */
   void step() {
     SimulatedNode node = simulation.anyOf(simulation.members());
     if (!simulation.groups.stream().allMatch(SimulatedGroup::isBootstrapped)) {
       return; // the first members must agree, and all their users are in force
     }
-    if (simulation.oneIn(5) && (habit != Habit.LOADS || version == 1)) {
-      addStray(node);
-    } else if (habit == Habit.SAVES) {
-      save(node);
-    } else if (simulation.now() > 10_000 && version == 1) {
-      deploy();
-    } else if (habit == Habit.LOADS && isLoading) {
-      load(node);
+    if (simulation.oneIn(10)) {
+      edit(usersFile(node), "user stray", node + " on >stray ~* +@all");
+      config.forbid("stray" + node + " stray");
+      restart(node);
+    } else if (simulation.oneIn(8)) {
+      send(node, simulation.oneIn(3) ? "ACL SAVE" : "CONFIG REWRITE", () -> {});
+    } else if (hasAclFile && simulation.oneIn(4)) {
+      int loaded = requireNonNull(onDisk.get(node));
+      send(node, "ACL LOAD", () -> forbidBefore(loaded));
+      if (simulation.oneIn(3)) {
+        SimulatedNode any = simulation.anyOf(simulation.members());
+        faults.injectLater(Faults.Kind.CRASH, any, simulation.random.nextInt(50));
+      }
+    } else if (enforced.containsValue(version)) {
+      deploy(simulation.oneIn(2) ? simulation.nodes : simulation.members());
     } else {
-      restart(simulation.members().stream().filter(this::isOutdated).findFirst().orElse(node));
+      List<SimulatedNode> rest = simulation.members().stream().filter(this::isOutdated).toList();
+      SimulatedNode next = rest.isEmpty() ? node : simulation.anyOf(rest);
+      writeVersion(next);
+      restart(next);
     }
   }
 
@@ -94,104 +84,74 @@ final class FilesWorkload {
     faults.inject(Faults.Kind.CRASH, node, simulation.random.nextInt(100));
   }
 
-  private void addStray(SimulatedNode node) {
-    edit(usersFile(node), "user stray" + node + " ", "on >stray ~* +@all");
-    config.forbid("stray" + node + " stray");
-    restart(node);
-  }
-
-  private void save(SimulatedNode node) {
-    String command = hasAclFile && !simulation.oneIn(3) ? "ACL SAVE" : "CONFIG REWRITE";
-    List<SimulatedNode> savers =
-        simulation.oneIn(2) ? List.of(node) : simulation.members(node.group);
-    savers.forEach(saver -> send(saver, command, reply -> {}));
-    if (simulation.oneIn(3)) {
-      faults.injectLater(Faults.Kind.CRASH, node, simulation.random.nextInt(50));
-    }
-  }
-
-  private void deploy() {
+  private void deploy(List<SimulatedNode> nodes) {
     simulation.trace.add("the deployment writes the files of version", ++version);
-    outdated.clear();
-    mayBeRolledBack = false;
-    for (SimulatedNode node : simulation.nodes) {
-      if (habit == Habit.LOADS && version == 2) {
-        write(usersFile(node), List.of());
-        config.disregard("legacy legacy");
-        isLoading = true;
-      }
-      writeVersion(node);
-      if (node.isRunning()) {
-        outdated.add(node.server());
-      }
-    }
+    simulation.count("files: rollouts");
+    nodes.forEach(this::writeVersion);
   }
 
-  private void load(SimulatedNode node) {
-    isLoading = false;
-    Consumer<String> replaced = config.replaceUsers();
-    send(
-        node,
-        "ACL LOAD",
-        reply -> {
-          replaced.accept(reply);
-          isLoading = !reply.equals(OK);
-          if (reply.equals(OK)) {
-            config.forbid("svc v1");
-            config.forbid("legacy legacy");
-          }
-        });
-  }
-
-  private void send(SimulatedNode node, String command, Consumer<String> onReply) {
+  private void send(SimulatedNode node, String command, Runnable onOk) {
     node.send(
         command,
         reply -> {
           if (reply.equals(OK)) {
             simulation.count("files: " + command);
+            onOk.run();
           }
-          onReply.accept(reply);
         });
   }
 
+  private void forbidBefore(int current) {
+    for (int older = 1; older < current; older++) {
+      config.forbid("svc v" + older);
+    }
+  }
+
   private boolean isOutdated(SimulatedNode node) {
-    return node.isRunning() && outdated.contains(node.server());
+    return onDisk.getOrDefault(node, 0) < version
+        || (node.isRunning() && node.server().equals(outdated.get(node)));
+  }
+
+  /** No server returns to an earlier version, whoever joins or leaves, and wherever slot 0 is. */
+  void checkVersions() {
+    for (SimulatedNode node : simulation.nodes) {
+      if (node.isRunning() && node.server().cluster().hasUsers()) {
+        User user = requireNonNull(node.server().engine().users().find("svc"));
+        int now = Integer.parseInt(user.describe().selectors().getFirst().keys().substring(2));
+        boolean isSameServer = node.server().equals(observed.put(node, node.server()));
+        simulation.require(
+            !isSameServer || now >= enforced.getOrDefault(node, 0),
+            () -> node + " has returned to version " + now + " of the files");
+        enforced.put(node, now);
+      }
+    }
   }
 
   // ---- after the recovery
 
   /** Writes a new version for the restart of all nodes. */
   void prepareRollout() {
-    if (habit == Habit.LOADS && version == 1) {
-      version++; // the users of commands must stay now
-    }
-    deploy();
+    deploy(simulation.nodes);
   }
 
-  /**
-   * Once every member has started with a version, that is in force everywhere. In a cluster, a
-   * rollback by a change of members can last, if slot 0 then moves to a shard that is done.
-   */
+  /** Finishes the rollout. It must be in force everywhere as soon as all members are ready. */
   void verify() {
-    if (mayBeRolledBack && simulation.shape.hasSlots()) {
-      simulation.count("files: rollouts that are not checked");
-      return;
-    }
-    if (simulation.members().stream().noneMatch(this::isOutdated)) {
-      simulation.count("files: rollouts");
-      simulation.members().forEach(node -> simulation.awaitNo(() -> lag(node)));
-      for (int older = 1; older < version; older++) {
-        config.forbid("svc v" + older);
+    for (SimulatedNode node : simulation.members()) {
+      if (isOutdated(node)) {
+        writeVersion(node);
+        node.crash();
+        node.start();
       }
     }
-  }
-
-  private @Nullable String lag(SimulatedNode node) {
-    String setting = node.call("CONFIG GET " + SETTING);
-    String signIn = node.call("AUTH svc v" + version);
-    return signIn.equals(OK) && setting.endsWith(" " + (FIRST_VALUE + version) + "]")
-        ? null
-        : node + " lacks version " + version + " of the files: " + setting + ", " + signIn;
+    simulation.awaitReady();
+    for (SimulatedNode node : simulation.members()) {
+      String setting = node.call("CONFIG GET " + SETTING);
+      String signIn = node.call("AUTH svc v" + version);
+      simulation.require(
+          signIn.equals(OK) && setting.endsWith(" " + (FIRST_VALUE + version) + "]"),
+          () -> node + " lacks version " + version + " of the files: " + setting + ", " + signIn);
+    }
+    forbidBefore(version);
   }
 
   // ---- the files
@@ -201,11 +161,23 @@ final class FilesWorkload {
   }
 
   private void writeVersion(SimulatedNode node) {
-    edit(usersFile(node), "user svc ", "on >v" + version + " ~* +@all");
+    String rights = " ~v" + version + " +@all";
+    edit(
+        usersFile(node),
+        "user ",
+        String.join(
+            "\nuser ",
+            "svc on >v" + version + rights,
+            "legacy on >legacy" + rights,
+            "app on" + rights));
     edit(requireNonNull(node.configFile), SETTING + " ", Integer.toString(FIRST_VALUE + version));
+    onDisk.put(node, version);
+    if (node.isRunning()) {
+      outdated.put(node, node.server());
+    }
   }
 
-  /** Replaces or adds one line, and keeps what the node has saved. */
+  /** Replaces the lines with this start, and keeps what the node has saved. */
   private static void edit(Path file, String start, String rest) {
     try {
       List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();

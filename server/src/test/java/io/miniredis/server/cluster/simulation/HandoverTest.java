@@ -3,11 +3,8 @@ package io.miniredis.server.cluster.simulation;
 import static io.miniredis.server.cluster.simulation.SimulatedClient.CLOSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.cluster.simulation.Simulation.Shape;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The moments of a planned change of the leader. */
 class HandoverTest {
@@ -111,40 +108,6 @@ class HandoverTest {
 
           assertThat(forget).containsExactly(OK);
           assertThat(simulation.members()).isEqualTo(others);
-        });
-  }
-
-  /** A leader waits for one member's files, and leads again by the time that it gives up. */
-  @Test
-  void whatTheFilesSaidInAnEarlierTermUndoesNoCommand(@TempDir Path directory) {
-    Scenario.play(
-        Shape.group(5),
-        simulation -> {
-          for (SimulatedNode node : simulation.members()) {
-            node.crash();
-            node.configFile = directory.resolve(node + ".conf");
-            FilesWorkload.write(node.configFile, List.of("tracking-table-max-keys 1"));
-            node.start();
-          }
-          simulation.awaitReady();
-          simulation.runFor(1000);
-          SimulatedNode first = simulation.leader();
-          List<SimulatedNode> others = simulation.followers(first.group);
-          SimulatedNode second = others.getFirst();
-          Runnable heal =
-              simulation.network.cut(List.of(others.getLast().address), List.of(second.address));
-          assertThat(second.call("CLUSTER FAILOVER")).isEqualTo("+OK");
-          simulation.runFor(200);
-          heal.run();
-          assertThat(first.call("CLUSTER FAILOVER", "CONFIG SET tracking-table-max-keys 2"))
-              .isEqualTo("+OK");
-          others.forEach(node -> assertThat(node.call("CONFIG REWRITE")).isEqualTo("+OK"));
-          assertThat(first.call("CONFIG SET tracking-table-max-keys 3")).isEqualTo("+OK");
-
-          assertThat(second.call("CLUSTER FAILOVER")).isEqualTo("+OK");
-          simulation.runFor(6000);
-
-          assertThat(second.call("CONFIG GET tracking-table-max-keys")).endsWith(" 3]");
         });
   }
 }

@@ -4,7 +4,6 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -21,16 +20,14 @@ final class Operator {
   private final Simulation simulation;
   private final DataWorkload data;
   private final List<Consumer<SimulatedGroup>> commands = new ArrayList<>();
-  private final BooleanSupplier mayChangeMembers;
   private boolean isChangingMembers;
   private boolean isDone;
 
   /** Each operator has a favorite command, so that some seeds repeat it in quick succession. */
-  Operator(Simulation simulation, DataWorkload data, BooleanSupplier mayChangeMembers) {
+  Operator(Simulation simulation, DataWorkload data) {
     this.simulation = simulation;
     this.data = data;
     commands.addAll(List.of(this::failOver, this::verify));
-    this.mayChangeMembers = mayChangeMembers;
     commands.addAll(Collections.nCopies(3, this::changeMembers));
     if (simulation.shape.hasSlots()) {
       commands.addAll(List.of(this::moveKeys, this::moveKeys, this::moveHome));
@@ -145,7 +142,7 @@ final class Operator {
    * no member.
    */
   private void change(SimulatedNode subject, boolean adds, SimulatedNode through) {
-    if (isChangingMembers || !mayChangeMembers.getAsBoolean()) {
+    if (isChangingMembers) {
       return;
     }
     isChangingMembers = true;

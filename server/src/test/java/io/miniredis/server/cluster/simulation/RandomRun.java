@@ -48,7 +48,7 @@ final class RandomRun {
     replay = new ReplayWorkload(simulation, data);
     faults = new Faults(simulation);
     files = new FilesWorkload(simulation, config, faults, directory);
-    operator = new Operator(simulation, data, files::allowsNewMembers);
+    operator = new Operator(simulation, data);
     if (simulation.oneIn(3)) { // so much that no flow is ever held back
       simulation.nodes.forEach(node -> node.heapBytes = 256 << 20);
     }
@@ -154,7 +154,7 @@ final class RandomRun {
     soon(FAULTS_MILLIS - 5000, () -> flows.begin(FAULTS_MILLIS));
     repeat(400, flows::step);
     repeat(500, replay::step);
-    repeat(3000, files::step);
+    repeat(2000, files::step);
     repeat(1500, this::administer);
     repeat(4000, () -> strike(simulation.anyOf(simulation.groups)));
     repeat(1000, () -> config.intrude(simulation.anyOf(simulation.nodes)));
@@ -273,6 +273,7 @@ final class RandomRun {
 
   private void checkInvariants() {
     simulation.nodes.stream().filter(SimulatedNode::isRunning).forEach(this::checkAlarms);
+    files.checkVersions();
     if (simulation.shape.hasSlots()) {
       checkSlots();
     }

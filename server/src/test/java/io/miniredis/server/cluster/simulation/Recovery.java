@@ -58,6 +58,7 @@ final class Recovery {
     queue.verify();
     replay.verify();
     files.verify();
+    awaitHealthy();
     requireAgreement();
 
     failOverUnderLoad(simulation.anyOf(simulation.groups));

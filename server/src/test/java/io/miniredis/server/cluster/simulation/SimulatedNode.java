@@ -272,7 +272,7 @@ final class SimulatedNode {
       return this + ": " + node.health().whyNotReady();
     } else if (!node.hasLeader()) {
       return this + " has no leader";
-    } else if (!node.isCaughtUp()) {
+    } else if (!node.isCaughtUp() || !node.hasReportedFiles()) {
       return this + " has not caught up";
     }
     return node.isUp() ? null : this + " sees the cluster as down";

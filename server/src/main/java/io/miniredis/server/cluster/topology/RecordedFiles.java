@@ -1,0 +1,75 @@
+package io.miniredis.server.cluster.topology;
+
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What the log knows about the files of the nodes, as lines of a {@link ConfigTable}. Immutable.
+ *
+ * @param agreed for each user or setting, the last line that all nodes had
+ * @param differences for each node that has reported, its other lines; empty for one that it lacks
+ * @param revoked by user, the hashes that a command has removed while they stand in a difference
+ */
+public record RecordedFiles(
+    Map<String, String> agreed,
+    Map<NodeAddress, Map<String, String>> differences,
+    Map<String, List<String>> revoked) {
+
+  /** The record before any node has reported. */
+  public static RecordedFiles of(Map<String, String> agreed) {
+    return new RecordedFiles(agreed, Map.of(), Map.of());
+  }
+
+  /** Records the files of a node. */
+  public RecordedFiles with(NodeAddress node, Map<String, String> lines) {
+    Map<String, String> own = new HashMap<>(lines);
+    agreed.keySet().forEach(key -> own.putIfAbsent(key, ""));
+    own.entrySet().removeIf(agreed.entrySet()::contains);
+    Map<NodeAddress, Map<String, String>> next = new HashMap<>(differences);
+    next.put(node, own);
+    return new RecordedFiles(agreed, next, revoked);
+  }
+
+  /** Whether a node has reported this line. */
+  public boolean has(NodeAddress node, String key, String line) {
+    Map<String, String> own = differences.get(node);
+    return own != null && line.equals(own.getOrDefault(key, agreed.getOrDefault(key, "")));
+  }
+
+  /** The differences that all of these nodes have in common. */
+  public Map<String, String> commonChanges(List<NodeAddress> nodes) {
+    Map<String, String> common = new TreeMap<>(differences.getOrDefault(nodes.get(0), Map.of()));
+    common
+        .entrySet()
+        .removeIf(
+            line -> !nodes.stream().allMatch(node -> has(node, line.getKey(), line.getValue())));
+    return common;
+  }
+
+  /** Makes {@link #commonChanges} agreed lines, and forgets all other nodes. */
+  public RecordedFiles agreeOn(Map<String, String> changes, List<NodeAddress> nodes) {
+    Map<String, String> lines = new HashMap<>(agreed);
+    lines.putAll(changes);
+    lines.values().removeIf(String::isEmpty);
+    Map<NodeAddress, Map<String, String>> rest = new HashMap<>(differences);
+    rest.keySet().retainAll(nodes);
+    rest.replaceAll((node, own) -> new HashMap<>(own));
+    rest.values().forEach(own -> own.keySet().removeAll(changes.keySet()));
+    return new RecordedFiles(lines, rest, revoked);
+  }
+
+  void write(WireWriter out) {
+    out.texts(agreed).map(differences, (node, lines) -> out.text(node).texts(lines));
+    out.map(revoked, (key, hashes) -> out.text(key).list(hashes, out::text));
+  }
+
+  static RecordedFiles read(WireReader in) {
+    return new RecordedFiles(
+        in.texts(), in.map(in::address, in::texts), in.map(in::text, () -> in.list(in::text)));
+  }
+}
