@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 class PasswordsPageTest {
   private static final DocPage PAGE = DocPage.of("guides/passwords.md");
+  private static final String LEAKED = "If a password has leaked";
   private static final String LOST = "If the administrator's password is lost";
 
   private static final String GROUP =
@@ -35,7 +36,7 @@ class PasswordsPageTest {
   @Test
   void allCommandsOfThePageAreRun() {
     assertThat(PAGE.headingsWithCommands())
-        .containsExactly("Changing passwords", "One server", "Compose", "Kubernetes", LOST);
+        .containsExactly("Changing passwords", LEAKED, "One server", "Compose", "Kubernetes", LOST);
   }
 
   @Test
@@ -59,6 +60,10 @@ class PasswordsPageTest {
 
       shell.await("redis-cli -p 6379 AUTH $new", "OK");
       assertThat(shell.run("redis-cli -p 6379 AUTH $old")).contains("WRONGPASS");
+
+      shell.run("old=$new new=third");
+      assertThat(shell.run(PAGE.block(LEAKED).replace("redis-cli", "redis-cli -p 6379")))
+          .contains("WRONGPASS");
     }
   }
 
