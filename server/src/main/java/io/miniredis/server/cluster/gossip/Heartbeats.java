@@ -9,7 +9,6 @@ import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import io.miniredis.server.cluster.topology.Topology;
@@ -31,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +95,6 @@ public final class Heartbeats {
   private final Clock clock;
   private final MemoryBudget memory;
   private final GroupClock groupClock;
-  private final Supplier<FilesId> filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
   private long removals;
@@ -115,8 +112,7 @@ public final class Heartbeats {
       Config config,
       Clock clock,
       MemoryBudget memory,
-      GroupClock groupClock,
-      Supplier<FilesId> filesId) {
+      GroupClock groupClock) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -128,7 +124,6 @@ public final class Heartbeats {
     this.clock = clock;
     this.memory = memory;
     this.groupClock = groupClock;
-    this.filesId = filesId;
     removedCaughtUpUntilNanos = loop.nanos();
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
@@ -237,7 +232,6 @@ public final class Heartbeats {
         groupClock.machineMillis(),
         readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
-        filesId.get(),
         member.isRestoring(),
         member.status().mustLoad(),
         unreachable);

@@ -5,7 +5,6 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.cluster.topology.FilesId;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import java.util.List;
 
@@ -19,7 +18,6 @@ import java.util.List;
  * @param timeMillis the clock of its machine, since the epoch
  * @param caughtUpMillis how much longer it counts as caught up with its group; 0 if it does not
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
- * @param filesId changes with the users and settings in its files
  * @param isRestoring whether it receives or loads a snapshot
  * @param mustLoad whether it may have to load its data before it could serve
  * @param unreachable the members whose port for clients has failed its last probe
@@ -32,7 +30,6 @@ public record MemberReport(
     long timeMillis,
     long caughtUpMillis,
     List<String> alarms,
-    FilesId filesId,
     boolean isRestoring,
     boolean mustLoad,
     List<NodeAddress> unreachable) {
@@ -52,7 +49,6 @@ public record MemberReport(
     out.number(timeMillis)
         .number(caughtUpMillis)
         .list(alarms, out::text)
-        .value(filesId::write)
         .flag(isRestoring)
         .flag(mustLoad)
         .list(unreachable, out::text);
@@ -67,7 +63,6 @@ public record MemberReport(
         in.number(),
         in.number(),
         in.list(in::text),
-        FilesId.read(in),
         in.flag(),
         in.flag(),
         in.list(in::address));
