@@ -30,7 +30,8 @@ final class Resharding {
   private static final int POLL_MILLIS = 50;
   private static final int RETRY_MILLIS = 500;
   private static final int REPORT_MILLIS = 2000;
-  private static final String HOW_TO_CONTINUE = ". Fix the cause, and run the command again to continue";
+  private static final String HOW_TO_CONTINUE =
+      ". Fix the cause, and run the command again to continue";
 
   private final ReshardingOptions options;
   private final AdminClient client;
@@ -39,8 +40,9 @@ final class Resharding {
   private final Set<String> seeds = new LinkedHashSet<>();
   private final String namedId;
   private long progressMillis = ticker.millis();
-  private long mostTransfers; // of any attempt since a slot last moved; repeating them is no progress
-  private int tasks;  // since a slot last moved
+  private long
+      mostTransfers; // of any attempt since a slot last moved; repeating them is no progress
+  private int tasks; // since a slot last moved
   private String lastNotice = "";
 
   private Resharding(ReshardingOptions options, AdminClient client, Consumer<String> out)
@@ -55,14 +57,15 @@ final class Resharding {
    * Runs a program to its end.
    *
    * @param words its name and its arguments
-   * @throws IOException if the named node does not answer, the keys do not fit, an import is canceled, or failures
-   *     outlast the timeout
+   * @throws IOException if the named node does not answer, the keys do not fit, an import is
+   *     canceled, or failures outlast the timeout
    * @throws IllegalArgumentException if the arguments or the credentials are wrong
    */
   static void run(List<String> words, Map<String, String> environment, Consumer<String> out)
       throws IOException {
     ReshardingOptions options = ReshardingOptions.parse(words, environment);
-    try (AdminClient client = new AdminClient(options.login(), options.tls(), options.stallMillis())) {
+    try (AdminClient client =
+        new AdminClient(options.login(), options.tls(), options.stallMillis())) {
       new Resharding(options, client, out).repeatRounds();
     }
   }
@@ -141,7 +144,9 @@ final class Resharding {
     long begin = ticker.millis();
     for (String target : plan.stream().map(SlotPlan.Move::target).distinct().toList()) {
       boolean isTrimming = client.call(target, "CLUSTER INFO").get(0).contains("trim_running:1");
-      String obstacle = RoomCheck.obstacle(client, target, plan.stream().filter(move -> move.target().equals(target)).toList());
+      String obstacle =
+          RoomCheck.obstacle(
+              client, target, plan.stream().filter(move -> move.target().equals(target)).toList());
       if (obstacle != null) {
         throw isTrimming
             ? new IOException(target + " is still deleting the keys of an earlier move")
@@ -289,11 +294,20 @@ final class Resharding {
       } else if (polledMillis - progressMillis > options.stallMillis()) {
         client.call(node, "CLUSTER MIGRATION CANCEL ID " + id);
         throw new PermanentFailure(
-            "the move of the slots " + field(task, "slots") + " makes no progress on " + node + (error.isEmpty() ? "" : ": " + error) + HOW_TO_CONTINUE);
+            "the move of the slots "
+                + field(task, "slots")
+                + " makes no progress on "
+                + node
+                + (error.isEmpty() ? "" : ": " + error)
+                + HOW_TO_CONTINUE);
       }
       if (polledMillis - reportedMillis >= REPORT_MILLIS) {
         reportedMillis = polledMillis;
-        out.accept("Copied " + RoomCheck.mebibytes(number(task, "copied_bytes")) + " of the slots " + field(task, "slots"));
+        out.accept(
+            "Copied "
+                + RoomCheck.mebibytes(number(task, "copied_bytes"))
+                + " of the slots "
+                + field(task, "slots"));
       }
     }
   }

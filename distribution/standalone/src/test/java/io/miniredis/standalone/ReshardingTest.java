@@ -117,9 +117,11 @@ class ReshardingTest {
           }
         };
 
-    assertThatThrownBy(() -> run("drain $0 --timeout 1", "secret", cutOffTheSource)).hasMessageContaining("makes no progress");
+    assertThatThrownBy(() -> run("drain $0 --timeout 1", "secret", cutOffTheSource))
+        .hasMessageContaining("makes no progress");
     assertThat(lines).anyMatch(line -> line.startsWith("Retrying: "));
-    assertThat(List.of(1, 2)).allMatch(node -> send(node, "CLUSTER INFO").contains("active_tasks:0"));
+    assertThat(List.of(1, 2))
+        .allMatch(node -> send(node, "CLUSTER INFO").contains("active_tasks:0"));
   }
 
   private List<Long> sizes() {

@@ -1,15 +1,14 @@
 package io.miniredis.server.cluster;
 
-import io.miniredis.server.cluster.slots.Footprint;
-import java.util.function.IntConsumer;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.slots.Footprint;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.slots.SlotImporter;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -25,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -166,7 +166,12 @@ class SlotImporterTest {
   void keysThatAreCreatedAfterTheScanMoveToo() {
     nodes.start(2, 0);
 
-    pull(i -> nodes.client(0).pipeline("SET {b}s" + i + " 1", "RPUSH {b}l" + i + " 1", "COPY {b}s0 {b}c" + i), () -> {});
+    pull(
+        i ->
+            nodes
+                .client(0)
+                .pipeline("SET {b}s" + i + " 1", "RPUSH {b}l" + i + " 1", "COPY {b}s0 {b}c" + i),
+        () -> {});
 
     assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
   }
@@ -197,15 +202,24 @@ class SlotImporterTest {
     nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
 
     nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ALL", "state failed");
-    assertThat(nodes.send(1, "CLUSTER MIGRATION STATUS ALL")).contains("'b' has", "raise maxmemory", "retries :0");
+    assertThat(nodes.send(1, "CLUSTER MIGRATION STATUS ALL"))
+        .contains("'b' has", "raise maxmemory", "retries :0");
     assertThat(nodes.send(0, "STRLEN b")).isEqualTo(":6000001");
   }
 
   private void writeManyKeys(int value) {
-    nodes.client(0).pipeline(IntStream.range(0, 300).mapToObj(i -> "SET {b}" + i + " " + value).toArray(String[]::new));
+    nodes
+        .client(0)
+        .pipeline(
+            IntStream.range(0, 300)
+                .mapToObj(i -> "SET {b}" + i + " " + value)
+                .toArray(String[]::new));
   }
 
-  /** Pulls the batches in place of the target, with an action before each. Returns how many keys came. */
+  /**
+   * Pulls the batches in place of the target, with an action before each. Returns how many keys
+   * came.
+   */
   private long pull(IntConsumer beforeHandoff, Runnable duringHandoff) {
     NodeAddress source = nodes.node(0).self();
     ClusterNode target = nodes.node(1);
@@ -262,7 +276,8 @@ class SlotImporterTest {
             (in, out) -> { // a source that sends one key, and waits before its last batch
               boolean last = !copied.complete(true) && Futures.await(listed);
               out.bytes(TestClient.encode("SET", "b", "2").getBytes(ISO_8859_1))
-                  .number(0).value(Footprint.NONE::write)
+                  .number(0)
+                  .value(Footprint.NONE::write)
                   .flag(last)
                   .number(0);
             });

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs threads that use a server concurrently, each with its own connection and random numbers.
- * Prints the seed. All threads start together, and end when one fails or the workers are done. If no
- * worker advances for a minute, this reports a deadlock with all stack traces.
+ * Prints the seed. All threads start together, and end when one fails or the workers are done. If
+ * no worker advances for a minute, this reports a deadlock with all stack traces.
  */
 public final class ConcurrentClients {
   private static final int DEADLINE_SECONDS = 60;
@@ -109,7 +109,8 @@ public final class ConcurrentClients {
 
   private void join(Thread thread) {
     try {
-      while (thread.isAlive() && System.nanoTime() - progressNanos < TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS)) {
+      while (thread.isAlive()
+          && System.nanoTime() - progressNanos < TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS)) {
         thread.join(1000);
       }
     } catch (InterruptedException e) {

@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.command;
 
-import java.util.Map;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.topology.SlotSet;
@@ -9,6 +8,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.List;
+import java.util.Map;
 
 /** CLUSTER MIGRATION: begins to import slots, and lists or cancels the tasks of this node. */
 final class ClusterMigration {
@@ -36,7 +36,9 @@ final class ClusterMigration {
     } else if (call.argIs(2, "CANCEL")) {
       call.reply().integer(selected(call, node).stream().filter(MigrationTask::cancel).count());
     } else if (call.argIs(2, "MEASURE")) {
-      describe(node.exporter().measure(call.longArg(3), SlotArguments.ranges(call, 4)), new ReplyMap(call.reply()));
+      describe(
+          node.exporter().measure(call.longArg(3), SlotArguments.ranges(call, 4)),
+          new ReplyMap(call.reply()));
     } else {
       throw UNKNOWN;
     }
@@ -56,15 +58,14 @@ final class ClusterMigration {
   }
 
   private static void describe(Map<String, Object> fields, ReplyMap map) {
-    fields
-        .forEach(
-            (name, value) -> {
-              if (value instanceof Long number) {
-                map.key(name).integer(number);
-              } else {
-                map.put(name, value.toString());
-              }
-            });
+    fields.forEach(
+        (name, value) -> {
+          if (value instanceof Long number) {
+            map.key(name).integer(number);
+          } else {
+            map.put(name, value.toString());
+          }
+        });
     map.end();
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.slots;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.clock.Clock;
@@ -9,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The progress of a move of slots, for CLUSTER MIGRATION STATUS. Thread-safe. */
 public final class MigrationTask {

@@ -1,12 +1,5 @@
 package io.miniredis.server.cluster.slots;
 
-import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.Config;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -23,6 +16,8 @@ import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.HeapLease;
@@ -32,19 +27,24 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.Value;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The source's side of a move of slots; {@link SlotImporter} describes the protocol. It copies all
- * keys of the slots, and then, in rounds, those that were written meanwhile. When few are left, or a
- * round has not shrunk the rest, the handoff begins: clients wait while the rest is copied.
+ * keys of the slots, and then, in rounds, those that were written meanwhile. When few are left, or
+ * a round has not shrunk the rest, the handoff begins: clients wait while the rest is copied.
  */
 public final class SlotExporter {
   private static final Logger LOG = LoggerFactory.getLogger(SlotExporter.class);
@@ -56,7 +56,8 @@ public final class SlotExporter {
   private static final CommandError GONE =
       CommandError.of("ERR the source has aborted the migration");
   private static final CommandError TOO_SLOW =
-      MigrationTask.permanent("copying the keys that clients keep changing took longer than cluster-slot-migration-write-pause-timeout; raise it on the source, or reduce the writes");
+      MigrationTask.permanent(
+          "copying the keys that clients keep changing took longer than cluster-slot-migration-write-pause-timeout; raise it on the source, or reduce the writes");
 
   private final ClusterView view;
   private final GroupMember member;

@@ -333,7 +333,11 @@ public final class SlotImporter {
     private void requireRoom(long batchBytes) {
       String lack;
       if (sizes.bytes() > memory.roomForArrays()) {
-        lack = "room for " + sizes + "; raise " + (memory.isLimitedByMaxmemory() ? "maxmemory" : memory.setting());
+        lack =
+            "room for "
+                + sizes
+                + "; raise "
+                + (memory.isLimitedByMaxmemory() ? "maxmemory" : memory.setting());
       } else if (sizes.bytes() + COPIES * batchBytes > memory.roomAtRest()) {
         lack = "room to copy " + sizes + "; raise " + memory.setting();
       } else if (memory.disk().isFull()) {
@@ -366,7 +370,8 @@ public final class SlotImporter {
       try {
         keyspace.execute(batch);
       } catch (CommandError e) {
-        throw MigrationTask.permanent("the destination has refused a key or a library: " + e.line());
+        throw MigrationTask.permanent(
+            "the destination has refused a key or a library: " + e.line());
       }
     }
 

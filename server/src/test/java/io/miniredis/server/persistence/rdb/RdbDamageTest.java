@@ -1,7 +1,5 @@
 package io.miniredis.server.persistence.rdb;
 
-import java.util.stream.IntStream;
-import io.miniredis.testkit.Sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -9,6 +7,7 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
