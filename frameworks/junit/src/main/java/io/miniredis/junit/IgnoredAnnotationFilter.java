@@ -70,7 +70,6 @@ public final class IgnoredAnnotationFilter implements PostDiscoveryFilter {
     if (engine.equals("junit-platform-suite")) {
       return "Move it to the test classes of the suite";
     }
-    return "Remove it, and start a server with MiniRedis.start(): see "
-        + (engine.contains("kotest") ? "docs/guides/kotest.md" : "docs/guides/junit4-testng.md");
+    return "Remove it, and start a server with MiniRedis.start(): see docs/guides/test-runners.md";
   }
 }

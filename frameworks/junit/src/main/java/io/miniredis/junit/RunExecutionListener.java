@@ -24,7 +24,7 @@ public final class RunExecutionListener implements IExecutionListener, ISuiteLis
     for (ITestNGMethod test : suite.getAllMethods()) {
       ServerAnnotations.refuse(
           test.getRealClass(),
-          "Remove it, and start a server with MiniRedis.start(): see docs/guides/junit4-testng.md");
+          "Remove it, and start a server with MiniRedis.start(): see docs/guides/test-runners.md");
     }
   }
 

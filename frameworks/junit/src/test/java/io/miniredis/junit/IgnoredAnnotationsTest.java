@@ -48,7 +48,7 @@ class IgnoredAnnotationsTest {
 
   static Stream<Arguments> ignored() {
     return Stream.of(
-        arguments("kotest", ClassSource.from(Annotated.class), "@MiniRedisTest", "kotest.md"),
+        arguments("kotest", ClassSource.from(Annotated.class), "@MiniRedisTest", "test-runners.md"),
         arguments("spock", ClassSource.from(Inheriting.class), "@MiniRedisTest", "start()"),
         arguments("jqwik", ClassSource.from(Composed.class), "@MiniRedisCluster", "start()"),
         arguments(
@@ -56,7 +56,7 @@ class IgnoredAnnotationsTest {
             org.junit.platform.engine.support.descriptor.MethodSource.from(
                 ForTestNg.class.getName(), "wouldPass"),
             "@MiniRedisReplicationGroup",
-            "junit4-testng.md"),
+            "test-runners.md"),
         arguments(
             "junit-platform-suite",
             ClassSource.from(Annotated.class),

@@ -43,8 +43,7 @@ class GuideTest {
         "docs/guides/faults.md",
         "docs/guides/journal.md",
         "docs/guides/junit.md",
-        "docs/guides/junit4-testng.md",
-        "docs/guides/kotest.md",
+        "docs/guides/test-runners.md",
         "docs/guides/micronaut.md",
         "docs/guides/quarkus.md",
         "docs/guides/queue-java.md",
@@ -54,7 +53,7 @@ class GuideTest {
         "docs/guides/spring.md",
         "docs/getting-started/switching.md",
         "docs/guides/test-options.md",
-        "docs/guides/testcontainers.md"
+        "docs/guides/docker.md"
       })
   void everyExampleIsPartOfATest(String page) throws IOException {
     assertTested(EXAMPLE, Files.readString(Path.of("../..", page)));

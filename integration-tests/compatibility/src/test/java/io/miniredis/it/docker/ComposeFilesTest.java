@@ -80,7 +80,7 @@ class ComposeFilesTest {
     try (ComposeProject running = project) {
       assertThat(
               running.runPage(
-                  DocPage.of("guides/high-availability-deployment.md").block("Compose")))
+                  DocPage.of("guides/docker.md").block("High availability with Compose")))
           .endsWith("value");
     }
   }

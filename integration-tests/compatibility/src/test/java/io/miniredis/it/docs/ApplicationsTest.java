@@ -123,7 +123,7 @@ class ApplicationsTest {
         .contains(
             "BUILD FAILURE",
             "@MiniRedisTest of shop.AnnotatedSpec would have no effect",
-            "docs/guides/kotest.md");
+            "docs/guides/test-runners.md");
   }
 
   @Test

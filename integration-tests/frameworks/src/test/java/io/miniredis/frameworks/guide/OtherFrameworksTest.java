@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.testng.TestListenerAdapter;
 import org.testng.TestNG;
 
-/** Runs the example for TestNG of docs/guides/junit4-testng.md. */
+/** Runs the example for TestNG of docs/guides/test-runners.md. */
 class OtherFrameworksTest {
 
   @Test
