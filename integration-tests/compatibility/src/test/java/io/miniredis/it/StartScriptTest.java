@@ -73,6 +73,12 @@ class StartScriptTest {
         .isEqualTo(passed);
   }
 
+  @Test
+  void zgcGetsNoHugePagesOfWhichItWouldWarn() throws IOException {
+    assertThat(start(Map.of("MINI_REDIS_JAVA_OPTS", "-XX:+UseZGC"), "redis.conf"))
+        .doesNotContain("+UseTransparentHugePages");
+  }
+
   private String startWithCacheOf(String checksumOfCache, String checksumOfJar) throws IOException {
     Files.writeString(
         directory.resolve("mini-redis.jar.sha256"), checksumOfJar + " *mini-redis.jar\n");
