@@ -52,6 +52,7 @@ public final class SlotRouter implements ClusterRouting {
   private final Runnable onChange;
   private long leaderSeenNanos;
   private long handoffSeenNanos;
+  private boolean hadLeader;
   private boolean warned;
   private GroupState.@Nullable Handoff lastHandoff;
   private SlotSet lastContested = SlotSet.EMPTY;
@@ -252,7 +253,10 @@ public final class SlotRouter implements ClusterRouting {
     long now = loop.nanos();
     NodeStatus status = current.get();
     GroupState.Handoff handoff = status.state().handoff;
-    leaderSeenNanos = status.member().leader() == null ? leaderSeenNanos : now;
+    boolean hasLeader = status.member().leader() != null;
+    // the time since the last tick may be a pause of this node, which says nothing of the group
+    leaderSeenNanos = hasLeader || hadLeader ? now : leaderSeenNanos;
+    hadLeader = hasLeader;
     handoffSeenNanos = handoff != null && handoff.equals(lastHandoff) ? handoffSeenNanos : now;
     lastHandoff = handoff;
     boolean election =
