@@ -47,8 +47,9 @@ class FullClusterTest {
 
     String id = nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
 
-    nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ID " + id, "not enough memory");
-    nodes.send(1, "CLUSTER MIGRATION CANCEL ALL");
+    nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ID " + id, "state failed");
+    assertThat(nodes.send(1, "CLUSTER MIGRATION STATUS ID " + id))
+        .contains("the source has no room to copy", "'b' has", "retries :0");
     assertThat(client.send("LLEN", "b")).isEqualTo(":200");
   }
 

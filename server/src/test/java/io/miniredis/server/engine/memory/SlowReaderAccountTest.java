@@ -49,7 +49,8 @@ class SlowReaderAccountTest {
   /** What the readers send, and what another client does afterwards. */
   enum Reader {
     HALF_SENT_REPLY(12, "HGETALL hash"),
-    HALF_SENT_REPLY_OVER_TLS(12, "HGETALL hash"),
+    // Few, since each fills a socket buffer, and AES is slow without the optimizing compiler.
+    HALF_SENT_REPLY_OVER_TLS(4, "HGETALL hash"),
     REPEATED_STRING(12, "MGET" + " string".repeat(16)),
     MANY_SMALL_ELEMENTS(12, "LRANGE list 0 -1"),
     TRANSACTION(12, "MULTI\r\nHGETALL hash\r\nGET string\r\nEXEC"),
