@@ -120,14 +120,14 @@ class DockerImageTest {
     assertThat(arguments).contains("-XX:+UseG1GC", "-Xmx120m", "-XX:MaxDirectMemorySize=16m");
 
     try (Jedis jedis = connect(server)) {
-      String value = "x".repeat(1 << 20);
-      for (int i = 0; i < 45; i++) {
+      String value = "x".repeat(1_000_000); // with its header, it fits one region of G1
+      for (int i = 0; i < 50; i++) {
         jedis.set("large:" + i, value);
       }
       for (int round = 0; round < 500; round++) {
-        jedis.set("large:" + round % 45, value);
+        jedis.set("large:" + round % 50, value);
       }
-      assertThat(jedis.dbSize()).isGreaterThanOrEqualTo(45);
+      assertThat(jedis.dbSize()).isGreaterThanOrEqualTo(50);
     }
     assertThat(server.isRunning()).isTrue();
   }
