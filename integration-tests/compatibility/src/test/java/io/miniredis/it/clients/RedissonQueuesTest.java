@@ -260,11 +260,13 @@ class RedissonQueuesTest {
     RBlockingQueue<String> target = redisson.getBlockingQueue("target");
     RDelayedQueue<String> delayed = redisson.getDelayedQueue(target);
     long start = System.nanoTime();
-    delayed.offer("much later", 1, MINUTES);
     // A delay counts from its call, so only this order of calls fixes the order of arrival.
     delayed.offer("first", 20, MILLISECONDS);
     delayed.offer("second", 50, MILLISECONDS);
     delayed.offer("third", 90, MILLISECONDS);
+    // Redisson has one timer, which the last callback sets. If this element were announced as the
+    // head before the others, its callback could come after theirs, and delay them by a minute.
+    delayed.offer("much later", 1, MINUTES);
     assertThat(delayed.readAll()).contains("much later");
     assertThat(target.poll(PATIENCE_SECONDS, SECONDS)).isEqualTo("first");
     assertThat(target.poll(PATIENCE_SECONDS, SECONDS)).isEqualTo("second");
