@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster;
 
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -183,6 +184,22 @@ class SlotImporterTest {
     long copied = pull(this::writeManyKeys, () -> {});
 
     assertThat(copied).isLessThan(3 * 300);
+    assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
+  }
+
+  @Test
+  void theOldCopyOfALargeKeyIsDeletedBeforeTheNewOneNeedsItsRoom() {
+    nodes.start(2, 0).execute("SETRANGE", "b", "600000", "x");
+    List<String> keysAtTarget = new ArrayList<>();
+
+    pull(
+        i -> {
+          nodes.send(0, "SETRANGE b 0 " + i);
+          keysAtTarget.add(nodes.send(1, "DBSIZE"));
+        },
+        () -> {});
+
+    assertThat(keysAtTarget).containsSubsequence(":1", ":0");
     assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
   }
 

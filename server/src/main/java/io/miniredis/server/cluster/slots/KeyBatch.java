@@ -24,13 +24,14 @@ final class KeyBatch {
     command(2, "DEL", name);
   }
 
-  /** Adds the commands that make a key equal to argument 1 of a call, which may not exist. */
-  void copy(String name, Call key, HeapReservation heap) {
+  /** Adds commands that make a key equal to argument 1, which may not exist; returns its size. */
+  long copy(String name, Call key, HeapReservation heap) {
     delete(name);
     if (!key.has(1)) {
-      return;
+      return 0;
     }
-    sizes = sizes.plus(name, key.metadata().heapBytes(1));
+    long bytes = key.metadata().heapBytes(1);
+    sizes = sizes.plus(name, bytes);
     long expiry = key.expiry(1);
     command(5, "RESTORE", name, Long.toString(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry));
     heap.add(2L * name.length());
@@ -39,6 +40,7 @@ final class KeyBatch {
     if (key.metadata().isProtected(1)) {
       command(4, "BLESS", "SET", name, "NO-EVICT");
     }
+    return bytes;
   }
 
   void loadLibrary(byte[] source) {

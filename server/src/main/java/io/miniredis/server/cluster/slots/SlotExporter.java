@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.slots;
 
+import java.util.Collections;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -321,7 +322,10 @@ public final class SlotExporter {
         copyLast(next, heap);
       } else if (!scanComplete || !round.isEmpty()) {
         copySome(next, heap);
-      } else if (isReleased || !beginRound(next)) {
+      } else if (!Collections.disjoint(written, large)) { // room for their new copies
+        large.stream().filter(written::contains).forEach(next::delete);
+        large.removeAll(written);
+      } else if (isReleased || !beginRound()) {
         copyLast(next, heap);
       }
       batch = next;
@@ -336,7 +340,7 @@ public final class SlotExporter {
     }
 
     /** Returns false if the rest fits the last batch. */
-    private boolean beginRound(KeyBatch into) {
+    private boolean beginRound() {
       written.removeAll(linked);
       List<String> sample = written.stream().limit(MEASURED_KEYS).toList();
       long rest = keys.sizes(sample).bytes() / Math.max(1, sample.size()) * written.size();
@@ -348,7 +352,6 @@ public final class SlotExporter {
       }
       roundBytes = 0;
       round.addAll(written);
-      large.stream().filter(written::contains).forEach(into::delete); // room for the new copies
       return true;
     }
 
@@ -364,11 +367,8 @@ public final class SlotExporter {
         Value value = key.peek(1);
         if (value != null && value.linkedHash() != 0) {
           linked.add(name); // the timers of an early copy would write to its dead letter queue
-        } else {
-          into.copy(name, key, heap);
-          if (key.metadata().heapBytes(1) > BATCH_BYTES) {
-            large.add(name);
-          }
+        } else if (into.copy(name, key, heap) > BATCH_BYTES) {
+          large.add(name);
         }
       }
       roundBytes += into.sizes.bytes();

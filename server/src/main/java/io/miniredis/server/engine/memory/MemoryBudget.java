@@ -539,7 +539,7 @@ public final class MemoryBudget {
 
   /** The bytes below {@link #hardLimit} that are neither used nor reserved; negative above it. */
   public long room() {
-    return limits.hard() - stored() - heldByOthers(0);
+    return roomAtRest() - heldByOthers(0);
   }
 
   /** Whether {@code maxmemory-clients} is set, for which only copied replies count. */
