@@ -73,7 +73,7 @@ class UnequalMembersTest {
     assertThat(field(1, "jvm_heap_limit")).isEqualTo(6 * MIB);
     assertThat(send(1, "DEL", "key0")).isEqualTo(":1");
 
-    send(1, "CONFIG", "SET", "maxmemory", "100mb", "maxmemory-policy", "allkeys-lru");
+    assertThat(send(1, "CONFIG", "SET", "maxmemory", "100mb", "maxmemory-policy", "allkeys-lru")).isEqualTo("+OK");
     assertThat(fill(1)).as("a cache evicts instead").isEqualTo("+OK");
     assertThat(field(1, "used_memory")).isLessThan(7 * MIB);
     long evicted = field(1, "evicted_keys");
@@ -98,7 +98,7 @@ class UnequalMembersTest {
 
     stop(0);
     assertThat(send(1, "FLUSHALL")).as("it still counts for the majority").isEqualTo("+OK");
-    send(1, "SET", "after", "all");
+    assertThat(send(1, "SET", "after", "all")).isEqualTo("+OK");
     patiently("it rejoins", () -> send(2, "GET", "after").equals("all"));
     patiently("its limit counts", () -> field(1, "cluster_memory_limit") == 3 * MIB);
   }
@@ -109,8 +109,8 @@ class UnequalMembersTest {
       start(member, 32);
     }
     promote(0);
-    send(0, "SET", "lock", "A", "PX", "600000");
-    send(0, "Q.PUT", "jobs", "later", "DELAY", "" + HOUR);
+    assertThat(send(0, "SET", "lock", "A", "PX", "600000")).isEqualTo("+OK");
+    assertThat(send(0, "Q.PUT", "jobs", "later", "ID", "a", "DELAY", "" + HOUR)).isEqualTo("a");
 
     clocks.get(0).ahead = 2 * HOUR;
     assertThat(send(0, "GET", "lock")).isEqualTo("A");
@@ -123,12 +123,12 @@ class UnequalMembersTest {
     assertThat(send(0, "GET", "lock")).as("the first read after a start").isEqualTo("A");
 
     promote(1);
-    send(2, "CONFIG", "SET", "cluster-replica-no-failover", "yes");
+    assertThat(send(2, "CONFIG", "SET", "cluster-replica-no-failover", "yes")).isEqualTo("+OK");
     stop(1);
     patiently("it leads", () -> leads(0));
     assertThat(send(0, "GET", "lock")).isEqualTo("A");
     assertThat(send(0, "Q.INFO", "jobs")).contains("ready :0 delayed :1");
-    send(0, "SET", "second", "B", "EX", "600");
+    assertThat(send(0, "SET", "second", "B", "EX", "600")).isEqualTo("+OK");
     assertThat(Long.parseLong(send(2, "TTL", "second").substring(1))).isBetween(500L, 602L);
 
     stop(2);
@@ -158,6 +158,8 @@ class UnequalMembersTest {
             .config("dir", Files.createDirectories(directory.resolve(address.id())).toString())
             .config("cluster-nodes", nodes.stream().map(Object::toString).collect(joining(",")))
             .config("cluster-snapshot-log-size", "1mb")
+            // the tests choose the leader, so a stall of the machine must not cause an election
+            .config("cluster-election-timeout", "3000")
             .config("cluster-ping-interval", "100")
             .start());
   }
