@@ -221,6 +221,7 @@ public final class GroupClock {
     }
     ClockBounds bounds = bounds(answers, majority);
     lastBounds = bounds;
+    boolean agree = bounds.width() <= maxSkew();
     if (!isRunning || Math.abs(bounds.clamp(clock.offset()) - clock.offset()) > maxSkew()) {
       if (previous == null) {
         tick();
@@ -234,6 +235,9 @@ public final class GroupClock {
       answers.forEach(answer -> ticks.continueFrom(Math.min(answer.tick, clock.millis())));
       checkedTerm = term;
       serve.run();
+    }
+    if (agree && !isSettled) {
+      beginRound(term); // until it confirms the step, keys get expiry times that are too early
     }
   }
 

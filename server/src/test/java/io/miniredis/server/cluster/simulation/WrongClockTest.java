@@ -180,6 +180,26 @@ class WrongClockTest {
         });
   }
 
+  @Test
+  void aGroupThatHasStartedBehindCatchesUpAsSoonAsItSeesTheClocksAgree() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode right = simulation.follower();
+          SimulatedNode behind = simulation.leader();
+          simulation.members().forEach(SimulatedNode::crash);
+          behind.skewClock(-TWO_HOURS);
+          behind.start();
+          right.start();
+          SimulatedNode leader = awaitLeader(simulation);
+          simulation.runFor(200);
+
+          behind.skewClock(0);
+          simulation.runFor(HEARTBEAT_MILLIS);
+
+          assertThat(skew(leader)).isCloseTo(0, TOLERANCE);
+        });
+  }
+
   @ParameterizedTest(name = "it is set right meanwhile: {0}")
   @ValueSource(booleans = {true, false})
   void aMemberThatStartsTwoHoursAheadAndIsElectedExpiresNothing(boolean isSetRight) {
