@@ -148,12 +148,12 @@ def allow_connections(count):
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, count + 1000), hard))
 
 
-def until(description, condition):
+def until(description, condition, seconds=START_SECONDS, pause=0.05):
     """Waits until the condition returns a true value, and returns that. An error reply counts as false."""
-    deadline = time.monotonic() + START_SECONDS
+    deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         with contextlib.suppress(ErrorReply):
             if result := condition():
                 return result
-        time.sleep(0.05)
+        time.sleep(pause)
     raise Failure(f"timed out waiting for {description}")
