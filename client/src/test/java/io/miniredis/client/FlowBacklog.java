@@ -120,7 +120,11 @@ final class FlowBacklog {
     check(plain.join(MAX_STALL), "the plain queue was not drained");
   }
 
-  private void report(Job<String> job, Queue<String> pageQueue) {
+  Set<String> violations() {
+    return violations;
+  }
+
+  void report(Job<String> job, Queue<String> pageQueue) {
     Steps steps = job.steps();
     begun.add(job.id());
     mostInProgress.accumulateAndGet(begun.size() - ended.size(), Math::max);
@@ -146,7 +150,7 @@ final class FlowBacklog {
     stored.add(step);
   }
 
-  private String page(Job<String> job) {
+  String page(Job<String> job) {
     childRuns.incrementAndGet();
     return result(job.payload());
   }
