@@ -204,7 +204,7 @@ public final class ClusterNode {
     loop = new ControlLoop(engine.scheduler(), engine.shards(), engine.entropy());
     ticks = new NodeTicks(loop, this::tick, this::runMaintenance);
     messageThread = engine.scheduler().newLoop("mini-redis-cluster-messages");
-    rpc = new ClusterRpc(services.bus(), loop);
+    rpc = new ClusterRpc(self, services.bus(), loop);
 
     ConfigLines syntax = new ConfigLines(engine.users());
     ConfigFiles files = new ConfigFiles(syntax, engine.users(), config, services.log().isOnDisk());
@@ -240,7 +240,7 @@ public final class ClusterNode {
 
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc, loop);
-    groupClock = new GroupClock(self, member, rpc, loop, config, clock, engine.monotonicMillis());
+    groupClock = new GroupClock(member, rpc, loop, config, clock, engine.monotonicMillis());
     readIndex = new ReadIndex(self, member, groupClock, rpc, loop, this::readIndexPassed);
     messages = new UncommittedMessages(member, engine.pubsub(), messageThread, memory);
 
@@ -680,10 +680,7 @@ public final class ClusterNode {
     return role;
   }
 
-  /** The replicas of this group that have answered their last heartbeat. */
-  public List<NodeAddress> connectedReplicas() {
-    return heartbeats.connectedReplicas();
-  }
+  
 
   /** Begins to count the replicas that have all writes so far, for WAIT. */
   public ReplicaAcknowledgements acknowledgements(long wanted) {

@@ -281,9 +281,6 @@ public final class GroupBootstrap {
   }
 
   private CompletableFuture<BootstrapMember> ask(NodeAddress node) {
-    if (node.equals(self.address())) {
-      return CompletableFuture.completedFuture(self);
-    }
     return Futures.recover(
         () ->
             rpc.call(node, ClusterRpc.Request.DESCRIBE_BOOTSTRAP, out -> {})

@@ -206,7 +206,7 @@ public final class ConfigCommands implements ReplicatedConfig {
     for (NodeAddress node : clusterUsers.nodes(true)) {
       answers.add(
           Futures.succeeds(
-              () -> loop.adopt(request(node, ClusterRpc.Request.READ_ACL_FILE, arguments)),
+              () -> rpc.call(node, ClusterRpc.Request.READ_ACL_FILE, arguments),
               e ->
                   problems.add(node.endpoint() + " (" + e.line().replaceFirst("^ERR ", "") + ")")));
     }
@@ -436,7 +436,7 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   private CompletableFuture<Long> commitOn(NodeAddress leader, ConfigChange change) {
     return loop.adopt(
-            request(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write), failure -> UNKNOWN)
+            rpc.send(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write), failure -> UNKNOWN)
         .thenCompose(
             in -> {
               long deleted = in.number();
@@ -471,11 +471,10 @@ public final class ConfigCommands implements ReplicatedConfig {
     for (NodeAddress node : isOfUsers ? view.topology().nodes() : member.members()) {
       if (revokes || heartbeats.link(node).connected()) {
         CompletableFuture<WireReader> answer =
-            loop.adopt(
-                request(
+            rpc.call(
                     node,
                     ClusterRpc.Request.ENFORCE_CONFIG,
-                    out -> view.metadata().write(out).flag(isOfUsers)));
+                    out -> view.metadata().write(out).flag(isOfUsers));
         if (node.equals(view.self())) {
           answers.add(answer.handle((in, failure) -> true));
         }
@@ -492,10 +491,5 @@ public final class ConfigCommands implements ReplicatedConfig {
     return Futures.all(answers);
   }
 
-  private CompletableFuture<WireReader> request(
-      NodeAddress node, ClusterRpc.Request request, Consumer<WireWriter> arguments) {
-    return node.equals(view.self())
-        ? rpc.sendToSelf(request, arguments)
-        : rpc.send(node, request, arguments);
-  }
+  
 }

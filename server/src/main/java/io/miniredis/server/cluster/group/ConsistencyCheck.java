@@ -405,9 +405,7 @@ public final class ConsistencyCheck {
   }
 
   private CompletableFuture<DigestReport> ask(NodeAddress node, LogPosition position) {
-    return node.equals(self)
-        ? digests.whenDone(position)
-        : Futures.recover(
+    return  Futures.recover(
             () ->
                 rpc.call(node, ClusterRpc.Request.DIGEST, position::write)
                     .thenApply(DigestReport::read),

@@ -44,7 +44,7 @@ public final class GroupClock {
   private record Answer(
       Reading machine, Reading time, boolean hasTime, boolean isSettled, long tick) {}
 
-  private final NodeAddress self;
+  
   private final GroupMember member;
   private final ClusterRpc rpc;
   private final ControlLoop loop;
@@ -62,14 +62,13 @@ public final class GroupClock {
   private boolean hasWarned;
 
   public GroupClock(
-      NodeAddress self,
+      
       GroupMember member,
       ClusterRpc rpc,
       ControlLoop loop,
       Config config,
       Clock clock,
       MonotonicMillis ticks) {
-    this.self = self;
     this.member = member;
     this.rpc = rpc;
     this.loop = loop;
@@ -188,9 +187,7 @@ public final class GroupClock {
   private CompletableFuture<Answer> ask(NodeAddress node) {
     long asked = now();
     CompletableFuture<WireReader> reply =
-        node.equals(self)
-            ? rpc.sendToSelf(ClusterRpc.Request.CLOCK, out -> {})
-            : rpc.send(node, ClusterRpc.Request.CLOCK, out -> {});
+        rpc.send(node, ClusterRpc.Request.CLOCK, out -> {});
     return loop.adopt(reply.thenApply(in -> read(in, asked)));
   }
 

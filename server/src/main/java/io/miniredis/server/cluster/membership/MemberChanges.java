@@ -154,9 +154,6 @@ public final class MemberChanges {
   }
 
   private CompletableFuture<Progress> ask(NodeAddress leader, long command, Change change) {
-    if (leader.equals(view.self())) {
-      return respond(command, change);
-    }
     return rpc.send(
             leader,
             ClusterRpc.Request.CHANGE_MEMBER,

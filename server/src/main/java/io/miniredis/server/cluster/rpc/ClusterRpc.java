@@ -98,6 +98,7 @@ public final class ClusterRpc {
     }
   }
 
+  private final NodeAddress self;
   private final ClusterBus bus;
   private final ControlLoop loop;
   private final Map<String, Function<WireReader, CompletableFuture<byte[]>>> handlers =
@@ -106,7 +107,8 @@ public final class ClusterRpc {
   private final LongAdder received = new LongAdder();
   private volatile IntSupplier activeVersion = FeatureVersion::oldest;
 
-  public ClusterRpc(ClusterBus bus, ControlLoop loop) {
+  public ClusterRpc(NodeAddress self, ClusterBus bus, ControlLoop loop) {
+    this.self = self;
     this.bus = bus;
     this.loop = loop;
   }
@@ -165,7 +167,10 @@ public final class ClusterRpc {
   public CompletableFuture<byte[]> receive(byte[] message) {
     received.increment();
     WireReader in = new WireReader(message);
-    String name = in.text();
+    return dispatch(in.text(), in);
+  }
+
+  private CompletableFuture<byte[]> dispatch(String name, WireReader in) {
     var handler = handlers.get(name);
     return handler == null
         ? CompletableFuture.completedFuture(
@@ -178,7 +183,7 @@ public final class ClusterRpc {
   }
 
   /**
-   * Sends a request from any thread. The result completes in any thread, with the bus's failure.
+   * Sends a request from any thread, also to this node. The result completes in any thread, with the bus's failure.
    */
   public CompletableFuture<WireReader> send(
       NodeAddress node, Request request, Consumer<WireWriter> arguments) {
@@ -189,6 +194,10 @@ public final class ClusterRpc {
               FeatureVersion.refusal(
                   "The request " + request, request.featureVersion, activeVersion.getAsInt())));
     }
+    if (node.equals(self)) {
+      WireReader in = new WireReader(new WireWriter().value(arguments).toBytes());
+      return dispatch(request.name(), in).thenApply(ClusterRpc::open);
+    }
     sent.increment();
     WireWriter out = new WireWriter().text(request);
     arguments.accept(out);
@@ -197,11 +206,7 @@ public final class ClusterRpc {
         .thenApply(ClusterRpc::open);
   }
 
-  /** Passes a request to the handler of this node. */
-  public CompletableFuture<WireReader> sendToSelf(Request request, Consumer<WireWriter> arguments) {
-    WireReader in = new WireReader(new WireWriter().value(arguments).toBytes());
-    return requireNonNull(handlers.get(request.name())).apply(in).thenApply(ClusterRpc::open);
-  }
+  
 
   /** Sends a request as a step on the control loop. Each failure is a {@link CommandError}. */
   public CompletableFuture<WireReader> call(

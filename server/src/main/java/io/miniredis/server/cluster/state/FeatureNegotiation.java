@@ -111,9 +111,7 @@ public final class FeatureNegotiation {
         nodes.stream()
             .map(
                 node ->
-                    node.equals(view.self())
-                        ? CompletableFuture.completedFuture(own)
-                        : ask(node, FeatureVersion.NONE))
+                    ask(node, FeatureVersion.NONE))
             .toList();
     return Futures.withoutResult(
         Futures.succeeds(
