@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import java.util.stream.Stream;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupClock;
@@ -175,11 +176,22 @@ public final class Heartbeats {
         .toList();
   }
 
-  /** The connected replica with the highest offset, as the successor of a leader. */
+  /** The {@link #successorAmong} all replicas. */
   public Optional<NodeAddress> mostCurrentReplica() {
-    return connectedReplicas().stream()
+    return successorAmong(connectedReplicas().stream());
+  }
+
+  /** The eligible node with the highest offset; one that must load only if there is no other. */
+  public Optional<NodeAddress> successorAmong(Stream<NodeAddress> nodes) {
+    return nodes
         .filter(this::isEligible)
-        .max(Comparator.comparingLong(replica -> link(replica).offset()));
+        .max(Comparator.comparing(this::hasLoaded).thenComparingLong(node -> link(node).offset()));
+  }
+
+  /** Whether a node answers, and could serve without loading its data. */
+  public boolean hasLoaded(NodeAddress node) {
+    MemberReport report = currentReport(node);
+    return report != null && !report.mustLoad();
   }
 
   /** Whether a node is connected, promotable, and fit. */
@@ -223,6 +235,11 @@ public final class Heartbeats {
     return peer == null ? null : peer.contact.report;
   }
 
+  /** As {@link #report}, but null if the node has missed its last heartbeat. */
+  public @Nullable MemberReport currentReport(NodeAddress node) {
+    return link(node).connected() ? report(node) : null;
+  }
+
   public MemberReport ownReport() {
     return new MemberReport(
         MiniRedisVersion.own(),
@@ -246,10 +263,9 @@ public final class Heartbeats {
   public Map<NodeAddress, MemberReport> memberReports() {
     Map<NodeAddress, MemberReport> reports = new LinkedHashMap<>();
     for (NodeAddress each : member.members()) {
-      Peer peer = peers.get(each);
-      Contact contact = peer == null ? null : peer.contact;
-      if (contact != null && contact.link.connected && contact.report != null) {
-        reports.put(each, contact.report);
+      MemberReport report = each.equals(view.self()) ? null : currentReport(each);
+if (report != null) {
+reports.put(each, report);
       }
     }
     return reports;

@@ -92,9 +92,7 @@ public final class AlarmHandover {
 
   private Optional<NodeAddress> successor() {
     List<NodeAddress> withRoom = diskLimits.successors();
-    return (withRoom.isEmpty() ? member.members() : withRoom)
-        .stream()
-            .filter(other -> !other.equals(self) && heartbeats.isEligible(other))
-            .max(Comparator.comparingLong(other -> heartbeats.link(other).offset()));
+    List<NodeAddress> nodes = withRoom.isEmpty() ? member.members() : withRoom;
+return heartbeats.successorAmong(nodes.stream().filter(other -> !other.equals(self)));
   }
 }

@@ -136,18 +136,12 @@ public final class GroupHealth {
    * healthy: that a node answers does not show that it has the data.
    */
   private boolean isHealthy(NodeAddress node) {
-    MemberReport report = heartbeats.report(node);
-    if (member.serving() != null && progress.whyNotReady() != null) {
-      // nobody keeps up with a leader that has stalled
-      return !node.equals(self)
-          && heartbeats.link(node).connected()
-          && report != null
-          && report.isFit();
+    MemberReport report = heartbeats.currentReport(node);
+    if (report == null || !report.isFit() || member.leader() == null) {
+      return false;
     }
-    return member.leader() != null
-        && heartbeats.link(node).connected()
-        && report != null
-        && report.caughtUpMillis() > 0
-        && report.isFit();
+    // nobody keeps up with a leader that has stalled
+    boolean hasStalled = member.serving() != null && progress.whyNotReady() != null;
+    return hasStalled ? !node.equals(self) : report.caughtUpMillis() > 0;
   }
 }

@@ -60,11 +60,7 @@ public final class LoadHandover {
     if (!log.isOnDisk() || !member.status().mustLoad() || failover.isTakingOver()) {
       return Optional.empty();
     }
-    return heartbeats.memberReports().entrySet().stream()
-        .filter(other -> !other.getValue().mustLoad())
-        .map(Map.Entry::getKey)
-        .filter(heartbeats::isEligible)
-        .max(Comparator.comparingLong(other -> heartbeats.link(other).offset()));
+    return heartbeats.successorAmong(heartbeats.memberReports().keySet().stream()).filter(heartbeats::hasLoaded);
   }
 
   /** A member that is elected while it loads sends its entries, but its log cannot hand over. */

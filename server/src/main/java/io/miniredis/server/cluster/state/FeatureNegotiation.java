@@ -144,8 +144,8 @@ public final class FeatureNegotiation {
   private int lowestReported(Set<NodeAddress> nodes, ToIntFunction<FeatureSupport> version) {
     int lowest = Integer.MAX_VALUE;
     for (NodeAddress node : nodes) {
-      MemberReport report = heartbeats.report(node);
-      if (report == null || !heartbeats.link(node).connected()) {
+      MemberReport report = heartbeats.currentReport(node);
+if (report == null) {
         return FeatureVersion.NONE;
       }
       lowest = Math.min(lowest, version.applyAsInt(report.features()));
@@ -177,8 +177,8 @@ public final class FeatureNegotiation {
       return;
     }
     for (NodeAddress node : nodes()) {
-      MemberReport report = heartbeats.report(node);
-      if (report == null || !heartbeats.link(node).connected()) {
+      MemberReport report = heartbeats.currentReport(node);
+if (report == null) {
         throw refusal(node, "does not answer, so it may not support", version, "Start it first");
       }
       requireSupported(node, report.features(), version);

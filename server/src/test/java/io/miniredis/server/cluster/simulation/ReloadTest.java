@@ -91,6 +91,22 @@ class ReloadTest {
   }
 
   @Test
+  void aHandoverPrefersAMemberThatHasFinishedItsStart() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode starting = followers.getFirst();
+          starting.crash();
+          simulation.network.muted.add(starting.address); // it has the same offset, but cannot know
+          starting.start();
+          simulation.runFor(2500);
+
+          assertThat(simulation.leader().server().cluster().heartbeats().mostCurrentReplica())
+              .contains(followers.getLast().address);
+        });
+  }
+
+  @Test
   void itLeadsIfNoOtherMemberMay() {
     Scenario.play(
         simulation -> {
