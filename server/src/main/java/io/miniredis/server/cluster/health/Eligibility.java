@@ -23,7 +23,7 @@ public final class Eligibility {
   private final Failover failover;
   private final GroupBootstrap bootstrap;
   private final FeatureNegotiation features;
-  private volatile boolean hasAskedMembers;
+  
 
   public Eligibility(
       ClusterView view,
@@ -69,7 +69,7 @@ public final class Eligibility {
   /** See {@link GroupListener#mayServe}. */
   public boolean mayServe() {
     return !clock.awaitsRound()
-        && knowsMemoryLimits()
+        
         && bootstrap.isReady()
         && alarmsAllowLeading();
   }
@@ -79,21 +79,16 @@ public final class Eligibility {
     if (clock.awaitsRound()) {
       return CompletableFuture.completedFuture(false);
     }
-    if (!knowsMemoryLimits()) {
-      return heartbeats.askMembers().thenRun(() -> hasAskedMembers = true).thenApply(done -> false);
-    }
     if (!alarmsAllowLeading()) {
       return alarmHandover.handOverLeadership().thenApply(done -> false);
     }
-    // the data to import may need a later feature version
-    return (bootstrap.hasData() ? features.raise() : Futures.done())
+    // the first leader needs all memory limits, and its data may need a later feature version
+    return (view.state().isBootstrapped() ? Futures.done() : heartbeats.askMembers())
+        .thenCompose(done -> bootstrap.hasData() ? features.raise() : Futures.done())
         .thenCompose(done -> bootstrap.prepare());
   }
 
-  /** The first leader of a group asks all members. Embedded ones have the same limits. */
-  private boolean knowsMemoryLimits() {
-    return hasAskedMembers || clock.isShared() || view.state().isBootstrapped();
-  }
+  
 
   /** The member that has the data to import must lead first. It hands over afterwards. */
   private boolean alarmsAllowLeading() {
