@@ -59,9 +59,7 @@ public final class Users {
     try {
       change(
           DEFAULT,
-          password.isEmpty()
-              ? List.of("nopass")
-              : List.of("resetpass", ruleOfRequirepass(password)));
+          rulesOfRequirepass(password));
     } catch (AclRuleException e) {
       throw new IllegalStateException("the rules of requirepass", e);
     }
@@ -72,9 +70,9 @@ public final class Users {
     followsRequirepass = false;
   }
 
-  /** The rule that adds the hash of a value of {@code requirepass}. */
-  public static String ruleOfRequirepass(String password) {
-    return "#" + PasswordHash.hash(SurrogateEscape.encode(password));
+  /** The rules by which {@code requirepass} changes the default user. They have only its hash. */
+  public static List<String> rulesOfRequirepass(String password) {
+    return password.isEmpty() ? List.of("nopass") : List.of("resetpass", "#" + PasswordHash.hash(SurrogateEscape.encode(password)));
   }
 
   /** Replaces the password in a rule such as {@code >secret} by its hash. */

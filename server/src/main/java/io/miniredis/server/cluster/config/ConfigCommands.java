@@ -278,7 +278,7 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   private CompletableFuture<Void> setPassword(Commit commit, Config next) {
     return setUser(
-            commit, Users.DEFAULT, ConfigLines.rulesOfRequirepass(ConfigLines.ofRequirepass(next)))
+            commit, Users.DEFAULT, Users.rulesOfRequirepass(next.get(Settings.REQUIREPASS)))
         .thenCompose(
             done ->
                 loop.exclusively(

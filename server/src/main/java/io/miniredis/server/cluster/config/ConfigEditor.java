@@ -114,30 +114,21 @@ public final class ConfigEditor {
       Map<NodeAddress, Map<String, String>> firstMembers,
       @Nullable PendingRestore restore) {
     Map<String, String> all = new HashMap<>();
-    Map<NodeAddress, Map<String, String>> results = new HashMap<>();
-    for (NodeAddress node : state.group.members()) {
-      Map<String, String> lines = firstMembers.getOrDefault(node, files.lines());
-      lines.forEach(all::putIfAbsent);
-      results.put(node, syntax.resultOf(lines));
+    for (NodeAddress node : state.group.members()) { // their users differ only in what some lack
+      firstMembers.getOrDefault(node, files.lines())
+          .forEach((key, line) -> all.merge(key, line, (a, b) -> syntax.isUnconfigured(a) ? b : a));
     }
-    Map<String, String> firstUsers = ConfigLines.usersOf(syntax.resultOf(all));
-    for (Map<String, String> each : results.values()) { // they differ only in what some lack
-      String line = ConfigLines.get(each, ConfigLines.DEFAULT_USER);
-      if (!syntax.isUnconfigured(line)) {
-        firstUsers.put(ConfigLines.DEFAULT_USER, line);
-      }
-    }
+    Map<String, String> firstUsers = syntax.usersOf(all);
     Map<String, String> settings = ConfigLines.settingsOf(all);
     RecordedFiles ofUsers = RecordedFiles.of(new HashMap<>(firstUsers));
     RecordedFiles ofSettings = RecordedFiles.of(settings);
-    for (var each : results.entrySet()) {
-      ofUsers = ofUsers.with(each.getKey(), ConfigLines.usersOf(each.getValue()));
-      ofSettings = ofSettings.with(each.getKey(), ConfigLines.settingsOf(each.getValue()));
+    for (NodeAddress node : state.group.members()) {
+      Map<String, String> lines = firstMembers.getOrDefault(node, files.lines());
+      ofUsers = ofUsers.with(node, syntax.usersOf(lines));
+      ofSettings = ofSettings.with(node, ConfigLines.settingsOf(lines));
     }
     if (restore != null) {
-      if (!all.containsKey(ConfigLines.DEFAULT_USER) && !all.containsKey(ConfigLines.REQUIREPASS)) {
-        firstUsers.remove(ConfigLines.DEFAULT_USER);
-      }
+      firstUsers.keySet().retainAll(all.keySet()); // the files may not define the default user
       firstUsers = syntax.afterRestore(restore.users(), firstUsers);
       List<Config.Pair> pairs = new ArrayList<>();
       restore.settings().forEach((name, value) -> pairs.add(new Config.Pair(name.name(), value)));

@@ -16,9 +16,10 @@ import java.util.Map;
  * settings at its start, or at the last ACL LOAD. Thread-safe.
  */
 public final class ConfigFiles {
-  private final ConfigLines syntax;
+  
   private final Users parser;
   private final String aclFile;
+private final String userOfRequirepass;
   private final boolean areReported;
   private final Map<String, String> atStart;
   private volatile Map<String, String> users;
@@ -29,14 +30,18 @@ public final class ConfigFiles {
    * @param areReported false in an embedded group, whose nodes have one configuration
    */
   public ConfigFiles(ConfigLines syntax, Users parser, Config config, boolean areReported) {
-    this.syntax = syntax;
+    
     this.parser = parser;
     this.areReported = areReported;
     aclFile = config.path(Settings.ACLFILE);
     atStart = syntax.ofSettings(config);
     atStart.putAll(ConfigLines.ofUsers(parser.defined()));
-    ConfigLines.put(atStart, ConfigLines.REQUIREPASS, ConfigLines.ofRequirepass(config));
-    users = ConfigLines.usersOf(syntax.resultOf(atStart));
+    List<String> rules = Users.rulesOfRequirepass(config.get(Settings.REQUIREPASS));
+    userOfRequirepass = syntax.changed(Users.DEFAULT, parser.unconfiguredLine(), rules);
+    if (!syntax.isUnconfigured(userOfRequirepass)) {
+atStart.putIfAbsent(ConfigLines.DEFAULT_USER, userOfRequirepass);
+}
+users = syntax.usersOf(atStart);
   }
 
   /** The lines that this node has started with: see {@link ConfigLines}. */
@@ -63,8 +68,8 @@ public final class ConfigFiles {
   /** The users that this node would have with these in its {@code aclfile}. */
   Map<String, String> withDefault(List<User> ofAclFile) {
     Map<String, String> lines = ConfigLines.ofUsers(ofAclFile);
-    lines.put(ConfigLines.REQUIREPASS, ConfigLines.get(atStart, ConfigLines.REQUIREPASS));
-    return syntax.resultOf(lines);
+    lines.putIfAbsent(ConfigLines.DEFAULT_USER, userOfRequirepass);
+return lines;
   }
 
   /** The users that this node would start with now. It blocks on the disk. */

@@ -20,12 +20,11 @@ import java.util.stream.Stream;
  * Users and shared settings as lines of a configuration file, in maps. The log, the files of a
  * member and the running server are all compared in this form.
  *
- * <p>The key of a line is the name of its setting, or {@code user NAME}. Files may also have the
- * key {@code requirepass}, with the hash of that password. A line that is absent is empty: the user
+ * <p>The key of a line is the name of its setting, or {@code user NAME}. A line that is absent is empty: the user
  * does not exist, or the setting has its default. Thread-safe.
  */
 public final class ConfigLines {
-  static final String REQUIREPASS = "requirepass";
+  
   static final String DEFAULT_USER = keyOf(Users.DEFAULT);
 
   private static final String USER = "user ";
@@ -62,13 +61,7 @@ public final class ConfigLines {
         .toList();
   }
 
-  /** The users and the settings that a single server would get from these files. */
-  Map<String, String> resultOf(Map<String, String> files) {
-    Map<String, String> lines = new HashMap<>(files);
-    lines.remove(REQUIREPASS);
-    lines.computeIfAbsent(DEFAULT_USER, key -> defaultUserOf(get(files, REQUIREPASS)));
-    return lines;
-  }
+  
 
   // ---- users
 
@@ -96,19 +89,13 @@ public final class ConfigLines {
     return lines;
   }
 
-  static String ofRequirepass(Config config) {
-    String password = config.get(Settings.REQUIREPASS);
-    return password.isEmpty() ? "" : REQUIREPASS + " " + Users.ruleOfRequirepass(password);
-  }
+  
 
-  /** The rules by which a line of {@code requirepass} changes the default user. */
-  static List<String> rulesOfRequirepass(String line) {
-    return line.isEmpty() ? List.of("nopass") : List.of("resetpass", nameOf(line));
-  }
-
-  static Map<String, String> usersOf(Map<String, String> result) {
-    Map<String, String> lines = new HashMap<>(result);
+  /** The users that a single server would get from these files. */
+  Map<String, String> usersOf(Map<String, String> files) {
+    Map<String, String> lines = new HashMap<>(files);
     lines.keySet().removeIf(key -> !isOfUsers(key));
+    lines.putIfAbsent(DEFAULT_USER, users.unconfiguredLine());
     return lines;
   }
 
@@ -116,10 +103,7 @@ public final class ConfigLines {
     return defaultUser.equals(users.unconfiguredLine());
   }
 
-  /** The default user of files that have no line for it. */
-  String defaultUserOf(String requirepass) {
-    return changed(Users.DEFAULT, users.unconfiguredLine(), rulesOfRequirepass(requirepass));
-  }
+  
 
   /** What a new agreed line makes of a user: see {@link UsersOfFiles#afterChange}. */
   String afterChange(ConfigTable table, String key, String line) {
@@ -214,7 +198,7 @@ public final class ConfigLines {
 
   static Map<String, String> settingsOf(Map<String, String> result) {
     Map<String, String> lines = new HashMap<>(result);
-    lines.keySet().removeIf(key -> isOfUsers(key) || key.equals(REQUIREPASS));
+    lines.keySet().removeIf(ConfigLines::isOfUsers);
     return lines;
   }
 
