@@ -300,7 +300,7 @@ public final class ClusterNode {
             config,
             loop);
     features =
-        new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
+        new FeatureNegotiation(view, member::members, heartbeats, rpc, config, this::pendingFeatureLimit, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
     bootstrap =
         new GroupBootstrap(
@@ -527,7 +527,7 @@ public final class ClusterNode {
     saveMetadata = loop.coalescing(metadataFile::save);
     maintain = loop.coalescing(member::maintain);
     raiseFeatureVersion =
-        loop.coalescing(() -> features.raiseIfReported(configMaintenance::awaitsFeatureLimit));
+        loop.coalescing(features::raiseIfReported);
     checkBus = loop.coalescing(() -> busGuard.checkReplicatedUsers(loop));
     react = loop.coalescing(() -> Futures.done().thenRun(this::react));
   }
@@ -958,7 +958,11 @@ public final class ClusterNode {
     }
   }
 
-  private void enforceConfig() {
+  private int pendingFeatureLimit() {
+return configMaintenance.pendingFeatureLimit();
+}
+
+private void enforceConfig() {
     enforced.update();
   }
 

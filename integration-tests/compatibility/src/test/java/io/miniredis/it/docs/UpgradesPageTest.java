@@ -149,6 +149,23 @@ class UpgradesPageTest {
     shell.await("grep Alarm .shell/log", "incompatible-version is cleared");
   }
 
+  @Test
+  void aLimitInTheFilesHoldsTheVersionBeforeAllMembersHaveReadIt() {
+    String members = "cluster-nodes 127.0.0.1:7000,127.0.0.1:7001";
+    start("new", 7000, members);
+    start("old", 7001, members, "replica-priority 0");
+    awaitReady(7001);
+
+    stop(7001);
+    shell.run("new/bin/mini-redis 7001.conf --cluster-max-feature-version 1 &");
+    awaitReady(7001);
+    shell.await("field 7000 cluster_feature_version_available", "2");
+    shell.run("redis-cli -e -p 7000 CLUSTER MEET 127.0.0.1 7001"); // runs the leader's maintenance
+    shell.run("redis-cli -e -p 7000 CLUSTER VERIFY");
+
+    assertThat(shell.run("redis-cli -p 7000 TALLY b")).contains(REFUSED);
+  }
+
   private void install(String name, Build build) throws IOException {
     String script =
         Files.readString(directory.resolve("bin/mini-redis"))

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.ReadIndex;
@@ -76,10 +77,12 @@ public final class ConfigMaintenance {
     return reporter.isReady();
   }
 
-  /** Whether this node's files limit the feature version, and the members are yet to agree. */
-  public boolean awaitsFeatureLimit() {
-    String key = Settings.CLUSTER_MAX_FEATURE_VERSION.name();
-    String line = files.lines().get(key);
-    return line != null && !line.equals(enforced.settings().files().agreed().get(key));
+  /** The limit of the feature version in this node's files until the members agree on it; or 0. */
+  public int pendingFeatureLimit() {
+    Setting<?> limit = Settings.CLUSTER_MAX_FEATURE_VERSION;
+    String line = files.lines().get(limit.name());
+    return line == null || line.equals(enforced.settings().files().agreed().get(limit.name()))
+        ? 0
+        : Integer.parseInt(ConfigLines.valueOf(limit, files.lines()));
   }
 }

@@ -18,12 +18,13 @@ import io.miniredis.server.engine.spec.FeatureVersion;
 public record FeatureSupport(int oldest, int newest, int allowed, int active) {
   public static FeatureSupport of(Config config, ClusterMetadata known) {
     int newest = FeatureVersion.newest();
-    int limit = config.integer(Settings.CLUSTER_MAX_FEATURE_VERSION);
-    return new FeatureSupport(
-        FeatureVersion.oldest(),
-        newest,
-        limit == 0 ? newest : Math.min(limit, newest),
-        known.featureVersion());
+    return new FeatureSupport(FeatureVersion.oldest(), newest, newest, known.featureVersion())
+        .limitedTo(config.integer(Settings.CLUSTER_MAX_FEATURE_VERSION));
+  }
+
+  /** Allows no version above a limit; 0 is none. */
+  public FeatureSupport limitedTo(int limit) {
+    return limit == 0 ? this : new FeatureSupport(oldest, newest, Math.min(allowed, limit), active);
   }
 
   public boolean supports(int version) {

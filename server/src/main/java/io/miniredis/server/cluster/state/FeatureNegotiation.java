@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.state;
 
+import java.util.function.IntSupplier;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.FeatureSupport;
@@ -40,24 +41,27 @@ public final class FeatureNegotiation {
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
   private final Config config;
+private final IntSupplier pendingLimit;
   private final List<NodeAddress> seeds;
   private int reported = FeatureVersion.NONE;
 
   /**
    * @param members of this group, according to its log
+   * @param pendingLimit of this node's files; it counts before the rollout ends, as a rise is final
    */
   public FeatureNegotiation(
       ClusterView view,
       Supplier<List<NodeAddress>> members,
       Heartbeats heartbeats,
       ClusterRpc rpc,
-      Config config,
+      Config config, IntSupplier pendingLimit,
       List<NodeAddress> seeds) {
     this.view = view;
     this.members = members;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
     this.config = config;
+this.pendingLimit = pendingLimit;
     this.seeds = seeds;
     rpc.limitTo(() -> Math.max(own().active(), FeatureVersion.oldest()));
     rpc.handle(
@@ -69,7 +73,8 @@ public final class FeatureNegotiation {
   }
 
   private FeatureSupport own() {
-    return FeatureSupport.of(config, view.metadata());
+    int pending = pendingLimit.getAsInt(); // first, since it may become the setting meanwhile
+return FeatureSupport.of(config, view.metadata()).limitedTo(pending);
   }
 
   /** Refuses a value of {@code cluster-max-feature-version} below the active version. */
@@ -84,17 +89,13 @@ public final class FeatureNegotiation {
     }
   }
 
-  /**
-   * Calls {@link #raise} if the heartbeats say that it would succeed.
-   *
-   * @param awaitsLimit whether the files have a new limit that is not in force yet
-   */
-  public CompletableFuture<Void> raiseIfReported(BooleanSupplier awaitsLimit) {
+  /** Calls {@link #raise} if the heartbeats say that it would succeed. */
+public CompletableFuture<Void> raiseIfReported() {
     FeatureSupport own = own();
     boolean isDue =
         own.allowed() > own.active()
             && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
-            && !awaitsLimit.getAsBoolean();
+            ;
     return isDue ? raise() : Futures.done();
   }
 
