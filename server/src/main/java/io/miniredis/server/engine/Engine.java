@@ -175,7 +175,7 @@ public final class Engine {
     this.downtime = new Downtime(monotonicMillis);
     this.loading = new LoadingState(conditions, downtime);
     this.busy = new BusyScript(timerQueue, clock, conditions);
-    this.identity = new ServerIdentity(clock.millis(), entropy());
+    this.identity = new ServerIdentity(clock.uncorrected(clock.millis()), entropy());
     this.settingReplication = new SettingReplication(config);
     this.users = new Users(config, new CommandTableCatalog(commands));
     users.afterChange(conditions::revokeAdmissions);
@@ -682,6 +682,11 @@ public final class Engine {
   /** The run id and start time. */
   public ServerIdentity identity() {
     return identity;
+  }
+
+  /** The milliseconds since the start; 0 if the clock was set back before it. */
+  public long uptimeMillis() {
+    return Math.max(0, clock.uncorrected(clock.millis()) - identity.startedMillis());
   }
 
   /** Runs a change with all shards locked, and then serves the clients blocked on changed keys. */

@@ -95,7 +95,7 @@ public final class EventLoopState {
   public void readClock() {
     millisAt = timer.restart();
     millis = clock.millis();
-    access.set(millis);
+    access.set(clock.uncorrected(millis));
   }
 
   /**
@@ -154,7 +154,7 @@ public final class EventLoopState {
   private long useTime(long now, long locked) {
     millis = now;
     millisAt = timer.nanos();
-    access.set(now);
+    access.set(clock.uncorrected(now));
     shards.recordTime(locked, now);
     return now;
   }

@@ -75,7 +75,7 @@ public final class BackupScheduler {
   private final Engine engine;
   private final Persistence persistence;
   private final Disk disk;
-  private final long startedMillis;
+  
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final AtomicReference<CompletableFuture<Boolean>> turn =
       new AtomicReference<>(CompletableFuture.completedFuture(true));
@@ -99,7 +99,7 @@ public final class BackupScheduler {
     this.engine = engine;
     this.persistence = persistence;
     this.disk = disk;
-    startedMillis = engine.clock().millis();
+    
   }
 
   /**
@@ -145,11 +145,11 @@ public final class BackupScheduler {
 
   public Figures figures() {
     BackupManifest last = newest;
-    long since = last == null ? startedMillis : last.time().toEpochMilli();
+    long age = last == null ? engine.uptimeMillis() : engine.clock().millis() - last.time().toEpochMilli();
     return new Figures(
         engine.config().integer(Settings.BACKUP_INTERVAL),
         last == null ? 0 : last.time().getEpochSecond(),
-        MILLISECONDS.toSeconds(Math.max(0, engine.clock().millis() - since)),
+        MILLISECONDS.toSeconds(Math.max(0, age)),
         last == null ? 0 : last.bytes(),
         consecutiveFailures.get(),
         failures.get());

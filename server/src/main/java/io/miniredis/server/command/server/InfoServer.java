@@ -25,7 +25,7 @@ final class InfoServer {
     Config config = engine.config();
     long now = engine.clock().millis();
     ServerIdentity identity = engine.identity();
-    long uptime = Math.max(0, now - identity.startedMillis()) / 1000;
+    long uptime = engine.uptimeMillis() / 1000;
     int port = engine.serverControl().port();
     int tlsPort = engine.serverControl().tlsPort();
     Path file = config.file();
@@ -52,7 +52,7 @@ final class InfoServer {
         .put("uptime_in_days", uptime / DAY_SECONDS)
         .put("hz", config.integer(Settings.HZ))
         .put("configured_hz", config.integer(Settings.HZ))
-        .put("lru_clock", now / 1000 & LRU_CLOCK_MASK)
+        .put("lru_clock", engine.clock().uncorrected(now) / 1000 & LRU_CLOCK_MASK)
         .put("executable", EXECUTABLE)
         .put("config_file", file == null ? "" : file.toAbsolutePath().toString())
         .put("io_threads_active", engine.dispatchers().size() > 1 ? 1 : 0)

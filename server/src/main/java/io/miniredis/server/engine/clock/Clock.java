@@ -21,6 +21,14 @@ public interface Clock extends InstantSource {
     return millis() * 1000;
   }
 
+  /**
+   * A current reading of {@link #millis} without the corrections by a group. It is for ages that
+   * only this process measures, such as its uptime and the idle times of keys.
+   */
+  default long uncorrected(long millis) {
+    return millis;
+  }
+
   /** Nanoseconds of a clock that never goes back, from an arbitrary origin. */
   long nanos();
 

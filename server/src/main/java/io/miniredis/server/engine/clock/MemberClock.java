@@ -5,13 +5,18 @@ package io.miniredis.server.engine.clock;
  * sets. It starts at the machine's time of day, and ignores later changes of it. Thread-safe.
  */
 public final class MemberClock implements Clock {
+  /** In 2001. A machine may start in 1970, which the access bits of a key cannot express. */
+  private static final long EARLIEST_START_MICROS = 1_000_000_000_000_000L;
+
   private final Clock machine;
+  private final long firstOffset;
   private volatile long offset;
   private volatile boolean isSet;
 
   public MemberClock(Clock machine) {
     this.machine = machine;
     offset = machineOffset();
+firstOffset = Math.max(offset, EARLIEST_START_MICROS - monotonicMicros());
   }
 
   @Override
@@ -25,7 +30,12 @@ public final class MemberClock implements Clock {
   }
 
   @Override
-  public long nanos() {
+public long uncorrected(long millis) {
+return millis - (offset - firstOffset) / 1000;
+}
+
+@Override
+public long nanos() {
     return machine.nanos();
   }
 

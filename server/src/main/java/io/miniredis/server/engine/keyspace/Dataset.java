@@ -126,7 +126,7 @@ public final class Dataset {
   public LruLfuClock lruLfuClock() {
     LruLfuClock access = new LruLfuClock(settings, random);
     access.configure();
-    access.set(clock.millis());
+    access.set(clock.uncorrected(clock.millis()));
     return access;
   }
 

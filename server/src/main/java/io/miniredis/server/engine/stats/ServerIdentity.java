@@ -21,7 +21,7 @@ public final class ServerIdentity {
     return runId;
   }
 
-  /** When the server began, in milliseconds since the epoch. */
+  /** When the server began, in milliseconds of {@code Clock.uncorrected}. */
   public long startedMillis() {
     return startedMillis;
   }

@@ -395,6 +395,28 @@ class WrongClockTest {
         });
   }
 
+  @ParameterizedTest(name = "off by {0} ms, snapshots after {1} bytes")
+  @CsvSource({"7200000, 1gb", "-7200000, 1"})
+  void aStartWithAWrongClockChangesNeitherIdleTimesNorTheUptime(long skew, String logSize) {
+    Scenario.play(
+        Shape.group(3, "cluster-snapshot-log-size " + logSize),
+        simulation -> {
+          SimulatedNode wrong = begin(simulation).getFirst();
+          simulation.leader().call("SET filler " + "x".repeat(10_000));
+          simulation.runFor(2000);
+          wrong.crash();
+          wrong.skewClock(skew);
+          simulation.network.muted.add(wrong.address); // it replays before it gets the time
+          wrong.start();
+          simulation.runFor(500);
+          simulation.network.muted.clear();
+          simulation.runFor(11_000);
+
+          assertThat(wrong.call("OBJECT IDLETIME lease")).matches(":1\\d");
+          assertThat(wrong.call("INFO server")).contains("uptime_in_seconds:11");
+        });
+  }
+
   @Test
   void oneRoundWithAWrongMajorityMovesNothing() {
     Scenario.play(
