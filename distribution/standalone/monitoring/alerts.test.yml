@@ -433,6 +433,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'miniredis_cluster_config_drift{job="mini-redis", instance="bad"}', values: 2x70 }
+      - { series: 'miniredis_cluster_config_drift{job="mini-redis", instance="new", waits_for="c:6379"}', values: 1x70 }
       - { series: 'miniredis_cluster_config_drift{job="mini-redis", instance="good"}', values: 1x20 0x50 }
     alert_rule_test:
       - eval_time: 65m
@@ -441,6 +442,10 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The files of bad differ from the users or settings in force.
+              runbook: docs/reference/alerts.md#miniredisconfigdrift
+          - exp_labels: { severity: warning, job: mini-redis, instance: new, waits_for: "c:6379" }
+            exp_annotations:
+              summary: The files of new differ from the users or settings in force. A rollout waits for c:6379.
               runbook: docs/reference/alerts.md#miniredisconfigdrift
   - name: MiniRedisSecretRotationUnfinished
     interval: 1m

@@ -216,7 +216,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The files of {{ $labels.instance }} differ from the users or settings in force."
+          summary: "The files of {{ $labels.instance }} differ from the users or settings in force.{{ with $labels.waits_for }} A rollout waits for {{ . }}.{{ end }}"
           runbook: docs/reference/alerts.md#miniredisconfigdrift
       - alert: MiniRedisSecretRotationUnfinished
         expr: miniredis_cluster_bus_previous_secret == 1

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class InfoMetrics {
   /**
    * Type, metric, field of INFO, help. The star stands for a label's value, and {@code .keys} for a
-   * part of a field such as {@code db0:keys=1,expires=0}. A missing field has no metric. One that
+   * part of a field such as {@code db0:keys=1,expires=0}. A label {@code $field} has the text of that field. A missing field has no metric. One that
    * ends with {@code _ms} becomes seconds, and a {@linkplain #STATUSES status} 1 or 0.
    */
   private static final String TABLE =
@@ -97,7 +97,7 @@ final class InfoMetrics {
       gauge cluster_log_bytes cluster_raft_log_bytes Size of the files of the Raft log.
       gauge cluster_snapshot_threshold_bytes cluster_snapshot_threshold_bytes Changes after which a snapshot compacts the Raft log.
       gauge cluster_disk_free_bytes cluster_raft_disk_free_bytes Usable space on the disk of the Raft log.
-      gauge cluster_config_drift cluster_config_drift Users and shared settings in which the files of this member differ from what is in force.
+      gauge cluster_config_drift{waits_for="$cluster_config_waits_for"} cluster_config_drift Users and shared settings in which the files of this member differ from what is in force, with the nodes that a change waits for.
       gauge cluster_stalled_seconds cluster_stalled_ms Time for which a commit, a script or an event loop of this member has made no progress.
       counter cluster_resignations_total cluster_resignations Times that this member has given up the leadership for lack of progress.
       counter cluster_failed_relays_total cluster_failed_relays Clients of leader-port that this member could not connect to its leader.
@@ -167,7 +167,8 @@ final class InfoMetrics {
   private static final Map<String, String> STATUSES =
       Map.of("ok", "1", "err", "0", "up", "1", "down", "0");
 
-  private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
+  private static final Pattern FIELD = Pattern.compile("\\$(\\w+)");
+private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
   private static final Pattern QUEUE = Pattern.compile("queue(?:\\d+|_others):(.*),key=(.*)");
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
   private static final Pattern DURATION =
@@ -279,7 +280,7 @@ final class InfoMetrics {
       addHistogram(row[1], fields.get(row[2]), row[3]);
       return;
     }
-    String metric = row[1];
+    String metric = FIELD.matcher(row[1]).replaceAll(field -> Matcher.quoteReplacement(escaped(fields.getOrDefault(field.group(1), ""))));
     int star = row[2].indexOf('*');
     Map<String, Double> samples = new TreeMap<>();
     if (star < 0) {

@@ -123,12 +123,14 @@ class InfoMetricsTest {
                 cluster_member0:healthy=0,lag=12,address=::1:7000
                 cluster_alarm_unreachable:active=1
                 cluster_lag_ms:1500
+                cluster_config_drift:2
+                cluster_config_waits_for:a:7000 b:7000
                 """))
         .contains(
             "miniredis_cluster_member_healthy{member=\"::1:7000\"} 0\n",
             "miniredis_cluster_member_lag_bytes{member=\"::1:7000\"} 12\n",
             "miniredis_cluster_alarm{alarm=\"unreachable\"} 1.0\n",
-            "miniredis_cluster_lag_seconds 1.5\n");
+            "miniredis_cluster_config_drift{waits_for=\"a:7000 b:7000\"} 2.0\n", "miniredis_cluster_lag_seconds 1.5\n");
   }
 
   @Test

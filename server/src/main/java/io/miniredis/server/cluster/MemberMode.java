@@ -136,7 +136,8 @@ public final class MemberMode implements ClusterMode {
     fields.put("cluster_known_nodes", node.topology().nodes().size());
     fields.put("cluster_own_slots", node.topology().own().slots().size());
     fields.put("cluster_connected_replicas", node.health().connectedFollowers());
-    fields.putAll(node.health().details());
+    fields.put("cluster_config_waits_for", String.join(" ", node.configDrift().awaited()));
+fields.putAll(node.health().details());
     fields.putAll(node.statistics());
     return fields;
   }

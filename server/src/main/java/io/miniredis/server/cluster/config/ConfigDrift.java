@@ -42,7 +42,7 @@ public final class ConfigDrift {
   private final Config config;
   private final ControlLoop loop;
   private List<Object> compared = List.of();
-  private List<String> awaited = List.of();
+  private volatile List<String> awaited = List.of();
   private volatile List<String> names = List.of();
 
   public ConfigDrift(
@@ -67,7 +67,12 @@ public final class ConfigDrift {
     return names.size();
   }
 
-  /** Compares again if something has changed, and logs the news. For the control loop. */
+  /** The nodes that a change in the files of this member waits for. */
+public List<String> awaited() {
+return awaited;
+}
+
+/** Compares again if something has changed, and logs the news. For the control loop. */
   public CompletableFuture<Void> update() {
     List<Object> inputs =
         List.of(
