@@ -418,13 +418,11 @@ public final class ConsistencyCheck {
     List<CompletableFuture<Boolean>> sent = new ArrayList<>();
     reports.forEach(
         (node, report) -> {
-          if (!node.equals(self) && report.state() != State.UNREACHABLE) {
+          if (report.state() != State.UNREACHABLE) {
             sent.add(tell(node, position, verdict));
           }
         });
-    return digests
-        .record(position, verdict.outcome(), verdict.details(), false)
-        .thenCompose(recorded -> Futures.all(sent));
+    return Futures.all(sent);
   }
 
   private CompletableFuture<Boolean> tell(NodeAddress node, LogPosition position, Verdict verdict) {

@@ -132,7 +132,7 @@ final class MemberDigests {
   }
 
   /** How far this member is with the entry at a position: once it is done, or after a second. */
-  CompletableFuture<DigestReport> whenDone(LogPosition position) {
+  private CompletableFuture<DigestReport> whenDone(LogPosition position) {
     return loop.when(() -> !report(position).state().isPending(), RESPONSE_MILLIS)
         .thenApply(done -> report(position));
   }
@@ -151,14 +151,10 @@ final class MemberDigests {
   }
 
   private CompletableFuture<Void> record(WireReader in) {
-    return record(LogPosition.read(in), Verdict.Outcome.valueOf(in.text()), in.text(), in.flag());
-  }
-
-  /**
-   * @param hasDiverged whether the verdict is against this member
-   */
-  CompletableFuture<Void> record(
-      LogPosition position, Verdict.Outcome outcome, String details, boolean hasDiverged) {
+    LogPosition position = LogPosition.read(in);
+Verdict.Outcome outcome = Verdict.Outcome.valueOf(in.text());
+String details = in.text();
+boolean hasDiverged = in.flag();
     lastCheckNanos = clock.nanos();
     if (outcome == Verdict.Outcome.DIFFERENT) {
       LOG.error("Consistency check failed, the members have different data: {}", details);
