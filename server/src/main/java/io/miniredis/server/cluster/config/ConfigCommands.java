@@ -55,7 +55,6 @@ import org.slf4j.LoggerFactory;
 public final class ConfigCommands implements ReplicatedConfig {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
   static final long MAX_RETRY_MILLIS = 10_000;
-  private static final long RETRY_MILLIS = 20;
   private static final long MAX_LAG_MILLIS = TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS);
 
   private static final CommandError NESTED =
@@ -389,20 +388,13 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   /** Sends a change until a leader takes it. It is never sent again if it may have been applied. */
   private CompletableFuture<Long> send(ConfigChange change, Runnable admit, long deadline) {
-    return Futures.recoverWith(
-        () ->
-            reachLeader(change)
+    return loop.retry(() -> reachLeader(change)
                 .thenCompose(
                     leader -> {
                       admit.run();
                       return commitOn(leader, change);
                     }),
-        error -> {
-          if (!error.line().equals(ConfigEditor.NOT_NOW.line()) || loop.millis() - deadline >= 0) {
-            throw error;
-          }
-          return loop.delay(RETRY_MILLIS).thenCompose(later -> send(change, admit, deadline));
-        });
+        error -> error.line().equals(ConfigEditor.NOT_NOW.line()), deadline);
   }
 
   /** Catches up, and yields the node that orders a change. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.control;
 
+import java.util.function.Predicate;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
-  private static final CommandError CLOSED =
+  private static final long RETRY_MILLIS = 20;
+private static final CommandError CLOSED =
       CommandError.of("ERR The node has shut down; the outcome is unknown");
 
   /** A step that waits for a condition. */
@@ -217,6 +219,16 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
                   ? error
                   : fallback.apply(failure);
             }));
+  }
+
+  /** Repeats a step after a transient error, until {@link #millis} is at a deadline. */
+  public <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> step, Predicate<CommandError> isTransient, long deadline) {
+    return Futures.recoverWith(step, error -> {
+          if (!isTransient.test(error) || millis() - deadline >= 0) {
+            throw error;
+          }
+          return delay(RETRY_MILLIS).thenCompose(later -> retry(step, isTransient, deadline));
+        });
   }
 
   /** Runs work under the locks of all shards. Such work runs in the order of these calls. */

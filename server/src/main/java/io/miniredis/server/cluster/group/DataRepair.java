@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DataRepair {
   private static final Logger LOG = LoggerFactory.getLogger(DataRepair.class);
-  private static final long RETRY_MILLIS = 100;
   private static final long SNAPSHOT_WAIT_MILLIS = 15_000;
   private static final byte[] NOTHING = {};
   private static final CommandError BUSY = CommandError.of("ERR another snapshot is being written");
@@ -226,7 +225,7 @@ final class DataRepair {
                     leader,
                     ClusterRpc.Request.REPAIR_PIECE,
                     out -> out.value(position::write).number(file.size())))
-        .thenCompose(downloaded -> keepOwnData(loop.millis() + SNAPSHOT_WAIT_MILLIS))
+        .thenCompose(downloaded -> keepOwnData())
         .thenAccept(
             kept ->
                 LOG.warn(
@@ -235,15 +234,9 @@ final class DataRepair {
                     kept));
   }
 
-  private CompletableFuture<Path> keepOwnData(long deadline) {
-    return Futures.recoverWith(
-        () -> loop.compute(this::writeOwnData),
-        error -> {
-          if (error != BUSY || loop.millis() - deadline > 0) {
-            throw error;
-          }
-          return loop.delay(RETRY_MILLIS).thenCompose(later -> keepOwnData(deadline));
-        });
+  private CompletableFuture<Path> keepOwnData() {
+long deadline = loop.millis() + SNAPSHOT_WAIT_MILLIS;
+return loop.retry(() -> loop.compute(this::writeOwnData), BUSY::equals, deadline);
   }
 
   private Path writeOwnData() {

@@ -192,18 +192,8 @@ public final class ClusterMembership {
 
   /** Tries for a moment, since the bus remembers a failed connection for a while. */
   private CompletableFuture<WireReader> askToDescribe(NodeAddress address) {
-    return askToDescribe(address, loop.millis() + CONNECT_MILLIS);
-  }
-
-  private CompletableFuture<WireReader> askToDescribe(NodeAddress address, long deadline) {
-    return Futures.recoverWith(
-        () -> rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {}),
-        error -> {
-          if (loop.millis() - deadline > 0) {
-            throw unreachable(address, error);
-          }
-          return loop.delay(RETRY_MILLIS).thenCompose(later -> askToDescribe(address, deadline));
-        });
+    Supplier<CompletableFuture<WireReader>> request = () -> rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
+return Futures.recoverWith(() -> loop.retry(request, error -> true, loop.millis() + CONNECT_MILLIS), error -> CompletableFuture.failedFuture(unreachable(address, error)));
   }
 
   private static CommandError unreachable(NodeAddress address, CommandError cause) {
