@@ -36,12 +36,14 @@ final class EventLoopProbes {
 
     void tick() {
       boolean waits = isUnderWay;
+      boolean wasLate = TimeUnit.MILLISECONDS.toNanos(lag.millis()) >= PROBE_NANOS;
       lag.update(waits, 0);
-      if (waits) {
+      if (waits || wasLate) { // it answers its probe right after its last slow command
         long finished = commands.getAsLong();
-        progress += lag.millis() > 0 && finished != lastCommands ? 1 : 0;
+        progress += (wasLate || lag.millis() > 0) && finished != lastCommands ? 1 : 0;
         lastCommands = finished;
-      } else if (ticker.nanos() - sentNanos >= PROBE_NANOS) {
+      }
+      if (!waits && ticker.nanos() - sentNanos >= PROBE_NANOS) {
         send();
       }
       stall.update(waits, progress);

@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.health;
 
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.Executor;
@@ -36,6 +38,22 @@ class EventLoopProbesTest {
 
     assertThat(longestStallInAMinute(100)).isLessThanOrEqualTo(1500);
     assertThat(probes.isAnyLate(59_000)).isTrue();
+  }
+
+  @Test
+  void norDoesOneThatWaitsForOneSlowCommandOfEachOtherLoop() {
+    List<Runnable> waiting = new ArrayList<>();
+    for (int i = 1; i <= 4; i++) {
+      long end = i * 1500L;
+      probes.add(waiting::add, () -> millis < end ? 0 : 1);
+    }
+
+    for (millis = 100; millis <= 6000; millis += 100) {
+      if (millis % 1500 == 0) {
+        waiting.remove(0).run();
+      }
+      assertThat(probes.tick()).isLessThanOrEqualTo(1600);
+    }
   }
 
   @Test
