@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class InfoMetrics {
   /**
    * Type, metric, field of INFO, help. The star stands for a label's value, and {@code .keys} for a
-   * part of a field such as {@code db0:keys=1,expires=0}. A label {@code $field} has the text of that field. A missing field has no metric. One that
-   * ends with {@code _ms} becomes seconds, and a {@linkplain #STATUSES status} 1 or 0.
+   * part of a field such as {@code db0:keys=1,expires=0}. A label {@code $field} has the text of
+   * that field. A missing field has no metric. One that ends with {@code _ms} becomes seconds, and
+   * a {@linkplain #STATUSES status} 1 or 0.
    */
   private static final String TABLE =
       """
@@ -168,7 +169,7 @@ final class InfoMetrics {
       Map.of("ok", "1", "err", "0", "up", "1", "down", "0");
 
   private static final Pattern FIELD = Pattern.compile("\\$(\\w+)");
-private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
+  private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
   private static final Pattern QUEUE = Pattern.compile("queue(?:\\d+|_others):(.*),key=(.*)");
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
   private static final Pattern DURATION =
@@ -280,7 +281,12 @@ private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),a
       addHistogram(row[1], fields.get(row[2]), row[3]);
       return;
     }
-    String metric = FIELD.matcher(row[1]).replaceAll(field -> Matcher.quoteReplacement(escaped(fields.getOrDefault(field.group(1), ""))));
+    String metric =
+        FIELD
+            .matcher(row[1])
+            .replaceAll(
+                field ->
+                    Matcher.quoteReplacement(escaped(fields.getOrDefault(field.group(1), ""))));
     int star = row[2].indexOf('*');
     Map<String, Double> samples = new TreeMap<>();
     if (star < 0) {

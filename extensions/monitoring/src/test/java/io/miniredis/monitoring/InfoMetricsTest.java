@@ -130,7 +130,8 @@ class InfoMetricsTest {
             "miniredis_cluster_member_healthy{member=\"::1:7000\"} 0\n",
             "miniredis_cluster_member_lag_bytes{member=\"::1:7000\"} 12\n",
             "miniredis_cluster_alarm{alarm=\"unreachable\"} 1.0\n",
-            "miniredis_cluster_config_drift{waits_for=\"a:7000 b:7000\"} 2.0\n", "miniredis_cluster_lag_seconds 1.5\n");
+            "miniredis_cluster_config_drift{waits_for=\"a:7000 b:7000\"} 2.0\n",
+            "miniredis_cluster_lag_seconds 1.5\n");
   }
 
   @Test

@@ -57,9 +57,7 @@ public final class Users {
       return;
     }
     try {
-      change(
-          DEFAULT,
-          rulesOfRequirepass(password));
+      change(DEFAULT, rulesOfRequirepass(password));
     } catch (AclRuleException e) {
       throw new IllegalStateException("the rules of requirepass", e);
     }
@@ -72,7 +70,9 @@ public final class Users {
 
   /** The rules by which {@code requirepass} changes the default user. They have only its hash. */
   public static List<String> rulesOfRequirepass(String password) {
-    return password.isEmpty() ? List.of("nopass") : List.of("resetpass", "#" + PasswordHash.hash(SurrogateEscape.encode(password)));
+    return password.isEmpty()
+        ? List.of("nopass")
+        : List.of("resetpass", "#" + PasswordHash.hash(SurrogateEscape.encode(password)));
   }
 
   /** Replaces the password in a rule such as {@code >secret} by its hash. */

@@ -300,7 +300,14 @@ public final class ClusterNode {
             config,
             loop);
     features =
-        new FeatureNegotiation(view, member::members, heartbeats, rpc, config, this::pendingFeatureLimit, layout.seeds());
+        new FeatureNegotiation(
+            view,
+            member::members,
+            heartbeats,
+            rpc,
+            config,
+            this::pendingFeatureLimit,
+            layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
     bootstrap =
         new GroupBootstrap(
@@ -526,8 +533,7 @@ public final class ClusterNode {
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));
     saveMetadata = loop.coalescing(metadataFile::save);
     maintain = loop.coalescing(member::maintain);
-    raiseFeatureVersion =
-        loop.coalescing(features::raiseIfReported);
+    raiseFeatureVersion = loop.coalescing(features::raiseIfReported);
     checkBus = loop.coalescing(() -> busGuard.checkReplicatedUsers(loop));
     react = loop.coalescing(() -> Futures.done().thenRun(this::react));
   }
@@ -679,8 +685,6 @@ public final class ClusterNode {
   public ReplicationRole role() {
     return role;
   }
-
-  
 
   /** Begins to count the replicas that have all writes so far, for WAIT. */
   public ReplicaAcknowledgements acknowledgements(long wanted) {
@@ -959,10 +963,10 @@ public final class ClusterNode {
   }
 
   private int pendingFeatureLimit() {
-return configMaintenance.pendingFeatureLimit();
-}
+    return configMaintenance.pendingFeatureLimit();
+  }
 
-private void enforceConfig() {
+  private void enforceConfig() {
     enforced.update();
   }
 

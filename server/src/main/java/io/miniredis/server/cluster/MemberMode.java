@@ -137,7 +137,7 @@ public final class MemberMode implements ClusterMode {
     fields.put("cluster_own_slots", node.topology().own().slots().size());
     fields.put("cluster_connected_replicas", node.health().connectedFollowers());
     fields.put("cluster_config_waits_for", String.join(" ", node.configDrift().awaited()));
-fields.putAll(node.health().details());
+    fields.putAll(node.health().details());
     fields.putAll(node.statistics());
     return fields;
   }

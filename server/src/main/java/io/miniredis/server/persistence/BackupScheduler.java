@@ -75,7 +75,7 @@ public final class BackupScheduler {
   private final Engine engine;
   private final Persistence persistence;
   private final Disk disk;
-  
+
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final AtomicReference<CompletableFuture<Boolean>> turn =
       new AtomicReference<>(CompletableFuture.completedFuture(true));
@@ -99,7 +99,6 @@ public final class BackupScheduler {
     this.engine = engine;
     this.persistence = persistence;
     this.disk = disk;
-    
   }
 
   /**
@@ -145,7 +144,8 @@ public final class BackupScheduler {
 
   public Figures figures() {
     BackupManifest last = newest;
-    long age = last == null ? engine.uptimeMillis() : engine.clock().millis() - last.time().toEpochMilli();
+    long age =
+        last == null ? engine.uptimeMillis() : engine.clock().millis() - last.time().toEpochMilli();
     return new Figures(
         engine.config().integer(Settings.BACKUP_INTERVAL),
         last == null ? 0 : last.time().getEpochSecond(),

@@ -276,8 +276,7 @@ public final class ConfigCommands implements ReplicatedConfig {
   }
 
   private CompletableFuture<Void> setPassword(Commit commit, Config next) {
-    return setUser(
-            commit, Users.DEFAULT, Users.rulesOfRequirepass(next.get(Settings.REQUIREPASS)))
+    return setUser(commit, Users.DEFAULT, Users.rulesOfRequirepass(next.get(Settings.REQUIREPASS)))
         .thenCompose(
             done ->
                 loop.exclusively(
@@ -388,13 +387,16 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   /** Sends a change until a leader takes it. It is never sent again if it may have been applied. */
   private CompletableFuture<Long> send(ConfigChange change, Runnable admit, long deadline) {
-    return loop.retry(() -> reachLeader(change)
+    return loop.retry(
+        () ->
+            reachLeader(change)
                 .thenCompose(
                     leader -> {
                       admit.run();
                       return commitOn(leader, change);
                     }),
-        error -> error.line().equals(ConfigEditor.NOT_NOW.line()), deadline);
+        error -> error.line().equals(ConfigEditor.NOT_NOW.line()),
+        deadline);
   }
 
   /** Catches up, and yields the node that orders a change. */
@@ -464,9 +466,9 @@ public final class ConfigCommands implements ReplicatedConfig {
       if (revokes || heartbeats.link(node).connected()) {
         CompletableFuture<WireReader> answer =
             rpc.call(
-                    node,
-                    ClusterRpc.Request.ENFORCE_CONFIG,
-                    out -> view.metadata().write(out).flag(isOfUsers));
+                node,
+                ClusterRpc.Request.ENFORCE_CONFIG,
+                out -> view.metadata().write(out).flag(isOfUsers));
         if (node.equals(view.self())) {
           answers.add(answer.handle((in, failure) -> true));
         }
@@ -482,6 +484,4 @@ public final class ConfigCommands implements ReplicatedConfig {
     }
     return Futures.all(answers);
   }
-
-  
 }

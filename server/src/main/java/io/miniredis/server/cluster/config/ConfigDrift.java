@@ -68,11 +68,11 @@ public final class ConfigDrift {
   }
 
   /** The nodes that a change in the files of this member waits for. */
-public List<String> awaited() {
-return awaited;
-}
+  public List<String> awaited() {
+    return awaited;
+  }
 
-/** Compares again if something has changed, and logs the news. For the control loop. */
+  /** Compares again if something has changed, and logs the news. For the control loop. */
   public CompletableFuture<Void> update() {
     List<Object> inputs =
         List.of(

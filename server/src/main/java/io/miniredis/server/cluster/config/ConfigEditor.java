@@ -115,7 +115,8 @@ public final class ConfigEditor {
       @Nullable PendingRestore restore) {
     Map<String, String> all = new HashMap<>();
     for (NodeAddress node : state.group.members()) { // their users differ only in what some lack
-      firstMembers.getOrDefault(node, files.lines())
+      firstMembers
+          .getOrDefault(node, files.lines())
           .forEach((key, line) -> all.merge(key, line, (a, b) -> syntax.isUnconfigured(a) ? b : a));
     }
     Map<String, String> firstUsers = syntax.usersOf(all);

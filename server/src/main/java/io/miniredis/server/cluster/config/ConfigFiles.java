@@ -16,10 +16,10 @@ import java.util.Map;
  * settings at its start, or at the last ACL LOAD. Thread-safe.
  */
 public final class ConfigFiles {
-  
+
   private final Users parser;
   private final String aclFile;
-private final String userOfRequirepass;
+  private final String userOfRequirepass;
   private final boolean areReported;
   private final Map<String, String> atStart;
   private volatile Map<String, String> users;
@@ -30,7 +30,7 @@ private final String userOfRequirepass;
    * @param areReported false in an embedded group, whose nodes have one configuration
    */
   public ConfigFiles(ConfigLines syntax, Users parser, Config config, boolean areReported) {
-    
+
     this.parser = parser;
     this.areReported = areReported;
     aclFile = config.path(Settings.ACLFILE);
@@ -39,9 +39,9 @@ private final String userOfRequirepass;
     List<String> rules = Users.rulesOfRequirepass(config.get(Settings.REQUIREPASS));
     userOfRequirepass = syntax.changed(Users.DEFAULT, parser.unconfiguredLine(), rules);
     if (!syntax.isUnconfigured(userOfRequirepass)) {
-atStart.putIfAbsent(ConfigLines.DEFAULT_USER, userOfRequirepass);
-}
-users = syntax.usersOf(atStart);
+      atStart.putIfAbsent(ConfigLines.DEFAULT_USER, userOfRequirepass);
+    }
+    users = syntax.usersOf(atStart);
   }
 
   /** The lines that this node has started with: see {@link ConfigLines}. */
@@ -69,7 +69,7 @@ users = syntax.usersOf(atStart);
   Map<String, String> withDefault(List<User> ofAclFile) {
     Map<String, String> lines = ConfigLines.ofUsers(ofAclFile);
     lines.putIfAbsent(ConfigLines.DEFAULT_USER, userOfRequirepass);
-return lines;
+    return lines;
   }
 
   /** The users that this node would start with now. It blocks on the disk. */

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  * Users and shared settings as lines of a configuration file, in maps. The log, the files of a
  * member and the running server are all compared in this form.
  *
- * <p>The key of a line is the name of its setting, or {@code user NAME}. A line that is absent is empty: the user
- * does not exist, or the setting has its default. Thread-safe.
+ * <p>The key of a line is the name of its setting, or {@code user NAME}. A line that is absent is
+ * empty: the user does not exist, or the setting has its default. Thread-safe.
  */
 public final class ConfigLines {
-  
+
   static final String DEFAULT_USER = keyOf(Users.DEFAULT);
 
   private static final String USER = "user ";
@@ -61,8 +61,6 @@ public final class ConfigLines {
         .toList();
   }
 
-  
-
   // ---- users
 
   static String keyOf(String user) {
@@ -89,8 +87,6 @@ public final class ConfigLines {
     return lines;
   }
 
-  
-
   /** The users that a single server would get from these files. */
   Map<String, String> usersOf(Map<String, String> files) {
     Map<String, String> lines = new HashMap<>(files);
@@ -102,8 +98,6 @@ public final class ConfigLines {
   boolean isUnconfigured(String defaultUser) {
     return defaultUser.equals(users.unconfiguredLine());
   }
-
-  
 
   /** What a new agreed line makes of a user: see {@link UsersOfFiles#afterChange}. */
   String afterChange(ConfigTable table, String key, String line) {

@@ -1,9 +1,9 @@
 package io.miniredis.server.cluster.config;
 
-import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import java.util.concurrent.CompletableFuture;
 

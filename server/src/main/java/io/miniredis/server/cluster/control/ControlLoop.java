@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.control;
 
-import java.util.function.Predicate;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
@@ -15,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
   private static final long RETRY_MILLIS = 20;
-private static final CommandError CLOSED =
+  private static final CommandError CLOSED =
       CommandError.of("ERR The node has shut down; the outcome is unknown");
 
   /** A step that waits for a condition. */
@@ -222,8 +222,11 @@ private static final CommandError CLOSED =
   }
 
   /** Repeats a step after a transient error, until {@link #millis} is at a deadline. */
-  public <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> step, Predicate<CommandError> isTransient, long deadline) {
-    return Futures.recoverWith(step, error -> {
+  public <T> CompletableFuture<T> retry(
+      Supplier<CompletableFuture<T>> step, Predicate<CommandError> isTransient, long deadline) {
+    return Futures.recoverWith(
+        step,
+        error -> {
           if (!isTransient.test(error) || millis() - deadline >= 0) {
             throw error;
           }

@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.gossip;
 
-import java.util.stream.Stream;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupClock;
@@ -31,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -264,8 +264,8 @@ public final class Heartbeats {
     Map<NodeAddress, MemberReport> reports = new LinkedHashMap<>();
     for (NodeAddress each : member.members()) {
       MemberReport report = each.equals(view.self()) ? null : currentReport(each);
-if (report != null) {
-reports.put(each, report);
+      if (report != null) {
+        reports.put(each, report);
       }
     }
     return reports;

@@ -405,11 +405,11 @@ public final class ConsistencyCheck {
   }
 
   private CompletableFuture<DigestReport> ask(NodeAddress node, LogPosition position) {
-    return  Futures.recover(
-            () ->
-                rpc.call(node, ClusterRpc.Request.DIGEST, position::write)
-                    .thenApply(DigestReport::read),
-            error -> DigestReport.of(State.UNREACHABLE));
+    return Futures.recover(
+        () ->
+            rpc.call(node, ClusterRpc.Request.DIGEST, position::write)
+                .thenApply(DigestReport::read),
+        error -> DigestReport.of(State.UNREACHABLE));
   }
 
   /** When this completes, a diverged follower has stopped serving, if it can be reached. */

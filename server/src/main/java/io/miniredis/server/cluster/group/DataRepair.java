@@ -235,8 +235,8 @@ final class DataRepair {
   }
 
   private CompletableFuture<Path> keepOwnData() {
-long deadline = loop.millis() + SNAPSHOT_WAIT_MILLIS;
-return loop.retry(() -> loop.compute(this::writeOwnData), BUSY::equals, deadline);
+    long deadline = loop.millis() + SNAPSHOT_WAIT_MILLIS;
+    return loop.retry(() -> loop.compute(this::writeOwnData), BUSY::equals, deadline);
   }
 
   private Path writeOwnData() {

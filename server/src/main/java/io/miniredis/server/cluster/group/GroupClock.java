@@ -44,7 +44,6 @@ public final class GroupClock {
   private record Answer(
       Reading machine, Reading time, boolean hasTime, boolean isSettled, long tick) {}
 
-  
   private final GroupMember member;
   private final ClusterRpc rpc;
   private final ControlLoop loop;
@@ -62,7 +61,6 @@ public final class GroupClock {
   private boolean hasWarned;
 
   public GroupClock(
-      
       GroupMember member,
       ClusterRpc rpc,
       ControlLoop loop,
@@ -186,8 +184,7 @@ public final class GroupClock {
 
   private CompletableFuture<Answer> ask(NodeAddress node) {
     long asked = now();
-    CompletableFuture<WireReader> reply =
-        rpc.send(node, ClusterRpc.Request.CLOCK, out -> {});
+    CompletableFuture<WireReader> reply = rpc.send(node, ClusterRpc.Request.CLOCK, out -> {});
     return loop.adopt(reply.thenApply(in -> read(in, asked)));
   }
 

@@ -152,9 +152,9 @@ final class MemberDigests {
 
   private CompletableFuture<Void> record(WireReader in) {
     LogPosition position = LogPosition.read(in);
-Verdict.Outcome outcome = Verdict.Outcome.valueOf(in.text());
-String details = in.text();
-boolean hasDiverged = in.flag();
+    Verdict.Outcome outcome = Verdict.Outcome.valueOf(in.text());
+    String details = in.text();
+    boolean hasDiverged = in.flag();
     lastCheckNanos = clock.nanos();
     if (outcome == Verdict.Outcome.DIFFERENT) {
       LOG.error("Consistency check failed, the members have different data: {}", details);

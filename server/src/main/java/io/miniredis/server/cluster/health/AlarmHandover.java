@@ -8,7 +8,6 @@ import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +92,6 @@ public final class AlarmHandover {
   private Optional<NodeAddress> successor() {
     List<NodeAddress> withRoom = diskLimits.successors();
     List<NodeAddress> nodes = withRoom.isEmpty() ? member.members() : withRoom;
-return heartbeats.successorAmong(nodes.stream().filter(other -> !other.equals(self)));
+    return heartbeats.successorAmong(nodes.stream().filter(other -> !other.equals(self)));
   }
 }

@@ -23,7 +23,6 @@ public final class Eligibility {
   private final Failover failover;
   private final GroupBootstrap bootstrap;
   private final FeatureNegotiation features;
-  
 
   public Eligibility(
       ClusterView view,
@@ -68,10 +67,7 @@ public final class Eligibility {
 
   /** See {@link GroupListener#mayServe}. */
   public boolean mayServe() {
-    return !clock.awaitsRound()
-        
-        && bootstrap.isReady()
-        && alarmsAllowLeading();
+    return !clock.awaitsRound() && bootstrap.isReady() && alarmsAllowLeading();
   }
 
   /** See {@link GroupListener#prepareToServe}. */
@@ -87,8 +83,6 @@ public final class Eligibility {
         .thenCompose(done -> bootstrap.hasData() ? features.raise() : Futures.done())
         .thenCompose(done -> bootstrap.prepare());
   }
-
-  
 
   /** The member that has the data to import must lead first. It hands over afterwards. */
   private boolean alarmsAllowLeading() {

@@ -9,8 +9,6 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Ticker;
-import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +58,9 @@ public final class LoadHandover {
     if (!log.isOnDisk() || !member.status().mustLoad() || failover.isTakingOver()) {
       return Optional.empty();
     }
-    return heartbeats.successorAmong(heartbeats.memberReports().keySet().stream()).filter(heartbeats::hasLoaded);
+    return heartbeats
+        .successorAmong(heartbeats.memberReports().keySet().stream())
+        .filter(heartbeats::hasLoaded);
   }
 
   /** A member that is elected while it loads sends its entries, but its log cannot hand over. */

@@ -192,8 +192,11 @@ public final class ClusterMembership {
 
   /** Tries for a moment, since the bus remembers a failed connection for a while. */
   private CompletableFuture<WireReader> askToDescribe(NodeAddress address) {
-    Supplier<CompletableFuture<WireReader>> request = () -> rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
-return Futures.recoverWith(() -> loop.retry(request, error -> true, loop.millis() + CONNECT_MILLIS), error -> CompletableFuture.failedFuture(unreachable(address, error)));
+    Supplier<CompletableFuture<WireReader>> request =
+        () -> rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
+    return Futures.recoverWith(
+        () -> loop.retry(request, error -> true, loop.millis() + CONNECT_MILLIS),
+        error -> CompletableFuture.failedFuture(unreachable(address, error)));
   }
 
   private static CommandError unreachable(NodeAddress address, CommandError cause) {

@@ -1,7 +1,5 @@
 package io.miniredis.server.cluster.rpc;
 
-import static java.util.Objects.requireNonNull;
-
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.spi.ClusterBus;
@@ -183,7 +181,8 @@ public final class ClusterRpc {
   }
 
   /**
-   * Sends a request from any thread, also to this node. The result completes in any thread, with the bus's failure.
+   * Sends a request from any thread, also to this node. The result completes in any thread, with
+   * the bus's failure.
    */
   public CompletableFuture<WireReader> send(
       NodeAddress node, Request request, Consumer<WireWriter> arguments) {
@@ -205,8 +204,6 @@ public final class ClusterRpc {
     return (request.isForSeeds() ? bus.requestByAnyName(node, message) : bus.request(node, message))
         .thenApply(ClusterRpc::open);
   }
-
-  
 
   /** Sends a request as a step on the control loop. Each failure is a {@link CommandError}. */
   public CompletableFuture<WireReader> call(

@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.state;
 
-import java.util.function.IntSupplier;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.FeatureSupport;
@@ -18,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
@@ -41,7 +40,7 @@ public final class FeatureNegotiation {
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
   private final Config config;
-private final IntSupplier pendingLimit;
+  private final IntSupplier pendingLimit;
   private final List<NodeAddress> seeds;
   private int reported = FeatureVersion.NONE;
 
@@ -54,14 +53,15 @@ private final IntSupplier pendingLimit;
       Supplier<List<NodeAddress>> members,
       Heartbeats heartbeats,
       ClusterRpc rpc,
-      Config config, IntSupplier pendingLimit,
+      Config config,
+      IntSupplier pendingLimit,
       List<NodeAddress> seeds) {
     this.view = view;
     this.members = members;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
     this.config = config;
-this.pendingLimit = pendingLimit;
+    this.pendingLimit = pendingLimit;
     this.seeds = seeds;
     rpc.limitTo(() -> Math.max(own().active(), FeatureVersion.oldest()));
     rpc.handle(
@@ -74,7 +74,7 @@ this.pendingLimit = pendingLimit;
 
   private FeatureSupport own() {
     int pending = pendingLimit.getAsInt(); // first, since it may become the setting meanwhile
-return FeatureSupport.of(config, view.metadata()).limitedTo(pending);
+    return FeatureSupport.of(config, view.metadata()).limitedTo(pending);
   }
 
   /** Refuses a value of {@code cluster-max-feature-version} below the active version. */
@@ -90,12 +90,11 @@ return FeatureSupport.of(config, view.metadata()).limitedTo(pending);
   }
 
   /** Calls {@link #raise} if the heartbeats say that it would succeed. */
-public CompletableFuture<Void> raiseIfReported() {
+  public CompletableFuture<Void> raiseIfReported() {
     FeatureSupport own = own();
     boolean isDue =
         own.allowed() > own.active()
-            && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
-            ;
+            && lowestReported(nodes(), FeatureSupport::allowed) > own.active();
     return isDue ? raise() : Futures.done();
   }
 
@@ -109,11 +108,7 @@ public CompletableFuture<Void> raiseIfReported() {
     Set<NodeAddress> nodes = nodes();
     // since its last heartbeat, a node may have been downgraded
     List<CompletableFuture<FeatureSupport>> answers =
-        nodes.stream()
-            .map(
-                node ->
-                    ask(node, FeatureVersion.NONE))
-            .toList();
+        nodes.stream().map(node -> ask(node, FeatureVersion.NONE)).toList();
     return Futures.withoutResult(
         Futures.succeeds(
             () -> Futures.all(answers).thenAccept(supports -> raise(nodes, supports)),
@@ -146,7 +141,7 @@ public CompletableFuture<Void> raiseIfReported() {
     int lowest = Integer.MAX_VALUE;
     for (NodeAddress node : nodes) {
       MemberReport report = heartbeats.currentReport(node);
-if (report == null) {
+      if (report == null) {
         return FeatureVersion.NONE;
       }
       lowest = Math.min(lowest, version.applyAsInt(report.features()));
@@ -179,7 +174,7 @@ if (report == null) {
     }
     for (NodeAddress node : nodes()) {
       MemberReport report = heartbeats.currentReport(node);
-if (report == null) {
+      if (report == null) {
         throw refusal(node, "does not answer, so it may not support", version, "Start it first");
       }
       requireSupported(node, report.features(), version);

@@ -16,7 +16,7 @@ public final class MemberClock implements Clock {
   public MemberClock(Clock machine) {
     this.machine = machine;
     offset = machineOffset();
-firstOffset = Math.max(offset, EARLIEST_START_MICROS - monotonicMicros());
+    firstOffset = Math.max(offset, EARLIEST_START_MICROS - monotonicMicros());
   }
 
   @Override
@@ -30,12 +30,12 @@ firstOffset = Math.max(offset, EARLIEST_START_MICROS - monotonicMicros());
   }
 
   @Override
-public long uncorrected(long millis) {
-return millis - (offset - firstOffset) / 1000;
-}
+  public long uncorrected(long millis) {
+    return millis - (offset - firstOffset) / 1000;
+  }
 
-@Override
-public long nanos() {
+  @Override
+  public long nanos() {
     return machine.nanos();
   }
 

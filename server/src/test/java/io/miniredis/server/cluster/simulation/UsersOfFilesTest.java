@@ -150,7 +150,8 @@ class UsersOfFilesTest {
     assertThat(diff(first())).contains("have read the same: 127.0.0.1:7005");
     assertThat(log).anyMatch(line -> line.contains("waits for [127.0.0.1:7005]"));
     assertThat(send(first(), "INFO cluster")).contains("cluster_config_drift:1");
-assertThat(first().server().cluster().configDrift().awaited()).containsExactly("127.0.0.1:7005");
+    assertThat(first().server().cluster().configDrift().awaited())
+        .containsExactly("127.0.0.1:7005");
 
     if (isReplaced) {
       down.storage.wipe(down.group.members());
