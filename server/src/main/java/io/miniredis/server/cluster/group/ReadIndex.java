@@ -47,6 +47,7 @@ public final class ReadIndex {
   private long asked; // the number of the last round
   private boolean wanted; // whether a read waits for the next round
   private long progressNanos;
+  private long tickedNanos;
   private volatile @Nullable Round passed;
 
   private volatile long currentNanos; // this node has all writes before it
@@ -231,7 +232,9 @@ public final class ReadIndex {
       long now = loop.nanos();
       currentNanos = status.serving() != null ? now : currentNanos;
       boolean idle = inFlight == null && unapplied.isEmpty() && !wanted;
-      progressNanos = idle || !follows ? now : progressNanos;
+      boolean wasPaused = now - tickedNanos > IDLE_NANOS; // that says nothing of the leader
+      tickedNanos = now;
+      progressNanos = idle || !follows || wasPaused ? now : progressNanos;
       wanted |= idle && follows && !hasPassedWithin(IDLE_NANOS);
       boolean isOverdue = TimeUnit.NANOSECONDS.toMillis(now - progressNanos) > MAX_WAIT_MILLIS;
       changed = member.set(Flag.READS_OVERDUE, isOverdue);

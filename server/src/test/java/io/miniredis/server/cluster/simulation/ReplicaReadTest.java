@@ -53,6 +53,27 @@ class ReplicaReadTest {
   }
 
   @Test
+  void aFollowerDoesNotBlameItsLeaderForItsOwnPause() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode follower = simulation.follower();
+          follower.server().log().applier.hold(true);
+          simulation.leader().call("SET key value");
+          List<String> replies = follower.connect().begin("GET key");
+          simulation.runFor(100);
+          follower.pause();
+          simulation.runFor(6000);
+          follower.resume();
+          simulation.runFor(100);
+          follower.server().log().applier.hold(false);
+
+          simulation.runUntil("it answers", () -> !replies.isEmpty());
+
+          assertThat(replies).containsExactly("value");
+        });
+  }
+
+  @Test
   void aPipelineSharesARoundButALaterReadDoesNot() {
     Scenario.play(
         simulation -> {

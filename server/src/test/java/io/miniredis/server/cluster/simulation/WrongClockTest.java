@@ -195,10 +195,10 @@ class WrongClockTest {
           wrong.start();
           leader.connect().begin("SET other 1");
           simulation.runFor(30); // it knows its leader, and has sent no heartbeat yet
-          Runnable heal = simulation.isolate(wrong);
+          simulation.network.muted.add(wrong.address);
           simulation.runFor(Faults.LONGEST_MILLIS); // its first questions fail
           wrong.skewClock(isSetRight ? 0 : TWO_HOURS);
-          heal.run();
+          simulation.network.muted.clear();
           leader.crash();
           wrong.server().log().campaign();
           simulation.runUntil("it is elected", () -> wrong.server().log().isLeader());
