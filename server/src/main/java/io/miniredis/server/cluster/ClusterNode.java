@@ -204,7 +204,7 @@ public final class ClusterNode {
     loop = new ControlLoop(engine.scheduler(), engine.shards(), engine.entropy());
     ticks = new NodeTicks(loop, this::tick, this::runMaintenance);
     messageThread = engine.scheduler().newLoop("mini-redis-cluster-messages");
-    rpc = new ClusterRpc(services.bus(), loop);
+    rpc = new ClusterRpc(self, services.bus(), loop);
 
     ConfigLines syntax = new ConfigLines(engine.users());
     ConfigFiles files = new ConfigFiles(syntax, engine.users(), config, services.log().isOnDisk());
@@ -240,7 +240,7 @@ public final class ClusterNode {
 
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc, loop);
-    groupClock = new GroupClock(self, member, rpc, loop, config, clock, engine.monotonicMillis());
+    groupClock = new GroupClock(member, rpc, loop, config, clock, engine.monotonicMillis());
     readIndex = new ReadIndex(self, member, groupClock, rpc, loop, this::readIndexPassed);
     messages = new UncommittedMessages(member, engine.pubsub(), messageThread, memory);
 
@@ -300,7 +300,14 @@ public final class ClusterNode {
             config,
             loop);
     features =
-        new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
+        new FeatureNegotiation(
+            view,
+            member::members,
+            heartbeats,
+            rpc,
+            config,
+            this::pendingFeatureLimit,
+            layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
     bootstrap =
         new GroupBootstrap(
@@ -526,8 +533,7 @@ public final class ClusterNode {
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));
     saveMetadata = loop.coalescing(metadataFile::save);
     maintain = loop.coalescing(member::maintain);
-    raiseFeatureVersion =
-        loop.coalescing(() -> features.raiseIfReported(configMaintenance::awaitsFeatureLimit));
+    raiseFeatureVersion = loop.coalescing(features::raiseIfReported);
     checkBus = loop.coalescing(() -> busGuard.checkReplicatedUsers(loop));
     react = loop.coalescing(() -> Futures.done().thenRun(this::react));
   }
@@ -678,11 +684,6 @@ public final class ClusterNode {
 
   public ReplicationRole role() {
     return role;
-  }
-
-  /** The replicas of this group that have answered their last heartbeat. */
-  public List<NodeAddress> connectedReplicas() {
-    return heartbeats.connectedReplicas();
   }
 
   /** Begins to count the replicas that have all writes so far, for WAIT. */
@@ -959,6 +960,10 @@ public final class ClusterNode {
     if (!member.isLoading()) { // a load passes through old states of the group
       router.redirectBlockedClients();
     }
+  }
+
+  private int pendingFeatureLimit() {
+    return configMaintenance.pendingFeatureLimit();
   }
 
   private void enforceConfig() {

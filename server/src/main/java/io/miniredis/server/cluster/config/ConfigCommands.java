@@ -55,7 +55,6 @@ import org.slf4j.LoggerFactory;
 public final class ConfigCommands implements ReplicatedConfig {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
   static final long MAX_RETRY_MILLIS = 10_000;
-  private static final long RETRY_MILLIS = 20;
   private static final long MAX_LAG_MILLIS = TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS);
 
   private static final CommandError NESTED =
@@ -206,7 +205,7 @@ public final class ConfigCommands implements ReplicatedConfig {
     for (NodeAddress node : clusterUsers.nodes(true)) {
       answers.add(
           Futures.succeeds(
-              () -> loop.adopt(request(node, ClusterRpc.Request.READ_ACL_FILE, arguments)),
+              () -> rpc.call(node, ClusterRpc.Request.READ_ACL_FILE, arguments),
               e ->
                   problems.add(node.endpoint() + " (" + e.line().replaceFirst("^ERR ", "") + ")")));
     }
@@ -277,8 +276,7 @@ public final class ConfigCommands implements ReplicatedConfig {
   }
 
   private CompletableFuture<Void> setPassword(Commit commit, Config next) {
-    return setUser(
-            commit, Users.DEFAULT, ConfigLines.rulesOfRequirepass(ConfigLines.ofRequirepass(next)))
+    return setUser(commit, Users.DEFAULT, Users.rulesOfRequirepass(next.get(Settings.REQUIREPASS)))
         .thenCompose(
             done ->
                 loop.exclusively(
@@ -389,7 +387,7 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   /** Sends a change until a leader takes it. It is never sent again if it may have been applied. */
   private CompletableFuture<Long> send(ConfigChange change, Runnable admit, long deadline) {
-    return Futures.recoverWith(
+    return loop.retry(
         () ->
             reachLeader(change)
                 .thenCompose(
@@ -397,12 +395,8 @@ public final class ConfigCommands implements ReplicatedConfig {
                       admit.run();
                       return commitOn(leader, change);
                     }),
-        error -> {
-          if (!error.line().equals(ConfigEditor.NOT_NOW.line()) || loop.millis() - deadline >= 0) {
-            throw error;
-          }
-          return loop.delay(RETRY_MILLIS).thenCompose(later -> send(change, admit, deadline));
-        });
+        error -> error.line().equals(ConfigEditor.NOT_NOW.line()),
+        deadline);
   }
 
   /** Catches up, and yields the node that orders a change. */
@@ -436,7 +430,7 @@ public final class ConfigCommands implements ReplicatedConfig {
 
   private CompletableFuture<Long> commitOn(NodeAddress leader, ConfigChange change) {
     return loop.adopt(
-            request(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write), failure -> UNKNOWN)
+            rpc.send(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write), failure -> UNKNOWN)
         .thenCompose(
             in -> {
               long deleted = in.number();
@@ -471,11 +465,10 @@ public final class ConfigCommands implements ReplicatedConfig {
     for (NodeAddress node : isOfUsers ? view.topology().nodes() : member.members()) {
       if (revokes || heartbeats.link(node).connected()) {
         CompletableFuture<WireReader> answer =
-            loop.adopt(
-                request(
-                    node,
-                    ClusterRpc.Request.ENFORCE_CONFIG,
-                    out -> view.metadata().write(out).flag(isOfUsers)));
+            rpc.call(
+                node,
+                ClusterRpc.Request.ENFORCE_CONFIG,
+                out -> view.metadata().write(out).flag(isOfUsers));
         if (node.equals(view.self())) {
           answers.add(answer.handle((in, failure) -> true));
         }
@@ -490,12 +483,5 @@ public final class ConfigCommands implements ReplicatedConfig {
       answers.add(loop.delay(ofRemoved));
     }
     return Futures.all(answers);
-  }
-
-  private CompletableFuture<WireReader> request(
-      NodeAddress node, ClusterRpc.Request request, Consumer<WireWriter> arguments) {
-    return node.equals(view.self())
-        ? rpc.sendToSelf(request, arguments)
-        : rpc.send(node, request, arguments);
   }
 }

@@ -42,7 +42,7 @@ public final class ConfigDrift {
   private final Config config;
   private final ControlLoop loop;
   private List<Object> compared = List.of();
-  private List<String> awaited = List.of();
+  private volatile List<String> awaited = List.of();
   private volatile List<String> names = List.of();
 
   public ConfigDrift(
@@ -65,6 +65,11 @@ public final class ConfigDrift {
   /** The number of users and settings that differed at the last {@link #update}. */
   public int count() {
     return names.size();
+  }
+
+  /** The nodes that a change in the files of this member waits for. */
+  public List<String> awaited() {
+    return awaited;
   }
 
   /** Compares again if something has changed, and logs the news. For the control loop. */

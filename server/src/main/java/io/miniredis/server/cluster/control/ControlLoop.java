@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
+  private static final long RETRY_MILLIS = 20;
   private static final CommandError CLOSED =
       CommandError.of("ERR The node has shut down; the outcome is unknown");
 
@@ -217,6 +219,19 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
                   ? error
                   : fallback.apply(failure);
             }));
+  }
+
+  /** Repeats a step after a transient error, until {@link #millis} is at a deadline. */
+  public <T> CompletableFuture<T> retry(
+      Supplier<CompletableFuture<T>> step, Predicate<CommandError> isTransient, long deadline) {
+    return Futures.recoverWith(
+        step,
+        error -> {
+          if (!isTransient.test(error) || millis() - deadline >= 0) {
+            throw error;
+          }
+          return delay(RETRY_MILLIS).thenCompose(later -> retry(step, isTransient, deadline));
+        });
   }
 
   /** Runs work under the locks of all shards. Such work runs in the order of these calls. */

@@ -405,13 +405,11 @@ public final class ConsistencyCheck {
   }
 
   private CompletableFuture<DigestReport> ask(NodeAddress node, LogPosition position) {
-    return node.equals(self)
-        ? digests.whenDone(position)
-        : Futures.recover(
-            () ->
-                rpc.call(node, ClusterRpc.Request.DIGEST, position::write)
-                    .thenApply(DigestReport::read),
-            error -> DigestReport.of(State.UNREACHABLE));
+    return Futures.recover(
+        () ->
+            rpc.call(node, ClusterRpc.Request.DIGEST, position::write)
+                .thenApply(DigestReport::read),
+        error -> DigestReport.of(State.UNREACHABLE));
   }
 
   /** When this completes, a diverged follower has stopped serving, if it can be reached. */
@@ -420,13 +418,11 @@ public final class ConsistencyCheck {
     List<CompletableFuture<Boolean>> sent = new ArrayList<>();
     reports.forEach(
         (node, report) -> {
-          if (!node.equals(self) && report.state() != State.UNREACHABLE) {
+          if (report.state() != State.UNREACHABLE) {
             sent.add(tell(node, position, verdict));
           }
         });
-    return digests
-        .record(position, verdict.outcome(), verdict.details(), false)
-        .thenCompose(recorded -> Futures.all(sent));
+    return Futures.all(sent);
   }
 
   private CompletableFuture<Boolean> tell(NodeAddress node, LogPosition position, Verdict verdict) {

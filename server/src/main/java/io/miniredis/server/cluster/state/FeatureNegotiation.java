@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
@@ -40,11 +40,13 @@ public final class FeatureNegotiation {
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
   private final Config config;
+  private final IntSupplier pendingLimit;
   private final List<NodeAddress> seeds;
   private int reported = FeatureVersion.NONE;
 
   /**
    * @param members of this group, according to its log
+   * @param pendingLimit of this node's files; it counts before the rollout ends, as a rise is final
    */
   public FeatureNegotiation(
       ClusterView view,
@@ -52,12 +54,14 @@ public final class FeatureNegotiation {
       Heartbeats heartbeats,
       ClusterRpc rpc,
       Config config,
+      IntSupplier pendingLimit,
       List<NodeAddress> seeds) {
     this.view = view;
     this.members = members;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
     this.config = config;
+    this.pendingLimit = pendingLimit;
     this.seeds = seeds;
     rpc.limitTo(() -> Math.max(own().active(), FeatureVersion.oldest()));
     rpc.handle(
@@ -69,7 +73,8 @@ public final class FeatureNegotiation {
   }
 
   private FeatureSupport own() {
-    return FeatureSupport.of(config, view.metadata());
+    int pending = pendingLimit.getAsInt(); // first, since it may become the setting meanwhile
+    return FeatureSupport.of(config, view.metadata()).limitedTo(pending);
   }
 
   /** Refuses a value of {@code cluster-max-feature-version} below the active version. */
@@ -84,17 +89,12 @@ public final class FeatureNegotiation {
     }
   }
 
-  /**
-   * Calls {@link #raise} if the heartbeats say that it would succeed.
-   *
-   * @param awaitsLimit whether the files have a new limit that is not in force yet
-   */
-  public CompletableFuture<Void> raiseIfReported(BooleanSupplier awaitsLimit) {
+  /** Calls {@link #raise} if the heartbeats say that it would succeed. */
+  public CompletableFuture<Void> raiseIfReported() {
     FeatureSupport own = own();
     boolean isDue =
         own.allowed() > own.active()
-            && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
-            && !awaitsLimit.getAsBoolean();
+            && lowestReported(nodes(), FeatureSupport::allowed) > own.active();
     return isDue ? raise() : Futures.done();
   }
 
@@ -108,13 +108,7 @@ public final class FeatureNegotiation {
     Set<NodeAddress> nodes = nodes();
     // since its last heartbeat, a node may have been downgraded
     List<CompletableFuture<FeatureSupport>> answers =
-        nodes.stream()
-            .map(
-                node ->
-                    node.equals(view.self())
-                        ? CompletableFuture.completedFuture(own)
-                        : ask(node, FeatureVersion.NONE))
-            .toList();
+        nodes.stream().map(node -> ask(node, FeatureVersion.NONE)).toList();
     return Futures.withoutResult(
         Futures.succeeds(
             () -> Futures.all(answers).thenAccept(supports -> raise(nodes, supports)),
@@ -146,8 +140,8 @@ public final class FeatureNegotiation {
   private int lowestReported(Set<NodeAddress> nodes, ToIntFunction<FeatureSupport> version) {
     int lowest = Integer.MAX_VALUE;
     for (NodeAddress node : nodes) {
-      MemberReport report = heartbeats.report(node);
-      if (report == null || !heartbeats.link(node).connected()) {
+      MemberReport report = heartbeats.currentReport(node);
+      if (report == null) {
         return FeatureVersion.NONE;
       }
       lowest = Math.min(lowest, version.applyAsInt(report.features()));
@@ -179,8 +173,8 @@ public final class FeatureNegotiation {
       return;
     }
     for (NodeAddress node : nodes()) {
-      MemberReport report = heartbeats.report(node);
-      if (report == null || !heartbeats.link(node).connected()) {
+      MemberReport report = heartbeats.currentReport(node);
+      if (report == null) {
         throw refusal(node, "does not answer, so it may not support", version, "Start it first");
       }
       requireSupported(node, report.features(), version);

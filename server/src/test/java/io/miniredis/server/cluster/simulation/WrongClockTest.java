@@ -215,10 +215,10 @@ class WrongClockTest {
           wrong.start();
           leader.connect().begin("SET other 1");
           simulation.runFor(30); // it knows its leader, and has sent no heartbeat yet
-          Runnable heal = simulation.isolate(wrong);
+          simulation.network.muted.add(wrong.address);
           simulation.runFor(Faults.LONGEST_MILLIS); // its first questions fail
           wrong.skewClock(isSetRight ? 0 : TWO_HOURS);
-          heal.run();
+          simulation.network.muted.clear();
           leader.crash();
           wrong.server().log().campaign();
           simulation.runUntil("it is elected", () -> wrong.server().log().isLeader());
@@ -412,6 +412,28 @@ class WrongClockTest {
 
           assertThat(wrong.call("XPENDING events all IDLE 60000 - + 1")).isEqualTo("[]");
           assertThat(wrong.call(add)).isEqualTo(id);
+        });
+  }
+
+  @ParameterizedTest(name = "off by {0} ms, snapshots after {1} bytes")
+  @CsvSource({"7200000, 1gb", "-7200000, 1"})
+  void aStartWithAWrongClockChangesNeitherIdleTimesNorTheUptime(long skew, String logSize) {
+    Scenario.play(
+        Shape.group(3, "cluster-snapshot-log-size " + logSize),
+        simulation -> {
+          SimulatedNode wrong = begin(simulation).getFirst();
+          simulation.leader().call("SET filler " + "x".repeat(10_000));
+          simulation.runFor(2000);
+          wrong.crash();
+          wrong.skewClock(skew);
+          simulation.network.muted.add(wrong.address); // it replays before it gets the time
+          wrong.start();
+          simulation.runFor(500);
+          simulation.network.muted.clear();
+          simulation.runFor(11_000);
+
+          assertThat(wrong.call("OBJECT IDLETIME lease")).matches(":1\\d");
+          assertThat(wrong.call("INFO server")).contains("uptime_in_seconds:11");
         });
   }
 
