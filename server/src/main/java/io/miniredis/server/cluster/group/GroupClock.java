@@ -53,6 +53,7 @@ public final class GroupClock {
   private final MonotonicMillis ticks;
   private final Runnable serve;
   private volatile boolean isSettled;
+  private volatile long roundTripMicros; // of the last reading, which can be off by as much
   private volatile long checkedTerm = GroupStatus.NOT_ELECTED;
   private @Nullable ClockBounds lastBounds;
   private long askedTerm;
@@ -150,7 +151,7 @@ public final class GroupClock {
     }
     long skew = skewMillis();
     long limit = config.number(Settings.CLUSTER_MAX_CLOCK_SKEW);
-    if (!hasWarned && Math.abs(skew) > limit) {
+    if (!hasWarned && Math.abs(skew) > limit + MICROSECONDS.toMillis(roundTripMicros)) {
       hasWarned = true;
       LOG.warn(
           "This machine's clock is {} ms {} the group's time, which exceeds cluster-max-clock-skew."
@@ -240,6 +241,7 @@ public final class GroupClock {
    * clock agrees with that bound, it is the more exact: it is read without a round trip.
    */
   private void correct(ClockBounds bounds, boolean isRunning) {
+    roundTripMicros = bounds.low().latest() - bounds.low().earliest();
     long time = clock.offset();
     long next = isRunning ? bounds.clamp(time) : bounds.low().earliest();
     long tolerance = MILLISECONDS.toMicros(TOLERANCE_MILLIS);

@@ -278,6 +278,25 @@ class WrongClockTest {
   }
 
   @Test
+  void aSlowReplyIsNotReportedAsAWrongClock() {
+    List<String> trace = new ArrayList<>();
+    Shape shape = Shape.group(3, "cluster-max-clock-skew 100");
+    try (Simulation simulation = new Simulation(Long.getLong("seed", 1), shape, trace::add)) {
+      simulation.awaitReady();
+      SimulatedNode distant = simulation.follower();
+      simulation.network.delay(distant.address, /* isInbound= */ true, 500);
+
+      for (int i = 0; i < 5; i++) {
+        distant.crash();
+        distant.start();
+        simulation.runFor(5000);
+      }
+
+      assertThat(trace).noneMatch(line -> line.contains("This machine's clock is"));
+    }
+  }
+
+  @Test
   void aMemberWhoseQuestionsAllFailNeitherReadsNorLeads() {
     Scenario.play(
         Shape.group(3, "cluster-stale-reads yes", "cluster-progress-timeout 2000"),
