@@ -75,7 +75,6 @@ public final class BackupScheduler {
   private final Engine engine;
   private final Persistence persistence;
   private final Disk disk;
-
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final AtomicReference<CompletableFuture<Boolean>> turn =
       new AtomicReference<>(CompletableFuture.completedFuture(true));

@@ -16,7 +16,6 @@ import java.util.Map;
  * settings at its start, or at the last ACL LOAD. Thread-safe.
  */
 public final class ConfigFiles {
-
   private final Users parser;
   private final String aclFile;
   private final String userOfRequirepass;
@@ -30,7 +29,6 @@ public final class ConfigFiles {
    * @param areReported false in an embedded group, whose nodes have one configuration
    */
   public ConfigFiles(ConfigLines syntax, Users parser, Config config, boolean areReported) {
-
     this.parser = parser;
     this.areReported = areReported;
     aclFile = config.path(Settings.ACLFILE);

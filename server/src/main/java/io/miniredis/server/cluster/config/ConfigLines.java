@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * empty: the user does not exist, or the setting has its default. Thread-safe.
  */
 public final class ConfigLines {
-
   static final String DEFAULT_USER = keyOf(Users.DEFAULT);
 
   private static final String USER = "user ";

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
@@ -186,21 +185,20 @@ public final class DiskLimits {
   /** The other members that answer. They have the same data, so the same estimate applies. */
   private List<Member> others(DiskRoom own, long uncommitted) {
     List<Member> others = new ArrayList<>();
-    for (NodeAddress each : member.members()) {
-      if (!each.equals(self) && heartbeats.link(each).connected()) {
-        MemberReport report = heartbeats.report(each);
-        if (report != null && !report.diskSpace().equals(DiskSpace.UNLIMITED)) {
-          long offset = heartbeats.link(each).offset();
-          long behind = Math.max(0, member.offset() - offset);
-          others.add(
-              new Member(
-                  each,
-                  own.on(report.diskSpace()),
-                  heartbeats.hasAlarm(each, Alarm.DISK_FULL),
-                  heartbeats.isEligible(each),
-                  offset,
-                  uncommitted + Math.min(behind, own.space().log())));
-        }
+    for (var report : heartbeats.memberReports().entrySet()) {
+      NodeAddress each = report.getKey();
+      DiskSpace space = report.getValue().diskSpace();
+      if (!space.equals(DiskSpace.UNLIMITED)) {
+        long offset = heartbeats.link(each).offset();
+        long behind = Math.max(0, member.offset() - offset);
+        others.add(
+            new Member(
+                each,
+                own.on(space),
+                heartbeats.hasAlarm(each, Alarm.DISK_FULL),
+                heartbeats.isEligible(each),
+                offset,
+                uncommitted + Math.min(behind, own.space().log())));
       }
     }
     return others;
