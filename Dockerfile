@@ -7,7 +7,7 @@
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
-RUN mvn -B -q -pl distribution/standalone -am -Dmaven.test.skip=true package
+RUN MAVEN_OPTS=-XX:+UseSerialGC mvn -B -q -pl distribution/standalone -am -Dmaven.test.skip=true package
 # Netty's native code where the JVM looks for it: out of a jar it would have to be unpacked to /tmp.
 RUN mkdir /native && cd /native && jar xf /src/distribution/standalone/target/mini-redis.jar META-INF/native \
     && mv META-INF/native/*"$(uname -m | sed s/aarch64/aarch_64/)".so . && rm -r META-INF

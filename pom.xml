@@ -208,8 +208,10 @@
     </nullaway.flags>
 
     <!-- The JVM flags that every test runs with; the heap is the same on every machine, as limits are shares of it.
-         So is the common pool: on two cores it would have one thread, and a test's clients would run in turn. -->
-    <test.jvm.flags>-Xmx2g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 @{coverage.agent}</test.jvm.flags>
+         So is the common pool: on two cores it would have one thread, and a test's clients would run in turn.
+         The sizes of the code cache and the metaspace avoid full collections while classes load. -->
+    <test.jvm.flags>-Xmx2g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${ci.jvm.flags} --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 @{coverage.agent}</test.jvm.flags>
+    <ci.jvm.flags />
     <module.jvm.flags />
     <coverage.agent />
     <!-- A dotless i, Arabic digits, a code page and an odd time zone: no byte may depend on them. -->
@@ -711,7 +713,6 @@
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
             </googleJavaFormat>
-            <removeUnusedImports />
             <formatAnnotations />
           </java>
         </configuration>

@@ -165,7 +165,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m</argLine>
             <statelessTestsetInfoReporter>
               <disable>true</disable>
             </statelessTestsetInfoReporter>

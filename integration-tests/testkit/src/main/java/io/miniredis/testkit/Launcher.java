@@ -24,7 +24,7 @@ public final class Launcher {
   public static final Path JDK = Path.of(System.getProperty("java.home"));
 
   private static final List<String> FAST_START =
-      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto");
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
 
   private final ProcessBuilder builder = new ProcessBuilder().redirectErrorStream(true);
   private Duration timeout = Duration.ofMinutes(2);

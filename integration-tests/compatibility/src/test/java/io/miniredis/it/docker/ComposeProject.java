@@ -33,7 +33,11 @@ final class ComposeProject implements AutoCloseable {
         PUBLISHED_PORT
             .matcher(Files.readString(FILES.resolve(file)))
             .replaceAll(found -> "" + port(Integer.parseInt(found.group())))
-            .replace("image: mini-redis", "image: " + image);
+            .replace("image: mini-redis", "image: " + image)
+            // These servers end before the optimizing compiler pays off.
+            .replace(
+                "  environment:\n",
+                "  environment:\n    MINI_REDIS_JAVA_OPTS: -XX:TieredStopAtLevel=1\n");
     Path copy = Files.writeString(directory.resolve(file), text);
     boolean hasPlugin = Launcher.of("docker", "compose", "version").tryRun().status() == 0;
     program.addAll(

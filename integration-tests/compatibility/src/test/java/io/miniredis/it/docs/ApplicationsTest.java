@@ -185,7 +185,7 @@ class ApplicationsTest {
             .environment(
                 Map.of(
                     "JAVA_HOME", Launcher.JDK.toString(),
-                    "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+                    "JAVA_TOOL_OPTIONS", LocalRepository.JVM_FLAGS,
                     "MAVEN_OPTS", "",
                     "MAVEN_ARGS", "",
                     "MAVEN_BASEDIR", project.toString(),

@@ -14,6 +14,11 @@ import java.util.stream.Stream;
  * all other artifacts, it has links to the user's repository.
  */
 final class LocalRepository {
+  /** For the JVMs of a project's build, which spend most of their short lives loading classes. */
+  static final String JVM_FLAGS =
+      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=240m"
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
   private static final List<String> MODULES =
       List.of(
           "distribution/embedded",

@@ -54,12 +54,12 @@ class TutorialsTest {
     PageShell shell = new PageShell(directory);
     shell.run(
         """
-        export JAVA_HOME='%s' JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+        export JAVA_HOME='%s' JAVA_TOOL_OPTIONS='%s'
         PATH=$JAVA_HOME/bin:$PATH
         unset MAVEN_OPTS MAVEN_ARGS MAVEN_BASEDIR MAVEN_PROJECTBASEDIR
         mvn() { '%s' -B -Dmaven.repo.local='%s' "$@"; }
         """
-            .formatted(Launcher.JDK, maven, repository));
+            .formatted(Launcher.JDK, LocalRepository.JVM_FLAGS, maven, repository));
     return shell;
   }
 }
