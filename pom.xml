@@ -88,24 +88,24 @@
     <!-- The modules with a stable API set this to false. -->
     <japicmp.skip>true</japicmp.skip>
 
-    <netty.version>4.2.21.Final</netty.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The one that this Micrometer is built with. -->
-    <prometheus.version>1.7.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <!-- CVE-2026-22028 affects 10.26.5 to 10.28.1, and there is no newer WebJar. -->
     <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
-    <lucene.version>10.6.0</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <jts.version>1.20.0</jts.version>
     <!-- SOFAJRaft and its libraries. Its generated code warns with a newer protobuf, and needs Disruptor 3. -->
     <jraft.version>1.4.1</jraft.version>
-    <jraft-protobuf.version>3.25.5</jraft-protobuf.version>
+    <jraft-protobuf.version>3.25.9</jraft-protobuf.version>
     <disruptor.version>3.4.4</disruptor.version>
-    <dropwizard-metrics.version>4.2.37</dropwizard-metrics.version>
-    <commons-lang3.version>3.21.0</commons-lang3.version>
+    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <asm.version>9.9</asm.version>
+    <asm.version>9.11.1</asm.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -117,30 +117,31 @@
     <junit5.version>5.12.2</junit5.version>
     <!-- The platform of JUnit 5.10. -->
     <junit-older.version>1.10.3</junit-older.version>
-    <netty41.version>4.1.141.Final</netty41.version>
+    <netty41.version>4.1.142.Final</netty41.version>
     <lettuce6.version>6.6.0.RELEASE</lettuce6.version>
-    <spring-boot4.version>4.1.0</spring-boot4.version>
-    <spring-boot3.version>3.5.9</spring-boot3.version>
+    <!-- The other lines of Spring Boot 4 are in integration-tests/spring-boot-boms. -->
+    <spring-boot4.version>4.1.3</spring-boot4.version>
+    <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <jedis6.version>6.0.0</jedis6.version>
-    <spring6.version>6.2.15</spring6.version>
+    <spring6.version>6.2.19</spring6.version>
     <opentest4j.version>1.3.0</opentest4j.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <jackson.version>2.22.3</jackson.version>
-    <jackson3.version>3.2.0</jackson3.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <jedis.version>8.0.2</jedis.version>
     <!-- Redis OM and LangChain4j are built on Jedis 7. -->
-    <jedis7.version>7.4.1</jedis7.version>
+    <jedis7.version>7.5.3</jedis7.version>
     <redis-om.version>2.0.7</redis-om.version>
     <!-- With Spring Data Redis 4.1, saveAll of Redis OM finds no Jedis connection. -->
     <redis-om-spring-boot.version>4.0.0</redis-om-spring-boot.version>
     <langchain4j-redis.version>1.13.0-beta23</langchain4j-redis.version>
-    <redisson.version>4.7.0</redisson.version>
+    <redisson.version>4.8.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
     <reactor.version>3.8.7</reactor.version>
     <!-- What the modules for Quarkus and Micronaut are compiled against. -->
@@ -152,11 +153,11 @@
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>
-    <kotlin.version>2.4.21</kotlin.version>
-    <testng.version>7.12.0</testng.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <testng.version>7.13.0</testng.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <jedis-mock.version>1.1.17</jedis-mock.version>
-    <selenium.version>4.53.0</selenium.version>
+    <jedis-mock.version>1.1.18</jedis-mock.version>
+    <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <jmh.version>1.37</jmh.version>
 
@@ -566,7 +567,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
@@ -707,6 +708,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+        <!-- On JDK 25, the newest demands a google-java-format that does not run on JDK 17. -->
         <version>3.0.0</version>
         <configuration>
           <java>
@@ -721,7 +723,7 @@
       <!-- Maven itself may run on JDK 17; the tests, and the code that needs it, get a JDK 21 or newer. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <phase>${toolchain.phase}</phase>
@@ -1184,7 +1186,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <configuration>
               <propertyName>coverage.agent</propertyName>
             </configuration>

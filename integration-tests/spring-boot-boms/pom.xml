@@ -19,8 +19,8 @@
   </modules>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <redisson.version>4.7.0</redisson.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <redisson.version>4.8.0</redisson.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>21</maven.compiler.release>
     <maven.install.skip>true</maven.install.skip>
@@ -186,7 +186,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>

@@ -48,13 +48,14 @@ import org.redisson.api.SetUnionArgs;
 import org.redisson.api.geo.GeoSearchArgs;
 import org.redisson.api.geo.GeoUnit;
 import org.redisson.api.map.event.EntryExpiredListener;
+import org.redisson.api.ts.TimeSeriesAddArgs;
 import org.redisson.client.codec.LongCodec;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.client.protocol.ScoredEntry;
 import org.redisson.config.Protocol;
 
 /**
- * Tests Redisson 4.7's maps, sets, lists and counters, in RESP2 and RESP3. Methods of Java's
+ * Tests Redisson 4.8's maps, sets, lists and counters, in RESP2 and RESP3. Methods of Java's
  * interfaces without a matching Redis command run as Lua scripts on packed binary values.
  */
 @ParameterizedClass
@@ -396,9 +397,9 @@ class RedissonCollectionsTest {
         .containsExactly("Catania");
 
     RTimeSeries<String, String> series = redisson.getTimeSeries("series");
-    series.add(1, "a");
-    series.add(3, "c", "label");
-    series.add(2, "b", Duration.ofMinutes(1));
+    series.add(TimeSeriesAddArgs.entry(1, "a"));
+    series.add(TimeSeriesAddArgs.entry(3, "c", "label"));
+    series.add(TimeSeriesAddArgs.entry(2, "b").timeToLive(Duration.ofMinutes(1)));
     assertThat(series.range(1, 2)).containsExactly("a", "b");
     assertThat(series.getEntry(3).getLabel()).isEqualTo("label");
     assertThat(series.rangeReversed(0, 9)).containsExactly("c", "b", "a");

@@ -43,7 +43,7 @@ import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Protocol;
 
 /**
- * Tests Redisson 4.7's locks and synchronizers, in RESP2 and RESP3. Each acquires and releases with
+ * Tests Redisson 4.8's locks and synchronizers, in RESP2 and RESP3. Each acquires and releases with
  * Lua scripts, and waits for a message of the releasing client.
  */
 @ParameterizedClass

@@ -54,7 +54,7 @@ import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 
 /**
- * Tests Redisson 4.7's topics, streams and listeners, in RESP2 and RESP3. A topic survives a lost
+ * Tests Redisson 4.8's topics, streams and listeners, in RESP2 and RESP3. A topic survives a lost
  * connection: Redisson reconnects and subscribes again.
  */
 @ParameterizedClass

@@ -48,7 +48,7 @@ import org.redisson.api.redisnode.RedisSingle;
 import org.redisson.config.Protocol;
 
 /**
- * Tests Redisson 4.7's queues, in RESP2 and RESP3. Blocking ones use BLPOP and similar commands,
+ * Tests Redisson 4.8's queues, in RESP2 and RESP3. Blocking ones use BLPOP and similar commands,
  * the others Lua scripts on lists, sorted sets and messages.
  */
 @ParameterizedClass

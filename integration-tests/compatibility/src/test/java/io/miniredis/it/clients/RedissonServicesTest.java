@@ -46,7 +46,7 @@ import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Protocol;
 
 /**
- * Tests Redisson 4.7's batches, transactions, scripts, functions, and its remote and executor
+ * Tests Redisson 4.8's batches, transactions, scripts, functions, and its remote and executor
  * services, in RESP2 and RESP3.
  */
 @ParameterizedClass

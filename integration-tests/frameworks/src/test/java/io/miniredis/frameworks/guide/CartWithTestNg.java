@@ -1,6 +1,6 @@
 package io.miniredis.frameworks.guide;
 
-import static org.testng.Assert.assertEquals;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
 import org.testng.annotations.AfterClass;
@@ -28,10 +28,10 @@ public class CartWithTestNg {
   }
 
   public void oneItemIsAdded() {
-    assertEquals(server.execute("RPUSH", "cart", "apples").number(), 1);
+    assertThat(server.execute("RPUSH", "cart", "apples").number()).isEqualTo(1);
   }
 
   public void twoItemsAreAdded() {
-    assertEquals(server.execute("RPUSH", "cart", "apples", "pears").number(), 2);
+    assertThat(server.execute("RPUSH", "cart", "apples", "pears").number()).isEqualTo(2);
   }
 }
