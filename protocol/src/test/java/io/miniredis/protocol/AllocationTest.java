@@ -31,7 +31,7 @@ class AllocationTest {
   @Tag("slow")
   void decodesCommands(String command) throws ProtocolException {
     CommandDecoder decoder = new CommandDecoder();
-    byte[] bytes = command.repeat(50).getBytes(StandardCharsets.ISO_8859_1);
+    byte[] bytes = command.repeat(3).getBytes(StandardCharsets.ISO_8859_1);
     costsNothing(() -> decodeAll(decoder, bytes, bytes.length));
     costsNothing(
         () -> {

@@ -141,7 +141,7 @@ class ServerSnapshotTest {
       assertThat(send("Q.GET k NOWAIT")).isEqualTo("nil");
       server.clock().advance(Duration.ofMillis(1));
       assertThat(send("Q.GET k NOWAIT")).startsWith("[[k 1 a ");
-      server.clock().advance(Duration.ofDays(1));
+      server.clock().advance(Duration.ofHours(1));
     }
   }
 

@@ -16,7 +16,7 @@ public final class Await {
   private static final Duration PATIENT_LIMIT = Duration.ofSeconds(90);
   private static final long YIELD_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long PATIENT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final Duration PATIENT_PAUSE = Duration.ofMillis(25);
 
   private Await() {}
 
@@ -30,11 +30,14 @@ public final class Await {
 
   /** As {@link #until} for slow work, such as an election: with pauses, for 90 seconds at most. */
   public static void patiently(String description, BooleanSupplier condition) {
-    poll(
-        description,
-        condition,
-        PATIENT_LIMIT,
-        waited -> LockSupport.parkNanos(PATIENT_PAUSE_NANOS));
+    patiently(description, PATIENT_PAUSE, condition);
+  }
+
+  /**
+   * With a longer pause, for a condition whose check would slow down the work that it waits for.
+   */
+  public static void patiently(String description, Duration pause, BooleanSupplier condition) {
+    poll(description, condition, PATIENT_LIMIT, waited -> LockSupport.parkNanos(pause.toNanos()));
   }
 
   /** Waits until a latch is open, for 90 seconds at most. */

@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * descendants, when this JVM exits.
  */
 public final class ChildProcess implements AutoCloseable {
-  private static final int POLL_MILLIS = 3;
+  private static final int MIN_POLL_MILLIS = 3;
+  private static final int MAX_POLL_MILLIS = 30;
   private static final int MAX_SHOWN_ARGUMENT = 200;
 
   private final Capture output = new Capture();
@@ -131,7 +132,8 @@ public final class ChildProcess implements AutoCloseable {
       if (System.nanoTime() - start > timeout.toNanos()) {
         throw failure("did not " + action + " within " + timeout.toMillis() + " ms");
       }
-      hasExited = exitsWithin(POLL_MILLIS);
+      long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+      hasExited = exitsWithin(Math.min(MIN_POLL_MILLIS + waitedMillis / 32, MAX_POLL_MILLIS));
     }
     return this;
   }

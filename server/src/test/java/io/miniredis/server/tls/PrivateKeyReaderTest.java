@@ -35,7 +35,7 @@ class PrivateKeyReaderTest {
   private static PrivateKey key(String algorithm) throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
     switch (algorithm) {
-      case "RSA" -> generator.initialize(2048);
+      case "RSA", "RSASSA-PSS" -> generator.initialize(1024); // longer ones take seconds
       case "EC" -> generator.initialize(new ECGenParameterSpec("secp256r1"));
       default -> {}
     }

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,7 @@ public final class PageShell implements AutoCloseable {
     try {
       Await.patiently(
           "`" + commands + "` prints " + text,
+          Duration.ofMillis(200), // each attempt starts processes
           () -> (last[0] = tryRun(commands).output()).contains(text));
     } catch (AssertionError e) {
       throw failure(commands + "\nnever printed '" + text + "', but:\n" + last[0], e);

@@ -76,8 +76,8 @@ class LzfTest {
       int length = random.nextInt(250);
       Lzf.decompress(in, 0, in.length, out, 20, 20 + length);
       for (int j = 0; j < out.length; j++) {
-        if (j < 20 || j >= 20 + length) {
-          assertThat(out[j]).as("seed %d, byte %d outside", seed, j).isEqualTo((byte) 7);
+        if ((j < 20 || j >= 20 + length) && out[j] != 7) {
+          throw new AssertionError("seed " + seed + ": byte " + j + " is outside, but has changed");
         }
       }
     }
