@@ -11,7 +11,8 @@ import redis
 
 from mini_redis.testing import MiniRedis
 
-ORDER = random.Random(int(os.environ.get("SEED", 1))).sample(range(200), 200)
+RESETS = int(os.environ.get("RESETS", 200))
+ORDER = random.Random(int(os.environ.get("SEED", 1))).sample(range(200), RESETS)
 
 
 @pytest.mark.parametrize("number", ORDER)

@@ -10,6 +10,7 @@ import io.miniredis.server.settings.ConfigException;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.LiveHeap;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Many servers can start and stop in one JVM without leaks. */
 @Tag("slow")
 class StartAndStopTest {
-  private static final int SERVERS = 1000;
+  private static final int SERVERS = Sample.count(1000);
   private static final int WARM_UP = 100;
   private static final long HEAP_ALLOWED = 4 << 20; // for the JVM's own fluctuation
 
@@ -72,7 +73,7 @@ class StartAndStopTest {
   }
 
   @Test
-  void aThousandServersDoNotLeak() {
+  void manyServersDoNotLeak() {
     startAndStop("auto", WARM_UP); // loads classes and fills pools
     awaitThreads(0);
     long files = openFiles();

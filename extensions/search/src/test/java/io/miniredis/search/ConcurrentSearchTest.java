@@ -3,6 +3,7 @@ package io.miniredis.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class ConcurrentSearchTest extends SearchTestBase {
-  private static final int ROUNDS = Integer.getInteger("search.rounds", 4);
+  private static final int ROUNDS = Integer.getInteger("search.rounds", 2 * Sample.count(2));
   private static final long SEED = Long.getLong("seed", 33);
   private static final int WRITERS = 2;
   private static final int KEYS = 1600;

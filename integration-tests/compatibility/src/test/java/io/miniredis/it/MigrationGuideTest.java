@@ -7,6 +7,7 @@ import io.miniredis.it.conformance.RealRedis;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,8 +125,12 @@ class MigrationGuideTest {
             Stream.concat(Stream.of(FIRST), moves().map(move -> (String) move.get()[0])).toList());
   }
 
+  static Stream<Arguments> sampledMoves() {
+    return Sample.of(moves());
+  }
+
   @ParameterizedTest(name = "{0}")
-  @MethodSource("moves")
+  @MethodSource("sampledMoves")
   void aSectionMovesAllDataWithPasswordsAndUnderTraffic(String title, List<String> checks)
       throws Exception {
     List<String> blocks = sections().get(title);

@@ -352,16 +352,19 @@ class UsersAndSettingsTest {
   }
 
   @Test
-  void everyOneOfAThousandConcurrentChangesOfAUserIsInForce() {
+  void everyOneOfManyConcurrentChangesOfAUserIsInForce() {
     startGroup("--cluster-election-timeout", "5000");
     members.get(0).run("ACL SETUSER default nopass");
 
     assertThat(ConcurrentChanges.send(members.stream().map(member -> member.port).toList()))
-        .hasSize(1000)
+        .hasSize(ConcurrentChanges.COUNT)
         .containsOnly("+OK");
 
     members.forEach(
-        member -> member.await("ACL GETUSER app", reply -> reply.split("~k").length == 1001));
+        member ->
+            member.await(
+                "ACL GETUSER app",
+                reply -> reply.split("~k").length == ConcurrentChanges.COUNT + 1));
   }
 
   @Test

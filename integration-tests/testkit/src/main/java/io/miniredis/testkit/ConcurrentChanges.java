@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Changes one user a thousand times, from many clients on different nodes at once. */
+/** Changes one user many times, from many clients on different nodes at once. */
 public final class ConcurrentChanges {
+  /** The number of changes: a thousand, or a {@link Sample} of them. */
+  public static final int COUNT = Sample.count(1000);
+
   private static final int CLIENTS = 50;
-  private static final int CHANGES_PER_CLIENT = 20;
 
   private ConcurrentChanges() {}
 
   /**
-   * Gives the user {@code app} the key patterns {@code ~k0} to {@code ~k999}; returns the replies.
+   * Gives the user {@code app} the key patterns {@code ~k0}, {@code ~k1} and so on; returns the
+   * replies.
    */
   public static List<String> send(List<Integer> ports) {
     List<TestClient> clients =
@@ -21,11 +24,10 @@ public final class ConcurrentChanges {
                 i -> new TestClient(ports.get(i % ports.size())).timeout(Duration.ofMinutes(2)))
             .toList();
     try {
-      int changes = CLIENTS * CHANGES_PER_CLIENT;
-      for (int i = 0; i < changes; i++) {
+      for (int i = 0; i < COUNT; i++) {
         clients.get(i % CLIENTS).write("ACL", "SETUSER", "app", "~k" + i);
       }
-      return IntStream.range(0, changes).mapToObj(i -> clients.get(i % CLIENTS).read()).toList();
+      return IntStream.range(0, COUNT).mapToObj(i -> clients.get(i % CLIENTS).read()).toList();
     } finally {
       clients.forEach(TestClient::close);
     }

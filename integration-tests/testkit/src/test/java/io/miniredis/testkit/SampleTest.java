@@ -21,6 +21,13 @@ class SampleTest {
   }
 
   @Test
+  void roundsAreDividedAndRoundedUp() {
+    assertThat(Sample.count(600, 1)).isEqualTo(600);
+    assertThat(Sample.count(600, 6)).isEqualTo(100);
+    assertThat(Sample.count(2, 6)).isOne();
+  }
+
+  @Test
   void aShortTableKeepsOneCase() {
     assertThat(Sample.of(List.of("only"), 3, 2)).containsExactly("only");
   }

@@ -138,15 +138,16 @@ class SharedSettingsTest {
 
   @Test
   @Tag("slow")
-  void everyOneOfAThousandConcurrentChangesOfAUserIsInForce() {
+  void everyOneOfManyConcurrentChangesOfAUserIsInForce() {
     EmbeddedReplicationGroup group = nodes.start();
 
     List<String> replies =
         ConcurrentChanges.send(group.nodes().stream().map(MiniRedis::port).toList());
 
-    assertThat(replies).hasSize(1000).containsOnly("+OK");
+    assertThat(replies).hasSize(ConcurrentChanges.COUNT).containsOnly("+OK");
     for (MiniRedis node : group.nodes()) {
-      assertThat(nodes.client(node).send("ACL", "GETUSER", "app").split("~k")).hasSize(1001);
+      assertThat(nodes.client(node).send("ACL", "GETUSER", "app").split("~k"))
+          .hasSize(ConcurrentChanges.COUNT + 1);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.History.Operation;
 import io.miniredis.server.testing.ConcurrentClients;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class LinearizabilityTest {
   private static final int CLIENTS = 4;
-  private static final int ROUNDS = 500;
+  private static final int ROUNDS = Sample.count(500);
   private static final int COMMANDS = 6; // of each client in a round
   private static final List<String> KEYS = List.of("a", "b", "c");
 

@@ -9,6 +9,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.EngineInvariants;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class SocketFuzzTest {
-  private static final int SECONDS = Integer.getInteger("fuzz.seconds", 12);
+  private static final int SECONDS = Integer.getInteger("fuzz.seconds", Sample.count(12));
   private static final int CLIENTS = 6;
   private static final int MAX_WAIT_SECONDS = 20;
 

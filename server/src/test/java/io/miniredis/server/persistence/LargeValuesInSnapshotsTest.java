@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.testkit.Sample;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -19,11 +20,13 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A large value is serialized in steps, in its state at the snapshot's moment. */
@@ -352,9 +355,14 @@ class LargeValuesInSnapshotsTest {
   }
 
   /** Also between the snapshot's moment and the first step. */
+  static Stream<String> changingCommands() {
+    return Sample.of(
+        Stream.of(
+            "DEL", "RENAME", "LPOP", "SPOP", "HDEL", "HSET", "ZREMRANGEBYRANK", "SET", "XDEL"));
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      strings = {"DEL", "RENAME", "LPOP", "SPOP", "HDEL", "HSET", "ZREMRANGEBYRANK", "SET", "XDEL"})
+  @MethodSource("changingCommands")
   void aCommandOnlySerializesTheElementsItChanges(String command) throws Exception {
     fill(SIZE);
     String digest = send("DEBUG DIGEST");

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class PowerLossTest {
   private static final Path DIRECTORY = Path.of("data");
-  private static final int COMMANDS = Integer.getInteger("powerloss.commands", 600);
+  private static final int COMMANDS = Integer.getInteger("powerloss.commands", Sample.count(600));
 
   private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);

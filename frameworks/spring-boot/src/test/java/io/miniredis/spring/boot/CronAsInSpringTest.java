@@ -3,6 +3,7 @@ package io.miniredis.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.queue.value.CronExpression;
+import io.miniredis.testkit.Sample;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -73,7 +74,7 @@ class CronAsInSpringTest {
   @Tag("slow")
   void documentedExpressionsHaveSpringsTimes(String expression) {
     for (String zone : ZONES) {
-      for (int i = 0; i < 10; i++) {
+      for (int i = 0; i < Sample.count(10); i++) {
         compare(expression, ZoneId.of(zone));
       }
     }
@@ -83,7 +84,7 @@ class CronAsInSpringTest {
   @Test
   @Tag("slow")
   void randomExpressionsHaveSpringsTimes() {
-    for (int i = 0; i < 3000; i++) {
+    for (int i = 0; i < Sample.count(3000); i++) {
       String ofMonth =
           oneOf(
               List.of(

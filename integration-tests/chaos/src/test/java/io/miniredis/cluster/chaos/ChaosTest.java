@@ -2,17 +2,19 @@ package io.miniredis.cluster.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A short run of the chaos program. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs SIGSTOP, and a second loopback address")
@@ -26,11 +28,16 @@ class ChaosTest {
 
   @TempDir Path directory;
 
+  static Stream<String[]> runs() {
+    return Sample.rows(
+        """
+        true | PAUSE ROTATE_SECRET EMPTY_DISK | LARGE_PACKETS_DROPPED FOLLOWER_RESETS
+        false | DIVERGE CUT DNS_DOWN HAND_OVER REPLACE_MEMBER | ENDLESS_SCRIPT BLOCKED_CLIENT_PORT FORCED_FAILOVER
+        """);
+  }
+
   @ParameterizedTest(name = "slots: {0}")
-  @CsvSource({
-    "true, PAUSE ROTATE_SECRET EMPTY_DISK, LARGE_PACKETS_DROPPED FOLLOWER_RESETS",
-    "false, DIVERGE CUT DNS_DOWN HAND_OVER REPLACE_MEMBER, ENDLESS_SCRIPT BLOCKED_CLIENT_PORT FORCED_FAILOVER"
-  })
+  @MethodSource("runs")
   void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit(
       boolean hasSlots, String faults, String stalls) throws IOException {
     try (var cluster =

@@ -14,6 +14,7 @@ import io.miniredis.it.ReplicationGroupProcesses.Node;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.Sample;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ class PythonClientTest {
   void itsTestsPass(String interpreter) {
     PythonPackage.python(interpreter, "-m", "pytest", "--quiet", "-p", "no:cacheprovider")
         .environment(Map.of("SEED", System.getProperty("seed", "1")))
+        .environment(Map.of("RESETS", Integer.toString(Sample.count(200))))
         .directory(SOURCE)
         .timeout(Duration.ofMinutes(4))
         .run();

@@ -8,6 +8,7 @@ import io.miniredis.it.PythonPackage;
 import io.miniredis.it.docs.DocPage;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the suites in integration-tests/test-order. With {@code -Dorders=all}, each runs in order,
@@ -67,8 +69,12 @@ class TestOrderTest {
     }
   }
 
+  static Stream<Runner> runners() {
+    return Sample.of(Stream.of(Runner.values()));
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("runners")
   void aCompleteRunFailsIfTheApplicationReadsTheWrongSetting(Runner runner) throws IOException {
     install(runner, "(?!.*(events|unseeded)).*");
     try (MiniRedis decoy = MiniRedis.start()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * runs.
  */
 class RandomAppendOnlyTest {
-  private static final int SEQUENCES = Integer.getInteger("appendonly.sequences", 4);
+  private static final int SEQUENCES = Integer.getInteger("appendonly.sequences", Sample.count(4));
   private static final String NEWEST = "8.12.0";
   private static final int LENGTH = 150;
   private static final int DATABASES = 16;

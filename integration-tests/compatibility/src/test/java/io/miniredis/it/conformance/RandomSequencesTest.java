@@ -3,6 +3,7 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.TestReporter;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("external")
 class RandomSequencesTest {
-  private static final int SEQUENCES = Integer.getInteger("sequences", 100);
+  private static final int SEQUENCES = Integer.getInteger("sequences", Sample.count(100));
 
   private ServerPair servers;
   private String version = "";

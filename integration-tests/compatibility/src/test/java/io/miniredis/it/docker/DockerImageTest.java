@@ -10,6 +10,7 @@ import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 import org.testcontainers.images.builder.Transferable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.search.SearchProtocol.SearchCommand;
@@ -52,7 +54,7 @@ class DockerImageTest {
   @BeforeAll
   static void build() {
     image = ServerImage.build();
-    server = container();
+    server = withTheImagesHealthCheck();
     server.start();
   }
 
@@ -64,6 +66,18 @@ class DockerImageTest {
   }
 
   private static GenericContainer<?> container(String... command) {
+    return withTheImagesHealthCheck(command)
+        .withCreateContainerCmdModifier(
+            create -> create.withHealthcheck(RedisImageReplacementTest.frequent()))
+        .waitingFor(
+            new WaitAllStrategy()
+                .withStrategy(Wait.forHealthcheck())
+                .withStrategy(Wait.forLogMessage(".*Ready to accept.*", 1))
+                .withStartupTimeout(PATIENCE));
+  }
+
+  /** Its first check comes after five seconds. */
+  private static GenericContainer<?> withTheImagesHealthCheck(String... command) {
     return new GenericContainer<>(image)
         .withExposedPorts(6379)
         .withCommand(command)
@@ -292,7 +306,7 @@ class DockerImageTest {
           create -> host(create).withMemory(little).withMemorySwap(little));
       small.start();
       try (Jedis jedis = connect(small)) {
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Math.max(1000, Sample.count(20_000)); i++) {
           jedis.set("key:" + i % 1000, "x".repeat(i % 1000));
         }
         assertThat(jedis.dbSize()).isEqualTo(1000);

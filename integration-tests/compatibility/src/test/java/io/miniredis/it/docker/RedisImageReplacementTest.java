@@ -9,6 +9,7 @@ import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ class RedisImageReplacementTest {
   static Stream<Named<Map<String, ?>>> services() throws IOException {
     Map<String, Map<String, Map<String, ?>>> file =
         new Yaml().load(Files.readString(COMPOSE.resolve("services.yml")));
-    return Objects.requireNonNull(file.get("services")).entrySet().stream()
+    return Sample.of(Objects.requireNonNull(file.get("services")).entrySet().stream())
         .map(service -> Named.of(service.getKey(), service.getValue()));
   }
 
@@ -133,9 +134,9 @@ class RedisImageReplacementTest {
   }
 
   /** The image's health check, without its pauses. */
-  private static HealthCheck frequent() {
+  static HealthCheck frequent() {
     return new HealthCheck()
-        .withInterval(Duration.ofMillis(200).toNanos())
+        .withInterval(Duration.ofMillis(500).toNanos())
         .withStartPeriod(Duration.ofMillis(1).toNanos())
         .withRetries(1000);
   }

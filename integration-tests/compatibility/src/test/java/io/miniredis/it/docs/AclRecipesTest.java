@@ -8,6 +8,7 @@ import io.miniredis.it.docs.CommandForms.Word;
 import io.miniredis.server.CommandException;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.Reply;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests ACL users by their effects. A user tries every form of every command that it may run, on
@@ -122,18 +123,20 @@ class AclRecipesTest {
         .containsOnlyKeys("default", "app", "worker", "steps", "owner", "operator", "support");
   }
 
+  static Stream<String[]> promises() {
+    return Sample.rows(
+        """
+        app      | reads shop, writes shop, deletes shop, indexes, publishes shop, reads jobs, writes jobs, creates queue, discards jobs, puts jobs:mail, puts jobs:pages, puts jobs:dead, puts jobs:new
+        worker   | reads jobs, writes jobs, takes jobs, pauses
+        steps    | reads jobs, writes jobs, takes jobs, pauses, puts jobs:pages, discards jobs
+        owner    | reads jobs, writes jobs, takes jobs, pauses, puts jobs:dead, creates queue, sets options, discards jobs
+        operator | settings, users, disconnects
+        support  | reads cart
+        """);
+  }
+
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          app      | reads shop, writes shop, deletes shop, indexes, publishes shop, reads jobs, writes jobs, creates queue, discards jobs, puts jobs:mail, puts jobs:pages, puts jobs:dead, puts jobs:new
-          worker   | reads jobs, writes jobs, takes jobs, pauses
-          steps    | reads jobs, writes jobs, takes jobs, pauses, puts jobs:pages, discards jobs
-          owner    | reads jobs, writes jobs, takes jobs, pauses, puts jobs:dead, creates queue, sets options, discards jobs
-          operator | settings, users, disconnects
-          support  | reads cart
-          """)
+  @MethodSource("promises")
   void aUserOfTheGuidesHasThePromisedEffectsAndNoOthers(String user, String promised) {
     tryEverything(recipes().get(user));
 

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The short form of {@code benchmarks/run steady-state}, which fails after a full collection or
@@ -27,12 +29,18 @@ class SteadyStateTest {
   /**
    * 120 MiB is the heap of a container of 256 MiB, and on one processor the JVM would use Serial.
    */
+  static Stream<String[]> workloads() {
+    return Sample.of(
+        Stream.of(
+            new String[] {"", "--workloads pages --data 100 --turns 6"},
+            new String[] {
+              "-Xmx120m -XX:ActiveProcessorCount=1", "--workloads sessions,json --data 0 --turns 2"
+            },
+            new String[] {"", "--workloads json --data 60 --turns 4"}));
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "-Xmx120m -XX:ActiveProcessorCount=1, '--workloads sessions,json --data 0 --turns 2'",
-    "'', --workloads pages --data 100 --turns 6",
-    "'', --workloads json --data 60 --turns 4"
-  })
+  @MethodSource("workloads")
   void replacedDataLeavesNoLastingGarbage(String flags, String options, @TempDir Path home)
       throws IOException {
     Programs.require("redis-server");

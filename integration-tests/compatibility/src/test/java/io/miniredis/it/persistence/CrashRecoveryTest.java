@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.server.persistence.RdbCheck;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 @Tag("slow")
 class CrashRecoveryTest {
-  private static final int KILLS = Integer.getInteger("kills", 12);
+  private static final int KILLS = Integer.getInteger("kills", Math.max(4, Sample.count(12)));
   private static final int CLIENTS = 4;
   private static final String SCRIPT =
       "redis.call('incr', KEYS[1]) redis.call('incr', KEYS[2]) return 1";

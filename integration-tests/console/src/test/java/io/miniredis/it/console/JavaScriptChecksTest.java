@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -68,19 +69,20 @@ class JavaScriptChecksTest {
         .isZero();
   }
 
+  static Stream<String[]> faults() {
+    return Sample.rows(
+        """
+        check:format | style/base.css | a{color:red}                              | base.css
+        check:format | keys/stream.js | count( 1 );                               | stream.js
+        check:lint   | keys/stream.js | const forgotten = 1;                      | no-unused-vars
+        check:types  | keys/stream.js | div({ clas: 'muted' });                   | 'clas'
+        check:types  | keys/stream.js | h(ConsumerGroups, { grups: [] });         | 'grups'
+        check:types  | keys/stream.js | (await run('XINFO', 'GROUPS', ''))[0].lg; | 'lg'
+        """);
+  }
+
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      textBlock =
-          """
-          check:format | style/base.css | a{color:red}                              | base.css
-          check:format | keys/stream.js | count( 1 );                               | stream.js
-          check:lint   | keys/stream.js | const forgotten = 1;                      | no-unused-vars
-          check:types  | keys/stream.js | div({ clas: 'muted' });                   | 'clas'
-          check:types  | keys/stream.js | h(ConsumerGroups, { grups: [] });         | 'grups'
-          check:types  | keys/stream.js | (await run('XINFO', 'GROUPS', ''))[0].lg; | 'lg'
-          """)
+  @MethodSource("faults")
   void aFaultIsReported(String check, String file, String fault, String report) throws Exception {
     Path original = MODULE.resolve(PAGE).resolve(file);
     Files.writeString(copy.resolve(PAGE).resolve(file), Files.readString(original) + fault + "\n");

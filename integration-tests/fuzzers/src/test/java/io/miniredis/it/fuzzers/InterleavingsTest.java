@@ -9,6 +9,7 @@ import io.miniredis.server.pubsub.Mailbox;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.pubsub.Subscriber;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.testkit.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class InterleavingsTest {
-  private static final int SCHEDULES = Integer.getInteger("schedules", 40);
+  private static final int SCHEDULES = Integer.getInteger("schedules", Sample.count(40));
 
   static volatile @Nullable Object escaped;
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 class ReplayTest {
 
   private static final Path FINDINGS = Target.RESOURCES.resolve("findings");
-  private static final int MAX_SEEDS = 80;
+  private static final int MAX_SEEDS = Sample.count(80);
 
   static Set<String> targets() {
     return new TreeSet<>(Target.BY_NAME.keySet());

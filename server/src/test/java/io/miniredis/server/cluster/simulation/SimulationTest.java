@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class SimulationTest {
   private static final int MAX_SEEDS = 100;
   private static final int MIN_SEEDS = 8;
-  private static final int SECONDS = 22;
+  private static final int SECONDS = Sample.count(22);
 
   @Test
   @Tag("slow")
@@ -88,6 +89,7 @@ class SimulationTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Seeds.class.getName(),

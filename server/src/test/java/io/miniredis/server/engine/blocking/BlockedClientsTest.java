@@ -6,6 +6,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.testing.ConcurrentClients;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class BlockedClientsTest {
   private static final int CONSUMERS = 8;
-  private static final int CONNECTIONS = 100; // of each consumer
+  private static final int CONNECTIONS = Sample.count(100); // of each consumer
   private static final int COMMANDS = 4; // on each connection
   private static final int KEYS = 4;
   private static final Pattern ELEMENT = Pattern.compile("e\\d+");
@@ -366,7 +367,10 @@ class BlockedClientsTest {
         waiters.add(server.client());
       }
       new ConcurrentClients(server)
-          .work(1, 150, (client, random) -> serveInOrder(server, waiters, client, random))
+          .work(
+              1,
+              Sample.count(150),
+              (client, random) -> serveInOrder(server, waiters, client, random))
           .watch(2, (client, random) -> assertThat(client.send("LPOP", "q")).isEqualTo("nil"))
           .watch(
               2,

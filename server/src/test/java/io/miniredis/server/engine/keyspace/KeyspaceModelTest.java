@@ -10,6 +10,7 @@ import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.Arena;
+import io.miniredis.testkit.Sample;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -34,7 +35,7 @@ class KeyspaceModelTest {
   @ValueSource(ints = {5, 100, 3000})
   @Tag("slow")
   void snapshotsHoldTheKeysOfTheirMomentWhileRecordsChangeAndMove(int names) {
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < Sample.count(30); round++) {
       Map<String, Contents> expected = Map.copyOf(model);
       Saved saved = new Saved();
       SnapshotShard snapshot = begin(() -> saved);

@@ -11,6 +11,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server of 32 MiB: 24 for data, 26 for any growth, and elements of up to 9.6. */
@@ -67,15 +69,16 @@ class HardLimitTest {
     List<String> words = new ArrayList<>();
     for (String word : command.split(" ")) {
       String[] repeated = word.split("(?<=^\\d{1,6})\\*", 2);
-      String text =
-          repeated[repeated.length - 1]
-              .replace("LARGE", LARGE)
-              .replace("SMALL", SMALL)
-              .replace('_', ' ');
+      String text = repeated[repeated.length - 1].replace('_', ' ');
       int times = repeated.length == 2 ? Integer.parseInt(repeated[0]) : 1;
-      IntStream.range(0, times).forEach(i -> words.add(text.replace("#", Integer.toString(i))));
+      IntStream.range(0, times)
+          .forEach(i -> words.add(withValues(text.replace("#", Integer.toString(i)))));
     }
     return words.toArray(String[]::new);
+  }
+
+  private static String withValues(String word) {
+    return word.replace("SMALL", SMALL).replace("LARGE", LARGE);
   }
 
   private void given(String commands) {
@@ -110,29 +113,34 @@ class HardLimitTest {
     assertThat(reply.contains(LARGE)).as("%.200s", reply).isTrue();
   }
 
+  static Stream<String[]> readsOfLargeElements() {
+    return Sample.rows(
+        """
+        SET k LARGE | GET k
+        SET k LARGE | GETRANGE k 0 -1
+        SET k LARGE | GETDEL k
+        SET k LARGE | GETEX k EX 100
+        APPEND k LARGE | MGET k
+        HSET k f LARGE | HGET k f
+        HSET k LARGE v | HKEYS k
+        HSET k f LARGE | HGETDEL k FIELDS 1 f
+        RPUSH k LARGE | LINDEX k 0
+        RPUSH k LARGE | LPOP k
+        RPUSH k LARGE | BLMPOP 0 1 k LEFT
+        SADD k LARGE | SMEMBERS k
+        SADD k LARGE | SPOP k
+        ZADD k 1 LARGE | ZRANGE k 0 0
+        ZADD k 1 LARGE | ZPOPMIN k
+        XADD k * f LARGE | XRANGE k - +
+        XADD k * f LARGE; XGROUP CREATE k g 0 | XREADGROUP GROUP g c STREAMS k >
+        ARSET k 0 LARGE | ARGET k 0
+        Q.PUT k LARGE | Q.GET k NOWAIT
+        Q.PUT k LARGE | Q.PEEK k
+        """);
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "SET k LARGE, GET k",
-    "SET k LARGE, GETRANGE k 0 -1",
-    "SET k LARGE, GETDEL k",
-    "SET k LARGE, GETEX k EX 100",
-    "APPEND k LARGE, MGET k",
-    "HSET k f LARGE, HGET k f",
-    "HSET k LARGE v, HKEYS k",
-    "HSET k f LARGE, HGETDEL k FIELDS 1 f",
-    "RPUSH k LARGE, LINDEX k 0",
-    "RPUSH k LARGE, LPOP k",
-    "RPUSH k LARGE, BLMPOP 0 1 k LEFT",
-    "SADD k LARGE, SMEMBERS k",
-    "SADD k LARGE, SPOP k",
-    "ZADD k 1 LARGE, ZRANGE k 0 0",
-    "ZADD k 1 LARGE, ZPOPMIN k",
-    "XADD k * f LARGE, XRANGE k - +",
-    "XADD k * f LARGE; XGROUP CREATE k g 0, XREADGROUP GROUP g c STREAMS k >",
-    "ARSET k 0 LARGE, ARGET k 0",
-    "Q.PUT k LARGE, Q.GET k NOWAIT",
-    "Q.PUT k LARGE, Q.PEEK k"
-  })
+  @MethodSource("readsOfLargeElements")
   void aFullServerReturnsAnElementOfWhichNoCopyFits(String write, String read) {
     given(write);
     fill();
@@ -183,30 +191,33 @@ class HardLimitTest {
     readers.forEach(reader -> assertHasLarge(reader.read()));
   }
 
+  static Stream<String[]> commandsThatDoNotFit() {
+    return Sample.rows(
+        """
+        RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LPOP k 1000000
+        RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LMPOP 1 k LEFT COUNT 1000000
+        RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LMOVEM k to LEFT LEFT COUNT 1000000 BULK
+        ZADD k 1 SMALL; EVAL for_i=1,2000_do_redis.call('zadd','k',i,ARGV[1]..i)end 0 SMALL | ZPOPMAX k 1000000
+        ZADD k 1 SMALL; EVAL for_i=1,2000_do_redis.call('zadd','k',i,ARGV[1]..i)end 0 SMALL | ZMOVE k to MIN COUNT 1000000
+        HSET k f SMALL | HGETEX k EX 100 FIELDS 5000 5000*f
+        HSET k f SMALL | HMGET k 5000*f
+        SET w1 SMALL; RPUSH k 5000*1 | SORT k GET w*
+        SET w1 SMALL; RPUSH k 5000*1 | SORT k GET w* STORE to
+        RPUSH k 150000*1; RPUSH k 150000*1; RPUSH k 150000*1; RPUSH k 150000*1 | SORT k STORE to
+        SET k v | EVAL local_t={}for_i=1,5000_do_t[i]=ARGV[1]end_return_redis.call('rpush','to',unpack(t)) 0 SMALL
+        SET k v | ZADD to 400000*#
+        SET k v | HSET to f LARGELARGE
+        SET k v | HSET to LARGE LARGE
+        SET k v | SET to LARGELARGELARGELARGE
+        SETRANGE a 11000 x; SETRANGE b 11000 x; SETRANGE k 20000000 x | LCS a b
+        SETRANGE k 12000000 x | BITOP ONE to k k
+        SET k v | WATCH 150000*key:#
+        SET k v | SUBSCRIBE 150000*channel:#
+        """);
+  }
+
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LPOP k 1000000",
-        "RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LMPOP 1 k LEFT COUNT 1000000",
-        "RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LMOVEM k to LEFT LEFT COUNT 1000000 BULK",
-        "ZADD k 1 SMALL; EVAL for_i=1,2000_do_redis.call('zadd','k',i,ARGV[1]..i)end 0 SMALL | ZPOPMAX k 1000000",
-        "ZADD k 1 SMALL; EVAL for_i=1,2000_do_redis.call('zadd','k',i,ARGV[1]..i)end 0 SMALL | ZMOVE k to MIN COUNT 1000000",
-        "HSET k f SMALL | HGETEX k EX 100 FIELDS 5000 5000*f",
-        "HSET k f SMALL | HMGET k 5000*f",
-        "SET w1 SMALL; RPUSH k 5000*1 | SORT k GET w*",
-        "SET w1 SMALL; RPUSH k 5000*1 | SORT k GET w* STORE to",
-        "RPUSH k 150000*1; RPUSH k 150000*1; RPUSH k 150000*1; RPUSH k 150000*1 | SORT k STORE to",
-        "SET k v | EVAL local_t={}for_i=1,5000_do_t[i]=ARGV[1]end_return_redis.call('rpush','to',unpack(t)) 0 SMALL",
-        "SET k v | ZADD to 400000*#",
-        "SET k v | HSET to f LARGELARGE",
-        "SET k v | HSET to LARGE LARGE",
-        "SET k v | SET to LARGELARGELARGELARGE",
-        "SETRANGE a 11000 x; SETRANGE b 11000 x; SETRANGE k 20000000 x | LCS a b",
-        "SETRANGE k 12000000 x | BITOP ONE to k k",
-        "SET k v | WATCH 150000*key:#",
-        "SET k v | SUBSCRIBE 150000*channel:#"
-      })
+  @MethodSource("commandsThatDoNotFit")
   void aCommandThatDoesNotFitIsRefusedAndChangesNothing(String data, String command) {
     given(data);
     String digest = send(client, "DEBUG DIGEST");

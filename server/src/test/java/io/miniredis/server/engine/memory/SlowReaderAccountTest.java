@@ -7,6 +7,7 @@ import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.LiveHeap;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The memory account covers the live heap while many clients do not read. A new kind of output
@@ -131,8 +133,12 @@ class SlowReaderAccountTest {
     server.close();
   }
 
+  static Stream<Reader> readers() {
+    return Sample.of(Stream.of(Reader.values()));
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("readers")
   void theAccountCoversTheLiveHeap(Reader reader) throws IOException {
     boolean secure = reader.name().endsWith("TLS");
     List<Socket> readers = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.Sample;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -104,35 +106,37 @@ class FlowAdmissionTest {
     assertThat(client.send("INFO queues")).doesNotContainPattern("total_(failed|expired)=[1-9]");
   }
 
+  static Stream<String[]> otherShapes() {
+    return Sample.rows(
+        """
+        large   | Q.CREATE c GROUPLEASED 0
+        twice   | Q.CREATE c GROUPLEASED 2; Q.CREATE g MAXSIZE 3
+        late    | PING
+        early   | PING
+        wide    | PING
+        own     | Q.CREATE q GROUPLEASED 0 MAXSIZE 60
+        nested  | Q.CREATE c ORDER LIFO MAXSIZE 20; Q.CREATE g GROUPLEASED 0 MAXSIZE 20
+        nested  | Q.MPUT q VALUES 3 stuck stuck stuck; Q.CREATE g GROUPLEASED 0
+        circle  | Q.CREATE q MAXSIZE 60; Q.CREATE c MAXSIZE 2
+        verbose | PING
+        rests   | PING
+        rests   | SETRANGE ballast 1500000 x
+        naps    | PING
+        patient | PING
+        half    | PING
+        half    | Q.CREATE c GROUPLEASED 0 MAXLEASED 2
+        swells  | PING
+        wakes   | Q.CREATE q MAXLEASED 4
+        report  | Q.PUT q report GROUP paused; Q.CREATE c GROUPLEASED 0; Q.PAUSE c GROUP paused
+        report  | SETRANGE ballast 2000000 x
+        report  | CONFIG SET maxmemory-policy allkeys-lru; SETRANGE cached 2600000 x
+        report  | CONFIG SET maxmemory-policy volatile-lru; SETRANGE kept 2000000 x
+        """);
+  }
+
   @ParameterizedTest
   @Tag("slow")
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          large   | Q.CREATE c GROUPLEASED 0
-          twice   | Q.CREATE c GROUPLEASED 2; Q.CREATE g MAXSIZE 3
-          late    | PING
-          early   | PING
-          wide    | PING
-          own     | Q.CREATE q GROUPLEASED 0 MAXSIZE 60
-          nested  | Q.CREATE c ORDER LIFO MAXSIZE 20; Q.CREATE g GROUPLEASED 0 MAXSIZE 20
-          nested  | Q.MPUT q VALUES 3 stuck stuck stuck; Q.CREATE g GROUPLEASED 0
-          circle  | Q.CREATE q MAXSIZE 60; Q.CREATE c MAXSIZE 2
-          verbose | PING
-          rests   | PING
-          rests   | SETRANGE ballast 1500000 x
-          naps    | PING
-          patient | PING
-          half    | PING
-          half    | Q.CREATE c GROUPLEASED 0 MAXLEASED 2
-          swells  | PING
-          wakes   | Q.CREATE q MAXLEASED 4
-          report  | Q.PUT q report GROUP paused; Q.CREATE c GROUPLEASED 0; Q.PAUSE c GROUP paused
-          report  | SETRANGE ballast 2000000 x
-          report  | CONFIG SET maxmemory-policy allkeys-lru; SETRANGE cached 2600000 x
-          report  | CONFIG SET maxmemory-policy volatile-lru; SETRANGE kept 2000000 x
-          """)
+  @MethodSource("otherShapes")
   void soDoesOneOfAnotherShape(String flow, String before) {
     aBacklogDrains(flow, before);
   }

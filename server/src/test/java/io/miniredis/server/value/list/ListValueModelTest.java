@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.testkit.Sample;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +30,7 @@ class ListValueModelTest {
     long seed = Long.getLong("seed", 1);
     System.out.println("ListValueModelTest limit " + limit + " seed " + seed);
     random = new Random(seed);
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < Sample.count(30); round++) {
       limits.listMaxListpackSize = limit;
       list = new ListValue(limits);
       model = new ArrayList<>();

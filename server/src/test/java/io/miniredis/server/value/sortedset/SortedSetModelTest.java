@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.testing.SeededRandom;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.testkit.Sample;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +111,7 @@ class SortedSetModelTest {
     long seed = Long.getLong("seed", 1);
     System.out.println("SortedSetModelTest ranges seed " + seed);
     random = new Random(seed);
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < Sample.count(30); round++) {
       for (int i = 0; i < 3_000; i++) {
         put("m" + random.nextInt(100_000), random.nextInt(500));
       }
@@ -127,7 +128,7 @@ class SortedSetModelTest {
   @ValueSource(ints = {100, 3_000})
   void agreesWithTheModelOnRangesOfMembersAndOfScores(int members) {
     random = SeededRandom.random("ranges of members");
-    for (int round = 0; round < 20; round++) {
+    for (int round = 0; round < Sample.count(20); round++) {
       double score = score(); // equal scores, as ranges of members require
       TreeSet<String> model = new TreeSet<>();
       set = new SortedSetValue(limits);

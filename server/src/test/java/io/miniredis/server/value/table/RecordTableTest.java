@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.testing.SeededRandom;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.testkit.Sample;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -168,7 +169,7 @@ class RecordTableTest {
   @Test
   void behavesAsAHashMap() {
     Random random = SeededRandom.random("RecordTableTest.behavesAsAHashMap");
-    for (int round = 0; round < 60; round++) {
+    for (int round = 0; round < Sample.count(60); round++) {
       RecordTable table = random.nextBoolean() ? new RecordTable() : new RecordTable(50);
       Map<String, Object> model = new HashMap<>();
       int range = 1 << random.nextInt(14);
@@ -221,7 +222,7 @@ class RecordTableTest {
   @Test
   void rapidRemovalsThenInsertionsAlwaysFindRoom() {
     Random random = SeededRandom.random("RecordTableTest.rapidRemovals");
-    for (int round = 0; round < 300; round++) {
+    for (int round = 0; round < Sample.count(300); round++) {
       RecordTable table = new RecordTable();
       List<String> live = new ArrayList<>();
       int next = 0;
@@ -276,7 +277,7 @@ class RecordTableTest {
   @Test
   void aScanReportsElementsThatExistThroughout() {
     Random random = SeededRandom.random("RecordTableTest.scan");
-    for (int round = 0; round < 800; round++) {
+    for (int round = 0; round < Sample.count(800); round++) {
       RecordTable table = new RecordTable();
       Set<String> live = new HashSet<>();
       int range = 16 << random.nextInt(9);
