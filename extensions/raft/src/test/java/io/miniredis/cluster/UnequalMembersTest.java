@@ -73,7 +73,8 @@ class UnequalMembersTest {
     assertThat(field(1, "jvm_heap_limit")).isEqualTo(6 * MIB);
     assertThat(send(1, "DEL", "key0")).isEqualTo(":1");
 
-    assertThat(send(1, "CONFIG", "SET", "maxmemory", "100mb", "maxmemory-policy", "allkeys-lru")).isEqualTo("+OK");
+    assertThat(send(1, "CONFIG", "SET", "maxmemory", "100mb", "maxmemory-policy", "allkeys-lru"))
+        .isEqualTo("+OK");
     assertThat(fill(1)).as("a cache evicts instead").isEqualTo("+OK");
     assertThat(field(1, "used_memory")).isLessThan(7 * MIB);
     long evicted = field(1, "evicted_keys");

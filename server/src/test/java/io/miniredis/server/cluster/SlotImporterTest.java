@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster;
 
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +16,7 @@ import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.testkit.TestClient;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

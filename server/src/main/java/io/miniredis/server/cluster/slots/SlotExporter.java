@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.slots;
 
-import java.util.Collections;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -29,6 +28,7 @@ import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
