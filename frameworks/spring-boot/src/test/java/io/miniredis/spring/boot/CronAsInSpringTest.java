@@ -199,7 +199,8 @@ class CronAsInSpringTest {
 
   private String list(int least, int most) {
     int from = random.nextInt(least, most + 1);
-    String range = from + "-" + number(from, most);
+    boolean isSunday = from == 7 && most == 7; // older versions of Spring read 7-7 as every day
+    String range = from + "-" + (isSunday ? number(0, 6) : number(from, most));
     String step = "/" + number(1, most + 5);
     return oneOf(
         List.of(

@@ -283,7 +283,7 @@ final class SpringCronFields implements CronFields {
     int to = span.equals("*") || stepText != null ? range.last : from;
     if (ends.length == 2) {
       to = range.number(ends[1]);
-      from = range.equals(Range.WEEK) ? from % SUNDAY : from;
+      from = range.equals(Range.WEEK) && from != to ? from % SUNDAY : from;
     }
     require(step > 0 && from <= to);
     long bits = 0;
