@@ -100,7 +100,7 @@
     <jts.version>1.20.0</jts.version>
     <!-- SOFAJRaft and its libraries. Its generated code warns with a newer protobuf, and needs Disruptor 3. -->
     <jraft.version>1.4.1</jraft.version>
-    <jraft-protobuf.version>3.25.9</jraft-protobuf.version>
+    <jraft-protobuf.version>3.25.5</jraft-protobuf.version>
     <disruptor.version>3.4.4</disruptor.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>

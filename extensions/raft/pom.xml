@@ -15,8 +15,9 @@
   <description>Raft and the cluster bus, for a cluster of several processes.</description>
 
   <properties>
-    <!-- Protobuf and Disruptor use Unsafe. Unlike the option of that name, JDK 21 accepts the property. -->
-    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow</module.jvm.flags>
+    <!-- Protobuf and Disruptor use Unsafe. Unlike the option of that name, JDK 21 accepts the property.
+         The second one fails the tests with a protobuf that would warn of SOFAJRaft's generated code in every member's log. -->
+    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow -Dcom.google.protobuf.error_on_unsafe_pre22_gencode</module.jvm.flags>
   </properties>
 
   <dependencies>
