@@ -18,7 +18,11 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +36,19 @@ import org.slf4j.LoggerFactory;
  */
 final class BusSecurity implements BusAccess {
   private static final Logger LOG = LoggerFactory.getLogger(BusSecurity.class);
+  private static final int MAX_WAITING_HANDSHAKES = 16;
+  private static final int IDLE_SECONDS = 1;
+
+  /** Keeps key exchanges from delaying heartbeats. Only in a flood does the bus thread help. */
+  private final Executor handshakes =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_WAITING_HANDSHAKES),
+          TcpBus.threads("tls"),
+          new ThreadPoolExecutor.CallerRunsPolicy());
 
   private final @Nullable TlsContextHolder tls;
   private final Runnable reviewLinks;
@@ -99,7 +116,7 @@ final class BusSecurity implements BusAccess {
       TlsContext context = requireNonNull(tls.context());
       SSLEngine engine = inbound ? context.accept() : context.initiate();
       engine.setNeedClientAuth(true);
-      channel.pipeline().addLast(new SslHandler(engine));
+      channel.pipeline().addLast(new SslHandler(engine, handshakes), new TlsPacer());
     }
   }
 

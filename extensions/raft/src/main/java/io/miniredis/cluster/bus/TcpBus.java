@@ -135,7 +135,7 @@ public final class TcpBus implements ClusterBus {
     }
   }
 
-  private static DefaultThreadFactory threads(String name) {
+  static DefaultThreadFactory threads(String name) {
     return new DefaultThreadFactory("mini-redis-bus-" + name, true);
   }
 

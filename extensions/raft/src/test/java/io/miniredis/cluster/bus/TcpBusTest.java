@@ -60,6 +60,15 @@ class TcpBusTest {
   }
 
   @Test
+  void aMessageOfManyTurnsArrivesIntactOverTls() throws Exception {
+    X509Bundle ours = authority("ours");
+    echo(address, tls(ours, ours));
+    byte[] large = new byte[8 * TlsPacer.TURN_BYTES];
+    new Random(1).nextBytes(large);
+    assertThat(ask(tls(ours, ours), large)).isEqualTo(large);
+  }
+
+  @Test
   void aNodeConnectsOnlyFromItsSourceAddress() throws IOException {
     echo(address, new Config());
     Config config = new Config();

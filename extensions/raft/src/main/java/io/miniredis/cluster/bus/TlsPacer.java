@@ -1,0 +1,69 @@
+package io.miniredis.cluster.bus;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Limits the bytes that one connection encrypts or decrypts before the others have their turn on
+ * the bus thread. Until the JIT compiler has optimized the cipher, the entries in flight can take
+ * longer than an election timeout, and heartbeats must not wait for them.
+ */
+final class TlsPacer extends ChannelOutboundHandlerAdapter {
+  static final int TURN_BYTES = 64 << 10;
+
+  private record Write(ByteBuf bytes, ChannelPromise promise) {}
+
+  private final Queue<Write> waiting = new ArrayDeque<>();
+  private int allowance = TURN_BYTES; // 0 while the next turn is scheduled
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    AdaptiveRecvByteBufAllocator reads = context.channel().config().getRecvByteBufAllocator();
+    reads.maxMessagesPerRead(1); // of up to 64 KiB
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    waiting.add(new Write((ByteBuf) message, promise));
+    writeAllowed(context);
+  }
+
+  private void writeAllowed(ChannelHandlerContext context) {
+    while (allowance > 0 && !waiting.isEmpty()) {
+      ByteBuf bytes = waiting.element().bytes;
+      int length = Math.min(allowance, bytes.readableBytes());
+      allowance -= length;
+      if (allowance == 0) { // unlike execute, this lets the thread poll its sockets first
+        context.executor().schedule(() -> nextTurn(context), 0, NANOSECONDS);
+      }
+      if (length == bytes.readableBytes()) {
+        context.write(bytes, waiting.remove().promise);
+      } else {
+        context.write(bytes.readRetainedSlice(length), context.voidPromise());
+      }
+    }
+  }
+
+  private void nextTurn(ChannelHandlerContext context) {
+    allowance = TURN_BYTES;
+    writeAllowed(context);
+    context.flush();
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    while (!waiting.isEmpty()) {
+      Write write = waiting.remove();
+      write.bytes.release();
+      write.promise.tryFailure(new ClosedChannelException());
+    }
+  }
+}
