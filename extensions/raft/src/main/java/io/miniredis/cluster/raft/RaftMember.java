@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
 final class RaftMember {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
   private static final int RETRY_MILLIS = 20;
-
+  private static final int KEEPALIVE_MILLIS = 3000;
+  private static final List<BusService> SERVICES = List.of(BusService.RAFT, BusService.HEARTBEAT);
   private static final int SHUTDOWN_SECONDS = 10;
 
   private final MemberOptions options;
@@ -100,14 +101,45 @@ final class RaftMember {
         new RaftRequestHandler(node, options, candidacy, fastFailover, workers);
 
     options.bus.onDisconnect(fastFailover::disconnected);
-    for (BusService service : List.of(BusService.RAFT, BusService.HEARTBEAT)) {
+    for (BusService service : SERVICES) {
       options.bus.serveInPlace(service, requests::handle);
     }
     options.bus.serve(
         BusService.STATUS,
         request -> CompletableFuture.supplyAsync(() -> status().encode(), workers));
     started = true;
+    keepConnected();
     return true;
+  }
+
+  /**
+   * Keeps the connections open that a follower would need as the leader. Their TLS handshakes could
+   * otherwise use up its first election timeout. It ends with the bus or the workers.
+   */
+  private void keepConnected() {
+    schedule(
+        () -> workers.execute(() -> pingOthers().thenRun(this::keepConnected)), KEEPALIVE_MILLIS);
+  }
+
+  /** Sends one empty request after the other, so that handshakes do not pile up. */
+  private CompletableFuture<?> pingOthers() {
+    CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    for (PeerId peer : node.getCurrentConf()) {
+      for (BusService service : SERVICES) {
+        last = last.thenCompose(previous -> ping(peer, service));
+      }
+    }
+    return last;
+  }
+
+  private CompletableFuture<?> ping(PeerId peer, BusService service) {
+    if (peer.equals(node.getServerId()) || node.isLeader(false)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    long timeout = Math.max(KEEPALIVE_MILLIS, options.getElectionTimeoutMs());
+    options.bus.send(Peers.address(peer.getEndpoint()), service, new byte[0], timeout, response);
+    return response.handle((empty, error) -> error == null);
   }
 
   /** Whether this member takes requests. */

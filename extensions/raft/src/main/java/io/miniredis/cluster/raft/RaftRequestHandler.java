@@ -61,6 +61,9 @@ final class RaftRequestHandler {
 
   /** Takes a request whose bytes are valid only during the call. It copies one that must wait. */
   CompletableFuture<byte[]> handle(ByteBuffer bytes) {
+    if (!bytes.hasRemaining()) { // see RaftMember.keepConnected
+      return CompletableFuture.completedFuture(new byte[0]);
+    }
     Message request = RaftCodec.view(bytes);
     Response response = new Response();
     if (!(request instanceof AppendEntriesRequest entries)) {

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.miniredis.cluster.bus.BusService;
+import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.storage.Checksums;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
@@ -82,6 +83,25 @@ class RaftGroupLogTest {
       assertThat(member.words).containsExactly("one", "snapshot1", "two", "history");
       assertThat(member.history).containsExactly("one", "snapshot1", "two");
       assertThat(member.statistic("snapshots_loaded")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aFollowerConnectsToARestartedMemberBeforeItHasToLead() throws IOException {
+    startGroup();
+    commit(group, "one");
+    a.mayLead = false;
+    b.stop();
+    c.stop();
+    until("it does not lead", () -> a.leaderTerm == 0);
+
+    try (TcpBus restarted = new TcpBus(b.config, b.address)) {
+      CompletableFuture<byte[]> request = new CompletableFuture<>();
+      restarted.serve(BusService.HEARTBEAT, bytes -> request.completeAsync(() -> bytes));
+      restarted.start(CompletableFuture::completedFuture);
+
+      until("the connection for heartbeats is open", request::isDone);
     }
   }
 
