@@ -52,8 +52,8 @@ public final class BackupScheduler {
   private static final int MAX_DOUBLINGS = 6;
   private static final long END_SECONDS = 5;
 
-  /** A start or an election delays a backup. Beyond this time, the delay counts as a failure. */
-  private static final long MAX_DEFERRAL_NANOS = MINUTES.toNanos(1);
+  /** Loading, a restore or an election delays a backup. A longer delay counts as a failure. */
+  private static final long MAX_DEFERRAL_NANOS = MINUTES.toNanos(10);
 
   /** The space that a backup leaves to the data files, beside that for one more snapshot. */
   private static final long RESERVED_BYTES = 128 << 20;

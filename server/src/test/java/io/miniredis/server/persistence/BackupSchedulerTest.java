@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.HeapLimits;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -59,6 +61,7 @@ class BackupSchedulerTest {
   }
 
   @TempDir Path directory;
+  private final AtomicInteger refusals = new AtomicInteger();
   private volatile Fault fault;
   private LocalEngine local;
   private LocalEngine.Client client;
@@ -70,7 +73,7 @@ class BackupSchedulerTest {
     local.engine.config().put(Settings.DIR, directory);
     local.clock.advance(later);
     scheduler = local.persistenceOn(new FaultyDisk()).backupScheduler();
-    scheduler.start(local.parts().cluster().get().backupSource());
+    scheduler.start(new RefusingSource(local.parts().cluster().get().backupSource(), refusals));
     client = local.client();
   }
 
@@ -124,6 +127,20 @@ class BackupSchedulerTest {
     awaitBackups("03", "02");
 
     assertThat(scheduler.figures().lastSuccessSeconds()).isEqualTo(local.clock.millis() / 1000);
+  }
+
+  @Test
+  void minutesOfLoadingAreNoFailureButAnEndlessWaitIs() {
+    refusals.set(3);
+    start(Duration.ZERO, "backup-interval 3600");
+    local.advance(Duration.ofMinutes(9));
+    awaitBackups("01");
+    assertThat(scheduler.figures().failures()).isZero();
+
+    refusals.set(Integer.MAX_VALUE);
+    local.advance(HOUR);
+    awaitInfo("backup_consecutive_failures:1");
+    assertThat(TestLogs.takeErrors()).singleElement().asString().contains("not caught up");
   }
 
   @Test
@@ -238,6 +255,23 @@ class BackupSchedulerTest {
   private static String send(MiniRedis server, String command) {
     try (TestClient connection = new TestClient(server.port())) {
       return connection.send(command.split(" "));
+    }
+  }
+
+  private record RefusingSource(BackupSource real, AtomicInteger refusals) implements BackupSource {
+    @Override
+    public String refusal() {
+      return refusals.getAndDecrement() > 0 ? "not caught up" : real.refusal();
+    }
+
+    @Override
+    public Origin origin() {
+      return real.origin();
+    }
+
+    @Override
+    public List<Setting<?>> changedSettings() {
+      return real.changedSettings();
     }
   }
 
