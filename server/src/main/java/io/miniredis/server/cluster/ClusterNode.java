@@ -125,15 +125,15 @@ public final class ClusterNode {
   final ReplicatedKeyspace keyspace;
   final GroupMember member;
   private final Failover failover;
-  private final GroupClock groupClock;
-  private final ReadIndex readIndex;
+  final GroupClock groupClock;
+  final ReadIndex readIndex;
   private final UncommittedMessages messages;
   private final FormerLeader formerLeader;
   private final ConsistencyCheck consistency;
 
   // gossip
   private final ClusterView view;
-  private final Heartbeats heartbeats;
+  final Heartbeats heartbeats;
   private final MemoryLimits memoryLimits;
   private final DiskLimits diskLimits;
   private final AlarmHandover alarmHandover;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.health.ProgressWatchdog;
 import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +99,41 @@ class GroupBootstrapTest {
     log.runUntil(leader.member, leader::leads);
     assertThat(server.engine().keyCounts()).hasSize(1);
     leader.member.leaderLost(); // a shutdown would wait for the log to hand over
+  }
+
+  @Test
+  void aFirstEntryThatWaitsForTheImportIsNoStall() throws IOException {
+    save(0, "k", "v");
+    TestServer server = new TestServer().start();
+    InitialData files = data(server, 0);
+    ClusterNode leader =
+        join(server, ClusterLayout.withoutSlots(MEMBERS.get(0), MEMBERS, files), new ManualLog());
+    ProgressWatchdog watchdog = watchdogInFastMotion(server, leader);
+    Runnable secondsPass = () -> IntStream.range(0, 6).forEach(i -> watchdog.tick());
+    leader.member.leads(3);
+
+    leader.member.prepareImport(files, secondsPass);
+    assertThat(watchdog.whyNotReady()).isNull();
+
+    secondsPass.run();
+    assertThat(watchdog.whyNotReady()).isNotNull();
+    leader.member.leaderLost();
+  }
+
+  private static ProgressWatchdog watchdogInFastMotion(TestServer server, ClusterNode node) {
+    ManualLog log = new ManualLog();
+    log.leadsOnDisk = true;
+    AtomicLong nanos = new AtomicLong();
+    return new ProgressWatchdog(
+        node.member,
+        log,
+        node.heartbeats,
+        node.readIndex,
+        node.groupClock,
+        server.engine().busy(),
+        server.engine().changeLog(),
+        server.engine().config(),
+        () -> nanos.addAndGet(500_000_000));
   }
 
   @Test

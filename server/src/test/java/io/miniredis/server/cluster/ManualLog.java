@@ -29,6 +29,9 @@ public final class ManualLog implements GroupLog {
   /** The member to which the leader hands over, which never ends; null before. */
   volatile @Nullable NodeAddress successor;
 
+  /** Whether it poses as the log of a leader on disk, to which the rule of progress applies. */
+  boolean leadsOnDisk;
+
   byte[] nextProposal() {
     Await.until("an entry is proposed", () -> !proposed.isEmpty());
     return proposed.remove();
@@ -84,6 +87,16 @@ public final class ManualLog implements GroupLog {
         reader.entry(ByteBuffer.wrap(entry));
       }
     }
+  }
+
+  @Override
+  public boolean isOnDisk() {
+    return leadsOnDisk;
+  }
+
+  @Override
+  public boolean isLeader() {
+    return leadsOnDisk;
   }
 
   @Override

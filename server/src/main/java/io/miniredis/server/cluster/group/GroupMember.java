@@ -258,6 +258,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return data.isLoading();
   }
 
+  /** Whether this member is loading the files for a new group. Entries wait for that. */
+  public boolean isImporting() {
+    return data.isImporting();
+  }
+
   /** As {@link #isLoading}, or it receives a snapshot. It may store no entries meanwhile. */
   public boolean isRestoring() {
     return isLoading() || log.isInstallingSnapshot();

@@ -44,6 +44,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private final AtomicLong offset = new AtomicLong();
   private final SnapshotHistory history = new SnapshotHistory();
   private SpillBuffer dataset; // the heap has no room for the file and its keys
+  private volatile boolean isImporting;
   private @Nullable SpillBuffer imported; // equals the keys, and is not proposed yet
   private long leadership;
   private long sequence;
@@ -163,8 +164,18 @@ public final class ReplicatedData implements CommittedEntry.History {
   /** Loads the files of this node, unless the keys are still those of an earlier call. */
   void importKeys(InitialData files, Runnable check) throws IOException {
     if (imported == null) {
-      imported = keyspace.importKeys(files, check);
+      isImporting = true;
+      try {
+        imported = keyspace.importKeys(files, check);
+      } finally {
+        isImporting = false;
+      }
     }
+  }
+
+  /** Whether {@link #importKeys} is under way. Needs no lock. */
+  boolean isImporting() {
+    return isImporting;
   }
 
   /** Gives away the RDB file of {@link #importKeys}. */

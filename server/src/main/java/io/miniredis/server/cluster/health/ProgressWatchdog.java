@@ -185,7 +185,8 @@ public final class ProgressWatchdog {
                 || !(role instanceof GroupRole.Elected elected && elected.isPostponed())
             : own.hasEnded() || own.hasWork();
     long progress = member.offset() + (own == null ? 0 : own.completedRounds());
-    commits.update(hasWork && log.isLeader() && !member.isLoading(), progress);
+    boolean loads = member.isLoading() || member.isImporting();
+    commits.update(hasWork && log.isLeader() && !loads, progress);
     unexplainedCommits.update(commits.millis() > 0 && !isQuorumBlocked(), progress);
   }
 

@@ -51,6 +51,7 @@ public final class SlotRouter implements ClusterRouting {
   private final Supplier<ClusterGate> gates;
   private final Runnable onChange;
   private long leaderSeenNanos;
+  private long startProgressNanos; // when there was last a leader, or this node imported its files
   private long handoffSeenNanos;
   private boolean hadLeader;
   private boolean warned;
@@ -87,6 +88,7 @@ public final class SlotRouter implements ClusterRouting {
     this.gates = gates;
     this.onChange = onChange;
     leaderSeenNanos = loop.nanos();
+    startProgressNanos = leaderSeenNanos;
   }
 
   @Override
@@ -256,6 +258,7 @@ public final class SlotRouter implements ClusterRouting {
     boolean hasLeader = status.member().leader() != null;
     // the time since the last tick may be a pause of this node, which says nothing of the group
     leaderSeenNanos = hasLeader || hadLeader ? now : leaderSeenNanos;
+    startProgressNanos = leaderSeenNanos == now || member.isImporting() ? now : startProgressNanos;
     hadLeader = hasLeader;
     handoffSeenNanos = handoff != null && handoff.equals(lastHandoff) ? handoffSeenNanos : now;
     lastHandoff = handoff;
@@ -270,7 +273,7 @@ public final class SlotRouter implements ClusterRouting {
         election
             && status.exclusion() == null
             && (!status.member().isStarting()
-                || TimeUnit.NANOSECONDS.toMillis(now - leaderSeenNanos) > MAX_START_MILLIS);
+                || TimeUnit.NANOSECONDS.toMillis(now - startProgressNanos) > MAX_START_MILLIS);
     if (warns && !warned) {
       LOG.warn(
           "The {} is down as seen from this node: no majority of {} has elected a master",
