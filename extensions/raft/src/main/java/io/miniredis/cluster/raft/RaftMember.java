@@ -124,7 +124,12 @@ final class RaftMember {
   /** Sends one empty request after the other, so that handshakes do not pile up. */
   private CompletableFuture<?> pingOthers() {
     CompletableFuture<?> last = CompletableFuture.completedFuture(null);
-    for (PeerId peer : node.getCurrentConf()) {
+    Configuration members = node.getCurrentConf();
+    // a reply that times out behind a part of a snapshot would close that connection
+    if (!members.contains(node.getServerId()) || isInstallingSnapshot()) {
+      return last;
+    }
+    for (PeerId peer : members) {
       for (BusService service : SERVICES) {
         last = last.thenCompose(previous -> ping(peer, service));
       }
