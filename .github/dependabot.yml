@@ -24,7 +24,7 @@ updates:
         versions: ['[10.26.5,10.28.1]']
       # SOFAJRaft needs these lines.
       - dependency-name: 'com.google.protobuf:*'
-        versions: ['(3.25.5,)']
+        update-types: ['version-update:semver-major']
       - dependency-name: 'com.lmax:disruptor'
         update-types: ['version-update:semver-major']
   # The checks of the console's JavaScript. The libraries that it serves are WebJars, in pom.xml.
