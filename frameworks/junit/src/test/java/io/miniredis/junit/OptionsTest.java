@@ -89,7 +89,7 @@ class OptionsTest {
   }
 
   /** Below the ephemeral range and that of FreePorts: an annotation needs constants. */
-  private static final int PORT = 7500;
+  private static final int PORT = 7700;
 
   private static void assertCommonOptions(MiniRedis node) {
     assertThat(node.uri()).startsWith("redis://:secret@");
@@ -120,7 +120,7 @@ class OptionsTest {
       assertCommonOptions(server);
       assertThat(server.port()).isEqualTo(PORT);
       assertThat(System.getProperty("options.tls"))
-          .isEqualTo("7501 rediss://:secret@127.0.0.1:7501 ${kept}");
+          .isEqualTo("7701 rediss://:secret@127.0.0.1:7701 ${kept}");
       assertThatThrownBy(() -> server.execute("SETRANGE", "large", "16000000", "x"))
           .hasMessageStartingWith("OOM");
     }
@@ -142,9 +142,9 @@ class OptionsTest {
     @Test
     void allHaveTheirEffect(EmbeddedCluster cluster, MiniRedisAddress address) {
       cluster.nodes().forEach(OptionsTest::assertCommonOptions);
-      assertThat(cluster.addresses()).containsExactly("127.0.0.1:7502", "127.0.0.1:7503");
+      assertThat(cluster.addresses()).containsExactly("127.0.0.1:7702", "127.0.0.1:7703");
       assertThat(address)
-          .isEqualTo(new MiniRedisAddress("127.0.0.1", 7502, "redis://:secret@127.0.0.1:7502"));
+          .isEqualTo(new MiniRedisAddress("127.0.0.1", 7702, "redis://:secret@127.0.0.1:7702"));
     }
   }
 
@@ -168,7 +168,7 @@ class OptionsTest {
     void allHaveTheirEffect(EmbeddedReplicationGroup group, MiniRedisAddress address) {
       assertCommonOptions(group.leader());
       assertThat(group.leader().port()).isEqualTo(PORT + 4);
-      assertThat(group.sentinelUri()).endsWith("@127.0.0.1:7505#shop");
+      assertThat(group.sentinelUri()).endsWith("@127.0.0.1:7705#shop");
       assertThat(group.sentinelPassword()).isEqualTo("watch");
       assertThat(address.port()).isEqualTo(PORT + 6);
     }

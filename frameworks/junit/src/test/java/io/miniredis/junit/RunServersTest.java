@@ -104,16 +104,16 @@ class RunServersTest {
       delimiter = '|',
       textBlock =
           """
-          prot=7510                                  | mini-redis.run.prot is unknown
+          prot=7710                                  | mini-redis.run.prot is unknown
           password=secret                            | lacks the ports that it belongs to
-          port=7510;cluster.replicas=1               | mini-redis.run.cluster.replicas is unknown, or
-          cluster.ports=7510;load=seed.redis         | mini-redis.run.load is unknown, or
+          port=7710;cluster.replicas=1               | mini-redis.run.cluster.replicas is unknown, or
+          cluster.ports=7710;load=seed.redis         | mini-redis.run.load is unknown, or
           port=0                                     | needs a fixed port
           port=redis                                 | needs a number, was 'redis'
-          port=7510;enabled=no                       | needs true or false
-          port=7510;config.port=7511                 | set the same option
-          port=7510;config.maxmemroy=1mb             | maxmemroy
-          cluster.ports=7510;cluster.replicas=1      | needs 2 ports for each master
+          port=7710;enabled=no                       | needs true or false
+          port=7710;config.port=7711                 | set the same option
+          port=7710;config.maxmemroy=1mb             | maxmemroy
+          cluster.ports=7710;cluster.replicas=1      | needs 2 ports for each master
           """)
   void aPropertyThatWouldBeIgnoredFailsTheRun(String lines, String message) throws IOException {
     assertThatIllegalStateException()
