@@ -157,7 +157,8 @@ final class FaultyNetwork implements Closeable {
     if (!forging || !route.sender.equals(isolated) || !route.carriesRaftRequests || frame.id == 0) {
       return false;
     }
-    if (RaftCodec.decode(frame.payload) instanceof AppendEntriesRequest request) {
+    if (frame.payload.length > 0 // a follower's keepalive is empty
+        && RaftCodec.decode(frame.payload) instanceof AppendEntriesRequest request) {
       new Frame(frame.id, acknowledgement(request.getTerm())).write(leader);
     }
     return true;
