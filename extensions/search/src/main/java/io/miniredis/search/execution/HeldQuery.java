@@ -93,7 +93,7 @@ final class HeldQuery implements Callable<HeldQuery> {
     work =
         deadline -> {
           if (view != null) {
-            view.reportWorkTo(deadline::spend, inPlace);
+            view.reportWorkTo(deadline::spend, inPlace, () -> {});
           }
           query.run(new QueryContext(indexes, index, view, query.options(), deadline, reply, now));
         };

@@ -112,7 +112,7 @@ public final class QueryRunner {
         view = index.openView();
         view.hide(query.options().hiddenKeys());
         view.requireDocuments();
-        view.reportWorkTo(deadline::spend, true);
+        view.reportWorkTo(deadline::spend, true, this::handOver);
       }
       query.run(
           new QueryContext(

@@ -47,6 +47,7 @@ public final class IndexView implements AutoCloseable {
   private final boolean hasEqualScores;
   private final List<IndexBuild> builds;
   private LongConsumer work = steps -> {};
+  private Runnable beforeWait = () -> {};
   private @Nullable Predicate<Slice> hiddenKeys;
   private boolean holdsShards;
   private int lastSegment;
@@ -70,8 +71,11 @@ public final class IndexView implements AutoCloseable {
    * Sets the receiver of the steps that reading takes, which may throw to end it.
    *
    * @param holdsShards whether other clients wait for the reader
+   * @param beforeWait may throw, to move a holder of shards to a worker. A wait is no work, so it
+   *     does not expose a small query to its timeout
    */
-  public void reportWorkTo(LongConsumer work, boolean holdsShards) {
+  public void reportWorkTo(LongConsumer work, boolean holdsShards, Runnable beforeWait) {
+    this.beforeWait = beforeWait;
     this.work = work;
     this.holdsShards = holdsShards;
   }
@@ -87,6 +91,10 @@ public final class IndexView implements AutoCloseable {
 
   LongConsumer work() {
     return work;
+  }
+
+  void beforeWait() {
+    beforeWait.run();
   }
 
   boolean holdsShards() {

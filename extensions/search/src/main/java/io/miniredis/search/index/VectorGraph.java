@@ -271,7 +271,7 @@ final class VectorGraph {
     Lock shared = lock.readLock();
     // All clients wait for the holder of shards, so it does not queue up after a waiting change.
     if (!view.holdsShards() || !shared.tryLock()) {
-      view.work().accept(view.holdsShards() ? Integer.MAX_VALUE : 0);
+      view.beforeWait();
       shared.lock();
     }
     try {

@@ -7,6 +7,8 @@ import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.IndexDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,7 @@ class VectorGraphTest {
               false)
           .fields()
           .get(0);
+  private Runnable whileLinking = () -> {};
   private final List<Runnable> tasks = new ArrayList<>();
   private long oldestView = Long.MAX_VALUE;
   private final VectorField vectors =
@@ -37,7 +40,10 @@ class VectorGraphTest {
               Long.MAX_VALUE,
               MAX_DELETED_BYTES,
               name -> name),
-          () -> oldestView);
+          () -> {
+            whileLinking.run();
+            return oldestView;
+          });
   private final VectorGraph graph = vectors.graph();
   private @Nullable IndexedDocument current;
   private long version;
@@ -61,6 +67,30 @@ class VectorGraphTest {
     overwrite(1000);
 
     assertThat(graph.workingBytes()).isBetween(MAX_DELETED_BYTES / 2L, MAX_DELETED_BYTES + 1000L);
+  }
+
+  @Test
+  void aSearchThatMeetsAChangeMovesToAWorkerAndSpendsNoneOfItsTimeout() {
+    overwrite(VectorGraph.MIN_BACKLOG);
+    List<String> events = new ArrayList<>();
+    try (IndexView view = new IndexContents(Maintenance.NONE, 0).openView(List.of())) {
+      view.reportWorkTo(steps -> end(events, "timeout"), true, () -> end(events, "worker"));
+      Runnable search = () -> graph.search(view, index -> {});
+      whileLinking =
+          () ->
+              CompletableFuture.runAsync(search, task -> new Thread(task).start())
+                  .exceptionally(ended -> null)
+                  .join();
+
+      tasks.remove(0).run();
+    }
+
+    assertThat(events).containsOnly("worker");
+  }
+
+  private static void end(List<String> events, String cause) {
+    events.add(cause);
+    throw new CancellationException();
   }
 
   @Test
