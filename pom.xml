@@ -134,6 +134,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jackson3.version>3.3.1</jackson3.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <spring-session.version>4.2.0</spring-session.version>
     <jedis.version>8.0.2</jedis.version>
     <!-- Redis OM and LangChain4j are built on Jedis 7. -->
     <jedis7.version>7.5.3</jedis7.version>

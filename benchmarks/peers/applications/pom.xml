@@ -24,11 +24,11 @@
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
     </dependency>
-    <!-- It is released together with Spring Data Redis, and brings it. -->
+    <!-- It brings Spring Data Redis. -->
     <dependency>
       <groupId>org.springframework.session</groupId>
       <artifactId>spring-session-data-redis</artifactId>
-      <version>${spring-data-redis.version}</version>
+      <version>${spring-session.version}</version>
     </dependency>
   </dependencies>
 </project>
