@@ -189,7 +189,7 @@ public interface PersistenceSettings {
               "ignore-data-files",
               new StringListType("FILE@CHECKSUM, any number of times", SettingValidators::waivers),
               List.of())
-          .with(IMMUTABLE, EFFECTIVE);
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Backup or snapshot to load at the start instead of the data files. */
   Setting<String> PRELOAD_FILE =

@@ -110,7 +110,6 @@ class SettingsTest {
           "console-trusted-proxies",
           "metrics-bind",
           "metrics-port",
-          "ignore-data-files",
           "rdb-skip-unsupported-keys",
           "server-cpulist",
           "set-max-listpack-entries",
@@ -212,6 +211,18 @@ class SettingsTest {
     assertThat(ours).containsExactlyInAnyOrderEntriesOf(expected);
   }
 
+  /** Tools set all that CONFIG GET * shows, and skip only the immutable settings of Redis. */
+  @Test
+  void patternsShowNoImmutableSettingThatRedisLacks() {
+    Set<String> known = redis7().keySet();
+    assertThat(Settings.all())
+        .filteredOn(setting -> !setting.mutable() && !setting.hidden())
+        .filteredOn(setting -> setting.aliases().stream().noneMatch(known::contains))
+        .extracting(Setting::name)
+        .filteredOn(name -> !known.contains(name))
+        .isEmpty();
+  }
+
   @Test
   void settingsForTestsAndImmutableOnesOfOurOwnAreHidden() {
     assertThat(Settings.all())
@@ -240,6 +251,7 @@ class SettingsTest {
             "backup-dir",
             "backupdirname",
             "preload-file",
+            "ignore-data-files",
             "unixsocketgroup",
             "cluster-nodes",
             "cluster-join",
