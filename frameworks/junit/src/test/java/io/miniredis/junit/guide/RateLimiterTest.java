@@ -9,7 +9,7 @@ import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.MiniRedis;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,11 +51,11 @@ class RateLimiterTest {
     return requests <= 10;
   }
 
-  void assertTheCounterAlwaysExpires(Predicate<String> limiter) {
+  void assertTheCounterAlwaysExpires(Consumer<String> limiter) {
     sweep(
         server,
         () -> {}, // no setup
-        () -> limiter.test("rate:anna"),
+        () -> limiter.accept("rate:anna"),
         thrown -> assertThat(server.execute("TTL", "rate:anna").number()).as("TTL").isPositive());
   }
 
