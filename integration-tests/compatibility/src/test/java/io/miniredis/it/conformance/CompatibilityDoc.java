@@ -60,11 +60,11 @@ final class CompatibilityDoc {
 
         | units | Redis 8.8 passes | this server passes |
         | --- | --- | --- |
-        | `unit/` | 3,700 | 3,564 (96.3 %) |
-        | `integration/` | 597 | 489 (81.9 %) |
-        | all | 4,297 | 4,053 (94.3 %) |
+        | `unit/` | 3,700 | 3,565 (96.4 %) |
+        | `integration/` | 594 | 488 (82.2 %) |
+        | all | 4,294 | 4,053 (94.4 %) |
 
-        The figures come from one run on two cores, two units at a time. `unit/wait` was repeated after a fix.
+        The figures come from two cores, with four units at a time. `unit/introspection` was repeated after a fix; `unit/wait` and `integration/replication` were repeated under less load.
 
         These tests fail (timing-dependent ones only intermittently):
 
