@@ -1,6 +1,6 @@
 package io.miniredis.cluster;
 
-import static io.miniredis.testkit.Await.until;
+import static io.miniredis.testkit.Await.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.cluster.testing.Addresses;
@@ -46,7 +46,7 @@ class RaftClusterProviderTest {
     expect("SET key value", "OK");
     stop(c);
 
-    until(
+    patiently(
         "the dead node is forgotten",
         () -> {
           call(a, "CLUSTER FORGET " + c.id());
@@ -56,7 +56,7 @@ class RaftClusterProviderTest {
     start(d, a + "," + b + "," + d, "");
     expect("CLUSTER MEET " + d.host() + " " + d.port() + " " + d.busPort(), "OK");
 
-    until(
+    patiently(
         "the new node serves",
         () -> {
           call(d, "CLUSTER FAILOVER");
@@ -70,7 +70,7 @@ class RaftClusterProviderTest {
     expect("SET b moved", "OK");
     start(b, b.toString(), a.toString());
 
-    until(
+    patiently(
         "the slot has moved",
         () -> {
           call(b, "CLUSTER MIGRATION IMPORT 3300 3300");
@@ -100,7 +100,7 @@ class RaftClusterProviderTest {
 
     start(b, a + " " + b, "");
 
-    until("it has its epoch", () -> call(b, "CLUSTER INFO").contains("cluster_my_epoch:2"));
+    patiently("it has its epoch", () -> call(b, "CLUSTER INFO").contains("cluster_my_epoch:2"));
     assertThat(call(b, "GET a")).isEqualTo("-MOVED 15495 " + a.endpoint());
     expect("GET a", "kept");
   }
@@ -118,7 +118,7 @@ class RaftClusterProviderTest {
     startGroup(b, c, d);
 
     expect("GET key", "saved");
-    until(
+    patiently(
         "all have the key",
         () -> Stream.of(b, c, d).allMatch(node -> call(node, "DBSIZE").equals("1")));
   }
@@ -148,13 +148,13 @@ class RaftClusterProviderTest {
   @Test
   void aNodeThatRestartsAloneKnowsItsUsersSettingsAndSlots() throws IOException {
     startGroup(a, b, c);
-    until(
+    patiently(
         "the setting is committed",
         () -> call(a, "CONFIG SET notify-keyspace-events gE").equals("OK"));
-    until(
+    patiently(
         "the user is committed",
         () -> call(a, "ACL SETUSER admin on >secret ~* +@all").equals("OK"));
-    until("the default user is off", () -> call(a, "ACL SETUSER default off").equals("OK"));
+    patiently("the default user is off", () -> call(a, "ACL SETUSER default off").equals("OK"));
     stopAll();
 
     start(a, a + "," + b + "," + c, "");
@@ -207,7 +207,7 @@ class RaftClusterProviderTest {
       start(
           node, Stream.of(members).map(NodeAddress::toString).collect(Collectors.joining(",")), "");
     }
-    until(
+    patiently(
         "the group is up",
         () ->
             Stream.of(members)
@@ -238,7 +238,7 @@ class RaftClusterProviderTest {
 
   /** Repeats a command until any node gives the reply. */
   private void expect(String command, String reply) {
-    until(
+    patiently(
         command + " gives " + reply,
         () -> running.keySet().stream().anyMatch(node -> call(node, command).equals(reply)));
   }

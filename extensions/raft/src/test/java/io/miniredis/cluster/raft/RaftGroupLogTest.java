@@ -1,5 +1,6 @@
 package io.miniredis.cluster.raft;
 
+import static io.miniredis.testkit.Await.patiently;
 import static io.miniredis.testkit.Await.until;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -94,14 +95,14 @@ class RaftGroupLogTest {
     a.mayLead = false;
     b.stop();
     c.stop();
-    until("it does not lead", () -> a.leaderTerm == 0);
+    patiently("it does not lead", () -> a.leaderTerm == 0);
 
     try (TcpBus restarted = new TcpBus(b.config, b.address)) {
       CompletableFuture<byte[]> request = new CompletableFuture<>();
       restarted.serve(BusService.HEARTBEAT, bytes -> request.completeAsync(() -> bytes));
       restarted.start(CompletableFuture::completedFuture);
 
-      until("the connection for heartbeats is open", request::isDone);
+      patiently("the connection for heartbeats is open", request::isDone);
     }
   }
 
@@ -156,7 +157,7 @@ class RaftGroupLogTest {
     b.stop();
     c.stop();
 
-    until(
+    patiently(
         "the task has run",
         () -> {
           a.log.betweenEntries(applied -> a.history = TestMember.readHistory(applied));
@@ -194,11 +195,12 @@ class RaftGroupLogTest {
     long term = makeLeader(b);
 
     a.start(group);
-    until("the log is kept", () -> b.log.isNeededForCatchUp() || b.leaderTerm != term);
+    patiently("the log is kept", () -> b.log.isNeededForCatchUp() || b.leaderTerm != term);
     a.mayRestore.complete(null);
     commit(group, "one");
 
-    until("it is released", () -> group.stream().noneMatch(each -> each.log.isNeededForCatchUp()));
+    patiently(
+        "it is released", () -> group.stream().noneMatch(each -> each.log.isNeededForCatchUp()));
     assertThat(a.statistic("snapshots_loaded")).isEqualTo(1);
     a.stop();
     a.start(group);
@@ -221,7 +223,7 @@ class RaftGroupLogTest {
     assertThat(a.statistic("snapshots_loaded")).isPositive();
 
     AtomicInteger number = new AtomicInteger(2);
-    until(
+    patiently(
         "it has saved its own",
         () -> {
           commit(group, "snapshot" + number.incrementAndGet());
@@ -229,7 +231,7 @@ class RaftGroupLogTest {
         });
 
     File snapshots = a.files.resolve("snapshots").toFile();
-    until("only one is left", () -> requireNonNull(snapshots.list()).length == 1);
+    patiently("only one is left", () -> requireNonNull(snapshots.list()).length == 1);
   }
 
   /** The log and its snapshots have the hashes of the users' passwords. */
@@ -264,7 +266,7 @@ class RaftGroupLogTest {
 
     a.start(group);
 
-    until("the failure is reported", () -> a.failure != null);
+    patiently("the failure is reported", () -> a.failure != null);
     assertThat(a.failure).contains("The snapshot that the leader has sent is damaged");
     assertThat(a.words).isEmpty();
   }
@@ -306,16 +308,16 @@ class RaftGroupLogTest {
       group = next;
       TestMember newcomer = next.get(next.size() - 1);
       newcomer.start(group);
-      until("the newcomer is ready", () -> reachesMember(a, newcomer));
+      patiently("the newcomer is ready", () -> reachesMember(a, newcomer));
       changeMembers();
     }
     commit(group, "one");
-    until("the followers are connected", () -> reachesMember(b, a) && reachesMember(c, a));
+    patiently("the followers are connected", () -> reachesMember(b, a) && reachesMember(c, a));
     long term = a.statistic("term");
 
     a.bus.close();
 
-    until(
+    patiently(
         "a follower is a candidate",
         () -> b.statistic("term") > term && c.statistic("term") > term);
   }
@@ -386,8 +388,8 @@ class RaftGroupLogTest {
       CompletableFuture<@Nullable Void> repaired = new CompletableFuture<>();
       stalled.disk.beforeEachOperation(repaired::join);
       try {
-        until("it notices", () -> stalled.log.checkDisk(100) != null);
-        until(
+        patiently("it notices", () -> stalled.log.checkDisk(100) != null);
+        patiently(
             "a member with a working disk leads in a new term",
             () -> {
               for (TestMember leader : leaders().filter(it -> it.leaderTerm <= term).toList()) {
@@ -403,7 +405,7 @@ class RaftGroupLogTest {
         repaired.complete(null);
       }
       commit(group, "repaired" + stalled.address);
-      until("the disk is well", () -> stalled.log.checkDisk(100) == null);
+      patiently("the disk is well", () -> stalled.log.checkDisk(100) == null);
     }
   }
 
@@ -418,7 +420,7 @@ class RaftGroupLogTest {
         });
 
     commit(List.of(b, c), "one");
-    until("the failure is reported", () -> a.failure != null);
+    patiently("the failure is reported", () -> a.failure != null);
     commit(List.of(b, c), "two");
 
     assertThat(a.failure).isEqualTo("Cannot use " + a.files + ": Input/output error");
@@ -461,7 +463,7 @@ class RaftGroupLogTest {
     for (TestMember member : group) {
       member.start(group);
     }
-    until(
+    patiently(
         "all have entered",
         () -> group.stream().allMatch(member -> member.statistic("caught_up") == 1));
   }
@@ -481,7 +483,7 @@ class RaftGroupLogTest {
   }
 
   private void commit(List<TestMember> appliers, String word) {
-    until(
+    patiently(
         word + " is applied",
         () -> {
           propose(word);
@@ -491,14 +493,14 @@ class RaftGroupLogTest {
 
   private void snapshot(int number) {
     commit(group, "snapshot" + number);
-    until(
+    patiently(
         "all have saved",
         () -> group.stream().allMatch(member -> member.statistic("snapshots_saved") == number));
   }
 
   private long makeLeader(TestMember successor) {
     AtomicLong term = new AtomicLong();
-    until(
+    patiently(
         "the successor leads",
         () -> {
           leaders().forEach(leader -> leader.log.transferLeadership(successor.address));
@@ -509,7 +511,7 @@ class RaftGroupLogTest {
   }
 
   private void changeMembers() {
-    until(
+    patiently(
         "the members have changed",
         () ->
             leaders()
