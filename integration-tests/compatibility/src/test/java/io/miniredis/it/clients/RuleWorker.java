@@ -98,7 +98,7 @@ public final class RuleWorker {
   private void work(String[] words) {
     Queue<String> queue = queue(words[1]);
     WorkerBuilder<?> builder =
-        Worker.builder(queue, Codec.string(), job -> handle(queue, job))
+        Worker.builder(queue, Codec.string(), this::handle)
             .concurrency(Integer.parseInt(words[2]))
             .prefetch(0);
     Worker worker = (words.length > 3 ? builder.timeLimit(millis(words[3])) : builder).start();
@@ -112,7 +112,7 @@ public final class RuleWorker {
     }
   }
 
-  private String handle(Queue<String> queue, Job<String> job) throws Exception {
+  private String handle(Job<String> job) throws Exception {
     try {
       for (String action : job.payload().split(",", -1)) {
         act(job.steps(), action);
