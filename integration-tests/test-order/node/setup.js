@@ -1,3 +1,4 @@
+const { once } = require('node:events');
 const Redis = require('ioredis');
 
 globalThis.server = require('mini-redis-server').workerServer();
@@ -6,7 +7,12 @@ server.useHooks({ beforeAll, beforeEach, afterEach, afterAll });
 // The application, whose client connects on its first command.
 const url = process.env.DECOY_URL ?? server.url;
 globalThis.client = new Redis(url, { lazyConnect: true, connectionName: 'shop' });
-afterAll(() => client.status === 'wait' || client.disconnect());
+// Jest empties global objects after each file, so the client must have ended by then.
+afterAll(async () => {
+  const ended = client.status === 'ready' && once(client, 'end');
+  if (client.status !== 'wait') client.disconnect();
+  await ended;
+});
 
 // Neither runner can reverse the tests of a file.
 globalThis.inOrder = (...declarations) =>
