@@ -117,6 +117,7 @@ tests:
     input_series:
       - { series: 'miniredis_cluster_leader_changes_total{job="mini-redis", instance="bad"}', values: 0+1x60 }
       - { series: 'miniredis_cluster_leader_changes_total{job="mini-redis", instance="good"}', values: 0+1x5 5x60 }
+      - { series: 'miniredis_cluster_leader_changes_total{job="mini-redis", instance="restarted"}', values: 2x7 3 1 2 3 1 2 3x40 }
     alert_rule_test:
       - { eval_time: 4m, alertname: MiniRedisFrequentLeaderChanges }
       - eval_time: 20m

@@ -56,7 +56,10 @@ groups:
           runbook: docs/reference/alerts.md#miniredisclusterdown
       - alert: MiniRedisFrequentLeaderChanges
         # A rolling restart of five members changes the leader up to five times.
-        expr: increase(miniredis_cluster_leader_changes_total[15m]) > 6
+        # A restarted member also counts the leader that it finds.
+        expr: |
+          increase(miniredis_cluster_leader_changes_total[15m])
+            - resets(miniredis_cluster_leader_changes_total[15m]) > 6
         for: 5m
         labels: { severity: warning }
         annotations:
