@@ -107,6 +107,7 @@ abstract class ServerTarget extends Target {
         break;
       }
       replies.add(reply);
+      replyBytes += reply.length();
     }
     return replies;
   }

@@ -45,11 +45,17 @@ abstract class Target implements AutoCloseable {
   /** Jazzer's instrumentation makes the code several times slower. */
   private static final long MAX_CPU_MILLIS = Long.getLong("fuzz.maxCpuMillis", 2000);
 
+  /** An input that asks for long replies gets that time again for each so many bytes of them. */
+  private static final long REPLY_BYTES_PER_LIMIT = 5_000_000;
+
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   static {
     System.setProperty("slf4j.provider", TestLogs.class.getName());
   }
+
+  /** The length of the replies to the current input. */
+  long replyBytes;
 
   /** Valid inputs, from which the fuzzer starts. */
   abstract List<String> seeds() throws IOException;
@@ -74,13 +80,18 @@ abstract class Target implements AutoCloseable {
     String given = new String(bytes, ISO_8859_1);
     String input = isText() ? Repeats.expand(given) : given;
     // The first run may have loaded classes, or run before they were compiled.
-    long millis = cpuMillis(input) > MAX_CPU_MILLIS ? cpuMillis(input) : 0;
-    if (millis > MAX_CPU_MILLIS) {
+    long millis = cpuMillis(input) > allowedMillis() ? cpuMillis(input) : 0;
+    if (millis > allowedMillis()) {
       throw new Finding("too slow: " + millis + " ms of CPU time for " + input.length() + " bytes");
     }
   }
 
+  private long allowedMillis() {
+    return MAX_CPU_MILLIS + MAX_CPU_MILLIS * replyBytes / REPLY_BYTES_PER_LIMIT;
+  }
+
   private long cpuMillis(String input) throws IOException {
+    replyBytes = 0;
     Map<Long, Long> before = cpuNanosByThread();
     List<String> errors;
     try {
