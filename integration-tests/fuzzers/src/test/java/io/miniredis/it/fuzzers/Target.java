@@ -46,7 +46,7 @@ abstract class Target implements AutoCloseable {
   private static final long MAX_CPU_MILLIS = Long.getLong("fuzz.maxCpuMillis", 2000);
 
   /** An input that asks for long replies gets that time again for each so many bytes of them. */
-  private static final long REPLY_BYTES_PER_LIMIT = 5_000_000;
+  private static final long REPLY_BYTES_PER_LIMIT = 1_000_000;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
