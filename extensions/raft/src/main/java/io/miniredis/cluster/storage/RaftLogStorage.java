@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import io.miniredis.backport.Threads;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,8 @@ public final class RaftLogStorage implements LogStorage {
   private final Consumer<IOException> failed;
   private volatile long bytes;
   private volatile LogId lastId = new LogId();
+  // False after a failure: deleting later files would then leave a gap.
+  private volatile CompletableFuture<Boolean> compacted = CompletableFuture.completedFuture(true);
   // SOFAJRaft reads one of the last entries for each message, to learn its term.
   private volatile AtomicReferenceArray<@Nullable LogEntry> recent =
       new AtomicReferenceArray<>(RECENT_ENTRIES);
@@ -182,12 +186,42 @@ public final class RaftLogStorage implements LogStorage {
     return new LogRecord(head.flip(), data);
   }
 
+  /**
+   * Deletes the files in the background. They are as large as the data, and all members compact at
+   * about the same time, so the group would otherwise commit nothing for seconds.
+   */
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
     if (firstIndexKept > log.lastIndex() + 1) {
       return reset(firstIndexKept);
     }
-    return truncate(() -> log.dropBefore(firstIndexKept));
+    recent = new AtomicReferenceArray<>(RECENT_ENTRIES);
+    compacted =
+        compacted
+            .thenApplyAsync(
+                succeeded -> succeeded && compact(firstIndexKept),
+                task -> Threads.startDaemon("mini-redis-raft-compaction", task))
+            .exceptionally(error -> fail(new IOException("Cannot compact the Raft log", error)));
+    return true;
+  }
+
+  private boolean compact(long firstIndexKept) {
+    try {
+      log.dropBefore(firstIndexKept);
+      countBytes();
+      return true;
+    } catch (IOException e) {
+      return fail(e);
+    }
+  }
+
+  private synchronized void countBytes() {
+    bytes = log.bytes();
+  }
+
+  private boolean fail(IOException e) {
+    failed.accept(e);
+    return false;
   }
 
   @Override
@@ -210,6 +244,7 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public void shutdown() {
+    compacted.join();
     try {
       log.close();
     } catch (IOException e) {
@@ -219,20 +254,19 @@ public final class RaftLogStorage implements LogStorage {
 
   private boolean truncate(Change change) {
     recent = new AtomicReferenceArray<>(RECENT_ENTRIES);
-    return attempt(change);
+    return compacted.join() && attempt(change);
   }
 
   private boolean attempt(Change change) {
     try {
       change.run();
       member.logSynced(log.lastIndex());
-      bytes = log.bytes();
+      countBytes();
       LogEntry last = getEntry(log.lastIndex());
       lastId = last == null ? new LogId() : last.getId().copy();
       return true;
     } catch (IOException e) {
-      failed.accept(e);
-      return false;
+      return fail(e);
     }
   }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Numbered records in a row of files. Each change is durable when its method returns, and a power
  * cut during it leaves a log without gaps. One thread changes the log; any may read it, also during
- * the fsync of an append.
+ * the fsync of an append. A second one may {@linkplain #dropBefore drop old files} beside appends.
  */
 final class SegmentedLog implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
@@ -183,11 +183,8 @@ final class SegmentedLog implements Closeable {
     }
   }
 
-  /** Deletes the files that have only records before an index. */
+  /** Deletes the files that have only records before an index, except the last file. */
   void dropBefore(long index) throws IOException {
-    if (index > lastIndex() + 1) {
-      reset(index);
-    }
     while (head() != tail() && head().nextIndex() <= index) {
       delete(head());
     }

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.miniredis.cluster.testing.VolatileDisk;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,10 +17,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log reaches the index that the member's file has recorded, unless it has lost its end. */
 class RaftLogStorageTest {
@@ -102,6 +107,87 @@ class RaftLogStorageTest {
     log.init(new LogStorageOptions());
 
     assertThat(batch).allMatch(entry -> entry.equals(log.getEntry(entry.getId().getIndex())));
+  }
+
+  @Test
+  void entriesAreAppendedWhileCompactionWaitsForTheDisk() throws Exception {
+    CountDownLatch deletion = beginSlowCompaction();
+
+    append(8 << 20);
+    append(1);
+    log.truncatePrefix(5);
+
+    assertThat(log.getLastLogIndex()).isEqualTo(5);
+    assertThat(Segment.list(disk, directory)).hasSize(4);
+    cutPower();
+    deletion.countDown();
+    Await.patiently("the space is free", () -> log.bytes() < 1000);
+    log.shutdown();
+    assertThat(Segment.list(disk, directory)).hasSize(1);
+    cutPower();
+    assertThat(errors).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reset", "truncateSuffix", "shutdown"})
+  void otherChangesWaitForCompaction(String change) throws Exception {
+    CountDownLatch deletion = beginSlowCompaction();
+    Runnable action =
+        switch (change) {
+          case "reset" -> () -> log.reset(10);
+          case "truncateSuffix" -> () -> log.truncateSuffix(2);
+          default -> log::shutdown;
+        };
+    Thread changer = new Thread(action);
+
+    changer.start();
+
+    Await.patiently("it waits", () -> changer.getState() == Thread.State.WAITING);
+    deletion.countDown();
+    changer.join();
+    cutPower();
+    assertThat(Segment.list(disk, directory)).hasSize(1);
+    assertThat(errors).isEmpty();
+  }
+
+  @Test
+  void aFailedCompactionIsReportedAndLeavesNoGap() throws IOException {
+    fillThreeSegments();
+    disk.beforeEachOperation(
+        () -> {
+          disk.beforeEachOperation(() -> null);
+          throw new IOException("Input/output error");
+        });
+
+    log.truncatePrefix(2);
+    log.truncatePrefix(3);
+
+    assertThat(log.reset(10)).isFalse();
+    cutPower();
+    assertThat(Segment.list(disk, directory)).hasSize(3);
+    assertThat(errors).singleElement().asString().contains("Input/output error");
+  }
+
+  /** Returns the latch for which the first of two deletions waits. */
+  private CountDownLatch beginSlowCompaction() throws InterruptedException {
+    fillThreeSegments();
+    CountDownLatch begun = new CountDownLatch(1);
+    CountDownLatch deletion = new CountDownLatch(1);
+    disk.beforeEachOperation(
+        () -> {
+          disk.beforeEachOperation(() -> null);
+          begun.countDown();
+          return deletion.await(30, TimeUnit.SECONDS);
+        });
+    log.truncatePrefix(3);
+    assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
+    return deletion;
+  }
+
+  private void fillThreeSegments() {
+    append(8 << 20);
+    append(8 << 20);
+    append(1);
   }
 
   private void append(int bytes) {

@@ -98,7 +98,7 @@ class SegmentedLogTest {
     try (SegmentedLog log = filled(12)) {
       log.dropBefore(10);
       assertThat(directory.toFile().list()).containsExactly("0000000000000000009.log");
-      log.dropBefore(100);
+      log.reset(100);
       assertThat(log.firstIndex()).isEqualTo(100);
       assertThat(log.lastIndex()).isEqualTo(99);
     }
