@@ -829,14 +829,22 @@ public final class ClusterNode {
     loop.await(() -> failover.resign(heartbeats.mostCurrentReplica()));
   }
 
-  /** Exchanges heartbeats with all nodes, and waits until the Sentinel port reports the result. */
+  /**
+   * Exchanges heartbeats with all nodes, and waits until clients see the result: the Sentinel port
+   * reports it, and a former leader closes no connection that is opened afterwards.
+   */
   public void refresh() {
     loop.await(
         () ->
             heartbeats
                 .refresh()
                 .thenCompose(done -> configMaintenance.catchUp())
-                .thenRun(this::reportLeader));
+                .thenRun(this::reportLeader)
+                .thenCompose(
+                    done ->
+                        formerLeader.hasClients()
+                            ? loop.exclusively(this::updateClients)
+                            : Futures.done()));
   }
 
   /** Waits until the keys of slots that have moved away are deleted; false after a minute. */

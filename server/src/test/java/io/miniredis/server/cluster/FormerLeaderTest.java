@@ -3,6 +3,9 @@ package io.miniredis.server.cluster;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EmbeddedReplicationGroup;
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.client.Session;
@@ -10,12 +13,15 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A race within one command, which the simulation cannot stop in. It has all the others. */
+/** Races between threads, which the simulation cannot stop in. It has all the others. */
 class FormerLeaderTest {
   @RegisterExtension final TestServer server = new TestServer();
+  @RegisterExtension final ReplicationGroupFixture groups = new ReplicationGroupFixture();
 
   /** Clients retry after a closed connection, but many give up at READONLY. */
   @Test
@@ -37,6 +43,29 @@ class FormerLeaderTest {
 
       assertThat(client.read()).isEqualTo("closed");
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aClientThatConnectsAfterAPartitionKeepsItsConnection() {
+    EmbeddedReplicationGroup group = groups.start();
+    MiniRedis former = group.leader();
+    ClusterNode node = requireNonNull(MemberMode.node(EngineAccess.parts(former)));
+    node.loop().execute(() -> delayWorkUnderLocks(node));
+
+    group.partition(former);
+
+    TestClient client = groups.client(former);
+    node.loop().await(() -> node.loop().exclusively(() -> {}));
+    assertThat(client.send("SET", "k", "v")).startsWith("-MASTERDOWN");
+  }
+
+  /** As on a busy machine, until the node stops. */
+  private static void delayWorkUnderLocks(ClusterNode node) {
+    var unused =
+        node.loop()
+            .exclusively(() -> LockSupport.parkNanos(300_000_000))
+            .thenRun(() -> delayWorkUnderLocks(node));
   }
 
   private boolean hasBegun(String command) {

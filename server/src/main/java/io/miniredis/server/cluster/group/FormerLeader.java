@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 public final class FormerLeader {
   private final SessionRegistry sessions;
   private final Set<Session> spared = ConcurrentHashMap.newKeySet();
-  private boolean hasClients;
+  private volatile boolean hasClients;
 
   public FormerLeader(SessionRegistry sessions) {
     this.sessions = sessions;
@@ -35,9 +35,14 @@ public final class FormerLeader {
   /** A leader is known, or waiting for one is of no use. */
   public void electionEnded() {
     if (hasClients) {
-      hasClients = false;
       dismissClients();
+      hasClients = false;
     }
+  }
+
+  /** Whether connections are still to be closed at the end of the election. This needs no lock. */
+  public boolean hasClients() {
+    return hasClients;
   }
 
   /**
