@@ -831,7 +831,7 @@ public final class ClusterNode {
 
   /**
    * Exchanges heartbeats with all nodes, and waits until clients see the result: the Sentinel port
-   * reports it, and a former leader closes no connection that is opened afterwards.
+   * reports it, and a former leader that awaits no election has closed its connections.
    */
   public void refresh() {
     loop.await(
