@@ -407,8 +407,26 @@ public final class RaftGroupLog implements GroupLog {
       return false;
     }
     disk.attempt(
-        "write", metadataFile, () -> AtomicFileWriter.replace(metadataFile, Checksums.sign(bytes)));
+        "write",
+        metadataFile,
+        () -> uninterruptibly(() -> AtomicFileWriter.replace(metadataFile, Checksums.sign(bytes))));
     return true;
+  }
+
+  /** Repeats a small change if a shutdown has interrupted it, since the next start needs it. */
+  private static void uninterruptibly(WatchedDisk.Change change) throws IOException {
+    try {
+      change.run();
+    } catch (IOException e) {
+      if (!Thread.interrupted()) {
+        throw e;
+      }
+      try {
+        change.run();
+      } finally {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   @Override
@@ -450,7 +468,10 @@ public final class RaftGroupLog implements GroupLog {
 
   @Override
   public void setMark(Mark mark, boolean isSet) throws IOException {
-    Path file = fileOf(mark);
+    uninterruptibly(() -> writeMark(fileOf(mark), isSet));
+  }
+
+  private void writeMark(Path file, boolean isSet) throws IOException {
     if (isSet) {
       try (Disk.Appender empty = disk.append(file)) {
         empty.force();

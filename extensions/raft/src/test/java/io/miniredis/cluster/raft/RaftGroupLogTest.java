@@ -17,6 +17,7 @@ import io.miniredis.cluster.storage.Checksums;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
+import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.testkit.Directories;
 import java.io.File;
@@ -67,6 +68,20 @@ class RaftGroupLogTest {
   @AfterEach
   void stopMembers() {
     List.of(a, b, c, spare).forEach(TestMember::stop);
+  }
+
+  @Test
+  void theInterruptOfAShutdownAbortsNoWriteOfMetadataOrOfAMark() throws IOException {
+    startGroup();
+    commit(group, "one");
+
+    Thread.currentThread().interrupt();
+    a.log.writeMetadata(new byte[] {42});
+    a.log.setMark(GroupLog.Mark.DIVERGED, true);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(a.log.readMetadata()).containsExactly(42);
+    assertThat(a.log.hasMark(GroupLog.Mark.DIVERGED)).isTrue();
   }
 
   @Test
