@@ -46,6 +46,7 @@ class GroupMemberTest {
           "tls-auth-clients no");
 
   private final ManualLog log = new ManualLog();
+  private ClusterNode node;
   private GroupMember member;
   private long term;
 
@@ -62,12 +63,12 @@ class GroupMemberTest {
         (config, address, members) ->
             new ClusterProvider.Services(
                 log, new LocalNetwork().open(config, address, members).bus());
-    member =
+    node =
         MemberMode.join(
-                server.parts(),
-                ClusterLayout.amongShards(self, List.of(List.of(self)), null),
-                provider)
-            .member;
+            server.parts(),
+            ClusterLayout.amongShards(self, List.of(List.of(self)), null),
+            provider);
+    member = node.member;
     elect();
     assertThat(committed("SET", "k", "old")).isEqualTo("+OK");
   }
@@ -320,6 +321,29 @@ class GroupMemberTest {
     elect();
 
     assertThat(publisher.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void duringAHandoverAMessageOvertakesNeitherAWriteNorAnotherMessage() {
+    TestClient subscriber = server.client();
+    subscriber.send("SUBSCRIBE", "c");
+    TestClient publisher = begin("SET", "k", "new");
+    byte[] write = log.nextProposal();
+    publisher.write("PUBLISH", "c", "first");
+    awaitCalls("publish", 1);
+    var unused = node.parts.loop.submit(() -> member.handOver(new NodeAddress("127.0.0.1", 1, 0)));
+    Await.until("the handover has begun", () -> member.serving() == null);
+
+    publisher.write("PUBLISH", "c", "second");
+    awaitCalls("publish", 2);
+
+    assertThat(subscriber.send("PING", "x")).isEqualTo("[pong x]");
+    log.commit(member, write);
+    for (String reply : List.of("+OK", ":1", ":1")) {
+      log.runUntil(member, publisher::hasInput);
+      assertThat(publisher.read()).isEqualTo(reply);
+    }
+    assertThat(subscriber.readMany(2)).containsExactly("[message c first]", "[message c second]");
   }
 
   private void awaitCalls(String command, int count) {

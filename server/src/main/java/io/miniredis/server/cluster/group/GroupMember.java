@@ -189,6 +189,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return status().serving();
   }
 
+  /** The leadership that commits this node's commands, also during a handover; or null. */
+  @Nullable Leadership committing() {
+    GroupStatus now = status();
+    return now.role() instanceof HandingOver handover ? handover.leadership() : now.serving();
+  }
+
   /** The leader; this node only while it serves. */
   public @Nullable NodeAddress leader() {
     return status().leader();

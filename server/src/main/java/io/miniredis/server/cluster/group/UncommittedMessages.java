@@ -105,7 +105,7 @@ public final class UncommittedMessages implements MessageGate {
 
   /** Whether no write and no message waits, so that a message of no transaction need not. */
   public boolean isIdle() {
-    Leadership own = member.serving();
+    Leadership own = member.committing();
     return own == null || (heapBytes.get() == 0 && !own.hasUncommittedChanges());
   }
 
@@ -123,7 +123,7 @@ public final class UncommittedMessages implements MessageGate {
   }
 
   private void hold(Runnable delivery, long bytes, @Nullable Session publisher) {
-    Leadership own = member.serving();
+    Leadership own = member.committing();
     if (own == null) { // a replica replays committed writes only
       delivery.run();
       return;
