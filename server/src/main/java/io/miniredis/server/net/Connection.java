@@ -458,7 +458,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
       throw e;
     }
     loop().countReplies(size);
-    if (!stopped && !channel.isWritable()) {
+    if (!stopped && !output.isWritable()) {
       flushOrWait();
     }
     return at;
@@ -750,7 +750,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     EventLoops.Loop target = balancer.loopFor(session);
     if (target.context() != loop() && isAtRest() && session.isMovable() && binding.isMovable()) {
       stopReading();
-      binding.moveTo(target, this::leaving, this::arrived);
+      binding.moveTo(target, account::end, this::arrived);
     }
   }
 
@@ -770,11 +770,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   /** Whether replies are still to be flushed, sent, or subtracted from the client's memory. */
   private boolean hasOutput() {
     return unflushed || durableReplies.holding || account.awaitsOutput() || output.pending() != 0;
-  }
-
-  private void leaving() {
-    account.end();
-    output.leaveLoop();
   }
 
   private void arrived() {

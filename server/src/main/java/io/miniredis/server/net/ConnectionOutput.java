@@ -15,7 +15,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.PendingWriteQueue;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
@@ -24,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectableChannel;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,10 @@ final class ConnectionOutput {
   private long writesSinceDrained;
   private long sentWhenDrained;
   private volatile @Nullable PacedWrites paced; // in the pipeline since the first large reply
-  private @Nullable PendingWriteQueue backlog; // created on first use
+  // Created on first use. Netty's PendingWriteQueue would make the channel unwritable, and so keep
+  // PacedWrites from sending the replies before it.
+  private @Nullable ArrayDeque<PendingWrite> backlog;
+  private volatile long backlogBytes;
 
   ConnectionOutput(
       Channel channel,
@@ -99,9 +102,26 @@ final class ConnectionOutput {
    * so that the next flush sends them.
    */
   void release(int writes) {
-    for (int i = 0; i < writes; i++) {
-      Objects.requireNonNull(backlog).removeAndWrite();
+    for (int i = 0; i < writes && separatedWrites() > 0; i++) { // a failed write may drop the rest
+      PendingWrite write = takeSeparated();
+      channel.write(write.message(), write.promise());
     }
+  }
+
+  private PendingWrite takeSeparated() {
+    PendingWrite write = Objects.requireNonNull(backlog).remove();
+    countSeparated(-write.directBytes());
+    return write;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
+  private void countSeparated(long bytes) {
+    backlogBytes += bytes;
+  }
+
+  /** Whether the channel would be writable with the writes that {@link #separate} holds back. */
+  boolean isWritable() {
+    return separated ? backlogBytes < channel.bytesBeforeUnwritable() : channel.isWritable();
   }
 
   /** Runs an action when the writes so far have been sent, or have failed. */
@@ -112,18 +132,16 @@ final class ConnectionOutput {
   /** Passes the writes that {@link #separate} has held back to the channel. */
   void join() {
     separated = false;
-    if (backlog != null && !backlog.isEmpty()) {
-      unflushed = true;
-      backlog.removeAndWriteAll();
-    }
+    unflushed |= separatedWrites() > 0;
+    release(separatedWrites());
   }
 
   /** Discards the writes that {@link #separate} has held back, since the peer has disconnected. */
   void drop() {
     unstage(0);
     separated = false;
-    if (backlog != null) {
-      backlog.removeAndFailAll(new ClosedChannelException());
+    while (separatedWrites() > 0) {
+      takeSeparated().discard();
     }
   }
 
@@ -136,13 +154,6 @@ final class ConnectionOutput {
     if (handler != null) {
       handler.dropAll();
     }
-  }
-
-  /**
-   * Drops the empty write queue before a move to another event loop, since Netty binds it to one.
-   */
-  void leaveLoop() {
-    backlog = null;
   }
 
   /** Whether there are writes since the last flush. */
@@ -218,9 +229,11 @@ final class ConnectionOutput {
       return;
     }
     if (backlog == null) {
-      backlog = new PendingWriteQueue(channel);
+      backlog = new ArrayDeque<>();
     }
-    backlog.add(message, promise);
+    PendingWrite write = new PendingWrite(message, promise);
+    backlog.add(write);
+    countSeparated(write.directBytes());
   }
 
   /**
@@ -385,6 +398,7 @@ final class ConnectionOutput {
   long pendingDirect() {
     PacedWrites handler = paced;
     return stagedBytes
+        + backlogBytes
         + NettyInternals.queuedBytes(channel)
         + (handler == null ? 0 : handler.directBytes());
   }
@@ -394,9 +408,7 @@ final class ConnectionOutput {
    * not the stored values that they refer to. Call it only on the event loop.
    */
   long heapBytes() {
-    long writes =
-        Math.max(NettyInternals.queuedWrites(channel), writesInTls())
-            + (backlog == null ? 0 : backlog.size());
+    long writes = Math.max(NettyInternals.queuedWrites(channel), writesInTls()) + separatedWrites();
     PacedWrites handler = paced;
     return handler == null
         ? writes * WRITE_OVERHEAD

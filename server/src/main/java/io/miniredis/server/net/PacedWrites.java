@@ -6,9 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +36,10 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
     }
   }
 
-  private record Write(Object message, ChannelPromise promise) {}
-
   private static final int CHUNK_OVERHEAD = 64; // its ByteBuffer, and a slot in the queue
 
   private final IntSupplier pieceBytes;
-  private final ArrayDeque<Write> writes = new ArrayDeque<>();
+  private final ArrayDeque<PendingWrite> writes = new ArrayDeque<>();
   private @Nullable ChannelHandlerContext context;
   private int flushed; // the first of the writes
   private boolean sending;
@@ -86,8 +82,8 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
-  private void countDirect(Object message, int sign) {
-    directBytes += message instanceof ByteBuf buffer ? sign * (long) buffer.readableBytes() : 0;
+  private void countDirect(long bytes) {
+    directBytes += bytes;
   }
 
   /** The unsent bytes that are copies on the heap. */
@@ -128,8 +124,9 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
     if (writes.isEmpty() && !(message instanceof Reply)) {
       ctx.write(message, promise);
     } else {
-      countDirect(message, 1);
-      writes.add(new Write(message, promise));
+      PendingWrite write = new PendingWrite(message, promise);
+      countDirect(write.directBytes());
+      writes.add(write);
     }
   }
 
@@ -159,8 +156,8 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
   }
 
   private void sendPiece(ChannelHandlerContext ctx) {
-    Write first = writes.element();
-    if (first.message instanceof Reply reply && !reply.chunks.isEmpty()) {
+    PendingWrite first = writes.element();
+    if (first.message() instanceof Reply reply && !reply.chunks.isEmpty()) {
       int length = (int) Math.min(pieceBytes.getAsInt(), copiedBytes + borrowedBytes);
       ByteBuf piece = ctx.alloc().directBuffer(length, length);
       while (!reply.chunks.isEmpty()
@@ -181,11 +178,11 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
     }
     writes.remove();
     flushed--;
-    if (first.message instanceof Reply) {
-      first.promise.trySuccess();
+    if (first.message() instanceof Reply) {
+      first.promise().trySuccess();
     } else {
-      countDirect(first.message, -1);
-      ctx.write(first.message, first.promise);
+      countDirect(-first.directBytes());
+      ctx.write(first.message(), first.promise());
     }
   }
 
@@ -197,12 +194,9 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
   /** Discards all writes, since the channel is closed. */
   void dropAll() {
     flushed = 0;
-    for (Write write = writes.poll(); write != null; write = writes.poll()) {
-      countDirect(write.message, -1);
-      ReferenceCountUtil.release(write.message);
-      if (!write.promise.isVoid()) {
-        write.promise.tryFailure(new ClosedChannelException());
-      }
+    for (PendingWrite write = writes.poll(); write != null; write = writes.poll()) {
+      countDirect(-write.directBytes());
+      write.discard();
     }
   }
 }

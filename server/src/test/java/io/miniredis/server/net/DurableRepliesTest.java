@@ -264,6 +264,31 @@ class DurableRepliesTest {
     assertThat(client.read()).isEqualTo(":2");
   }
 
+  @Test
+  void aLargeReplyDoesNotWaitForTheFsyncOfLaterCommands() {
+    letGo();
+    TestClient client = server.client();
+    String large = "x".repeat(1_100_000);
+    write(client, "MSET", "large", large, "other", LARGE_VALUE);
+    client.read();
+    disk.position++;
+    write(client, "GET", "large");
+    settle();
+    disk.position++;
+    for (int i = 0; i < 5; i++) {
+      write(client, "GET", "other");
+    }
+    settle();
+
+    disk.durable++;
+    server.engine().durability().progressed();
+
+    assertThat(client.read()).isEqualTo(large);
+    assertThat(getsNothing(client)).isTrue();
+    letGo();
+    assertThat(client.readMany(5)).containsOnly(LARGE_VALUE);
+  }
+
   /** As {@code printf 'INCR n\r\n' | nc -N} does. */
   @ParameterizedTest
   @ValueSource(strings = {"INCR n", "EVAL return(redis.call('INCR','n')) 0"})

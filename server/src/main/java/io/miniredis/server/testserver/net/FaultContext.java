@@ -10,6 +10,7 @@ import io.miniredis.server.engine.CommandChecks;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.PermissionCheck;
+import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.KeyFinder;
@@ -17,17 +18,18 @@ import io.miniredis.server.testserver.journal.Handshake;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The properties of a command that faults match. */
-record FaultContext(Session session, CommandTable.Row row, Call call) {
+record FaultContext(Engine engine, Session session, CommandTable.Row row, Call call) {
   /** The decoded command; null if it is exempt, or the server rejects it anyway. */
   static @Nullable FaultContext of(Engine engine, Session session, CommandDecoder decoder) {
     int[] offsets = new int[decoder.argc()];
     int[] lengths = new int[decoder.argc()];
     Arrays.setAll(offsets, decoder::offset);
     Arrays.setAll(lengths, decoder::length);
-    Call call = engine.newCall(engine.dispatchers().get(0).state(), new ReplyWriter());
+    Call call = newCall(engine);
     call.show(decoder.buffer(), offsets, lengths, 0, decoder.argc());
     CommandTable.Row row = engine.commands().find(call);
     if (row == null
@@ -39,7 +41,23 @@ record FaultContext(Session session, CommandTable.Row row, Call call) {
         || new PermissionCheck().check(session.user(), row, call) != null) {
       return null;
     }
-    return new FaultContext(session, row, call);
+    return new FaultContext(engine, session, row, call);
+  }
+
+  private static Call newCall(Engine engine) {
+    return engine.newCall(engine.dispatchers().get(0).state(), new ReplyWriter());
+  }
+
+  /** The properties of a command that this client has queued in its transaction. */
+  FaultContext ofQueued(QueuedCommand command) {
+    Call queued = newCall(engine);
+    command.show(queued);
+    return new FaultContext(
+        engine, session, Objects.requireNonNull(engine.commands().find(queued)), queued);
+  }
+
+  boolean isScriptMissing() {
+    return row.command().isScriptMissing(call);
   }
 
   boolean isHandshake() {

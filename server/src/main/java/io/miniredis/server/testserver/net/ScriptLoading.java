@@ -1,5 +1,7 @@
 package io.miniredis.server.testserver.net;
 
+import io.miniredis.server.engine.client.QueuedCommand;
+import io.miniredis.server.engine.client.Transaction;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.Map;
 import java.util.Set;
@@ -27,9 +29,23 @@ final class ScriptLoading {
    * @param isNamed whether the fault names its commands, so that it can mean SCRIPT LOAD itself
    */
   static boolean isPreparation(FaultContext command, boolean isNamed) {
-    return !command.session().isInTransaction()
-        && (command.row().command().isScriptMissing(command.call())
-            || (!isNamed && LOADERS.contains(command.row().spec().fullName())));
+    CommandSpec spec = command.row().spec();
+    if (command.session().isInTransaction()) {
+      return (spec.runsScripts || spec.fullName().equals("exec")) && isFirstScriptMissing(command);
+    }
+    return command.isScriptMissing() || (!isNamed && LOADERS.contains(spec.fullName()));
+  }
+
+  /** Only the first script of a transaction is certain: that one may load the later ones. */
+  private static boolean isFirstScriptMissing(FaultContext command) {
+    Transaction transaction = command.session().transaction();
+    for (int i = 0; i < transaction.size(); i++) {
+      QueuedCommand queued = transaction.command(i);
+      if (queued.spec().runsScripts || LOADERS.contains(queued.spec().fullName())) {
+        return command.ofQueued(queued).isScriptMissing();
+      }
+    }
+    return command.isScriptMissing();
   }
 
   /** Whether a fault simulates a cold cache, and the command is the client's fallback to EVAL. */
