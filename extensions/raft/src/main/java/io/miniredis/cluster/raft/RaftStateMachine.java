@@ -261,7 +261,8 @@ final class RaftStateMachine extends StateMachineAdapter {
     SnapshotMeta meta = snapshot.load();
     loadedSnapshot = new LogId(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
     // SOFAJRaft takes no requests until its first load returns. Nobody waits for a sole member.
-    isRestoreDeferred = !started && meta.getPeersCount() > 1 && machine.deferRestore();
+    int members = options.log.membersAtStart().orElse(meta.getPeersCount());
+    isRestoreDeferred = !started && members > 1 && machine.deferRestore();
     if (!isRestoreDeferred) {
       try (FileChannel in = FileChannel.open(Path.of(snapshot.getPath(), SNAPSHOT_FILE))) {
         machine.restore(in);

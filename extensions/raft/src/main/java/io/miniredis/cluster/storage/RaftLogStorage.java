@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
@@ -42,6 +43,7 @@ public final class RaftLogStorage implements LogStorage {
   private final MemberFile member;
   private final Consumer<IOException> failed;
   private volatile long bytes;
+  private volatile OptionalInt membersAtStart = OptionalInt.empty();
   private volatile LogId lastId = new LogId();
   // False after a failure: deleting later files would then leave a gap.
   private volatile CompletableFuture<Boolean> compacted = CompletableFuture.completedFuture(true);
@@ -90,7 +92,13 @@ public final class RaftLogStorage implements LogStorage {
               : new Configuration(entry.getOldPeers());
       configurations.add(
           new ConfigurationEntry(entry.getId(), new Configuration(entry.getPeers()), old));
+      membersAtStart = OptionalInt.of(entry.getPeers().size());
     }
+  }
+
+  /** The number of members in the last configuration entry that the log had at its start. */
+  public OptionalInt membersAtStart() {
+    return membersAtStart;
   }
 
   @Override

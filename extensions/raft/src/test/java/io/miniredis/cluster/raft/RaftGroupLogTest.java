@@ -339,6 +339,25 @@ class RaftGroupLogTest {
 
   @Test
   @Tag("slow")
+  void aMemberMayDeferItsRestoreIfOthersHaveJoinedSinceItsSnapshot() throws IOException {
+    group = List.of(a);
+    startGroup();
+    snapshot(1);
+    a.stop();
+    a.start(group);
+    assertThat(a.couldDeferRestore).as("as the sole member").isFalse();
+    group = List.of(a, b);
+    b.start(group);
+    changeMembers();
+
+    a.stop();
+    a.start(group);
+
+    assertThat(a.couldDeferRestore).isTrue();
+  }
+
+  @Test
+  @Tag("slow")
   void aNodeAtANewAddressReplacesADeadOne() throws IOException {
     startGroup();
     commit(group, "one");

@@ -41,6 +41,7 @@ final class TestMember implements StateMachine {
   volatile boolean hasLedWithoutPermission;
 
   volatile CompletableFuture<Void> mayRestore = CompletableFuture.completedFuture(null);
+  volatile boolean couldDeferRestore;
   volatile String failure;
   TcpBus bus;
   RaftGroupLog log;
@@ -138,6 +139,12 @@ final class TestMember implements StateMachine {
     mayRestore.join();
     words.clear();
     words.addAll(parse(snapshot));
+  }
+
+  @Override
+  public boolean deferRestore() {
+    couldDeferRestore = true;
+    return false;
   }
 
   @Override

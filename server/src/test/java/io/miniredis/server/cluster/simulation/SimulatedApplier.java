@@ -80,7 +80,7 @@ final class SimulatedApplier {
     if (snapshot == null) {
       return 0;
     }
-    if (snapshot.last.members.size() > 1 && started.deferRestore()) {
+    if (storage.last.members.size() > 1 && started.deferRestore()) {
       appliedIndex = snapshot.last.index;
       started.membersChanged(snapshot.last.members);
     } else {

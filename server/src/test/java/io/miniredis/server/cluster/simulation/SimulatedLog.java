@@ -54,7 +54,7 @@ final class SimulatedLog implements GroupLog {
   static final class Storage {
     private List<NodeAddress> initialMembers;
     private long term;
-    private Entry last;
+    Entry last;
     private byte @Nullable [] metadata;
     private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     @Nullable Snapshot snapshot;
