@@ -50,6 +50,23 @@ class ScriptFaultsTest {
   }
 
   @Test
+  void aLostReplyToExecIsThatOfATransactionWhoseScriptRan() {
+    server.execute("SCRIPT", "FLUSH");
+    server.faults().on("EXEC").once().cutAfter();
+    try (TestClient client = new TestClient(server.port())) {
+      client.send("MULTI");
+      client.send("EVALSHA", sha, "0");
+      assertThat(client.send("EXEC")).contains("NOSCRIPT");
+
+      client.send("MULTI");
+      client.send("EVAL", SCRIPT, "0");
+      client.send("EVALSHA", sha, "0");
+      assertThat(client.send("EXEC")).isEqualTo("closed");
+    }
+    assertThat(server.execute("GET", "n").text()).isEqualTo("2");
+  }
+
+  @Test
   void aSimulatedMissSparesTheFallback() {
     Fault miss = server.faults().on("EVALSHA").error("NOSCRIPT No matching script");
     assertThat(call(Loading.EVAL_AFTER_A_MISS)).isEqualTo(":1");
