@@ -21,6 +21,8 @@ set "MR_FLAGS=-XX:+UseG1GC"
 if "%~1"=="test-server" set "MR_FLAGS=-XX:+UseSerialGC"
 rem The JVM refuses two garbage collectors.
 set | findstr /r /i "^MINI_REDIS_JAVA_OPTS= ^JDK_JAVA_OPTIONS= ^JAVA_TOOL_OPTIONS= ^_JAVA_OPTIONS=" | findstr "+UseSerialGC +UseParallelGC +UseG1GC +UseZGC +UseShenandoahGC" >nul && set "MR_FLAGS="
+set "MR_OPTIONS=windows.options"
+set | findstr /r /i "^MINI_REDIS_JAVA_OPTS= ^JDK_JAVA_OPTIONS= ^JAVA_TOOL_OPTIONS= ^_JAVA_OPTIONS=" | findstr "+UseParallelGC +UseZGC +UseShenandoahGC" >nul && set "MR_OPTIONS=windows-own-gc.options"
 for %%j in ("%MR_JAVA%") do set "MR_RELEASE=%%~dpj..\release"
 set "MR_VERSION=0"
 if not exist "%MR_RELEASE%" goto start
@@ -32,7 +34,7 @@ if %MR_VERSION% GEQ 25 set "MR_FLAGS=%MR_FLAGS% -XX:+UseCompactObjectHeaders"
 if %MR_VERSION% GEQ 21 set "MR_FLAGS=%MR_FLAGS% -XX:GCCardSizeInBytes=128"
 
 :start
-"%MR_JAVA%" "-XX:VMOptionsFile=%MR_BIN%windows.options" %MR_FLAGS% %MINI_REDIS_JAVA_OPTS% -jar "%MR_JAR%" %*
+"%MR_JAVA%" "-XX:VMOptionsFile=%MR_BIN%%MR_OPTIONS%" %MR_FLAGS% %MINI_REDIS_JAVA_OPTS% -jar "%MR_JAR%" %*
 exit /b %ERRORLEVEL%
 
 :no_jar

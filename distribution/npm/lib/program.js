@@ -50,13 +50,13 @@ function run(args, stdio) {
   // Through mini-redis.cmd, the server would outlive the termination of its process.
   const root = named ? path.join(named, '../..') : home();
   const runtime = path.join(root, 'runtime/bin/java.exe');
-  const hasCollector = /-XX:\+Use\w+GC\b/.test(
-    [env.MINI_REDIS_JAVA_OPTS, env.JDK_JAVA_OPTIONS, env.JAVA_TOOL_OPTIONS].join(' '),
-  );
+  const collector = env.MINI_REDIS_JAVA_OPTS?.match(/-XX:\+Use(\w+)GC\b/)?.[1];
+  const isTuned = [undefined, 'G1', 'Serial'].includes(collector);
+  const file = isTuned ? 'windows.options' : 'windows-own-gc.options';
   const flags = [
-    `-XX:VMOptionsFile=${path.join(root, 'bin/windows.options')}`,
+    `-XX:VMOptionsFile=${path.join(root, 'bin', file)}`,
     ...(args[0] === 'test-server' ? ['-XX:TieredStopAtLevel=1'] : []),
-    ...(hasCollector ? [] : [args[0] === 'test-server' ? '-XX:+UseSerialGC' : '-XX:+UseG1GC']),
+    ...(collector ? [] : [args[0] === 'test-server' ? '-XX:+UseSerialGC' : '-XX:+UseG1GC']),
     ...(env.MINI_REDIS_JAVA_OPTS?.match(/\S+/g) ?? []),
   ];
   const jar = path.join(root, 'mini-redis.jar');

@@ -74,6 +74,15 @@ class WindowsLauncherTest {
   }
 
   @Test
+  void aUsersOwnCollectorGetsAllFlagsButTheTuningOfG1() throws IOException {
+    Pattern tuning = Pattern.compile("G1|GC|NewSize|Tenuring|size-heap|Experimental");
+    List<String> all = Files.readAllLines(BIN.resolve("windows.options"));
+
+    assertThat(Files.readAllLines(BIN.resolve("windows-own-gc.options")))
+        .isEqualTo(all.stream().filter(tuning.asPredicate().negate()).toList());
+  }
+
+  @Test
   void itsTuningIsThatOfTheShellScript() throws IOException {
     List<String> tuning =
         Pattern.compile("-XX:(?!VMOptionsFile|\\+Use\\w+GC)[+\\w=]+")
