@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class JobGroupsTest {
   }
 
   @Test
+  @Tag("slow")
   void noKeyExceedsItsLimitThroughFailovers() throws Exception {
     int jobs = 120;
     Collection<Long> leasedOfAKey = new ConcurrentLinkedQueue<>();

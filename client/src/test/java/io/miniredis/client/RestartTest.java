@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ class RestartTest {
   }
 
   @Test
+  @Tag("slow")
   void nothingAcknowledgedIsLostInManyRestartsUnderLoad() throws Exception {
     Set<String> handled = ConcurrentHashMap.newKeySet();
     Set<String> put = new HashSet<>();

@@ -3,6 +3,7 @@ package io.miniredis.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -217,6 +218,7 @@ class ExamplesTest {
   }
 
   @Test
+  @Tag("slow")
   void theEndlessOnesEndWhenTheirTimeIsOver() throws Exception {
     Output.checkTimed(
         lines ->

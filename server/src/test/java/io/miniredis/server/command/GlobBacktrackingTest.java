@@ -7,6 +7,7 @@ import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ class GlobBacktrackingTest {
   }
 
   @Test
+  @Tag("slow")
   void subscriptionsToThemEndWithoutAMatch() {
     TestClient subscriber = server.client();
     for (int i = 0; i < 100; i++) {

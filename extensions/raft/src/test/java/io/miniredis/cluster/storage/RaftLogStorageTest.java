@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ class RaftLogStorageTest {
   }
 
   @Test
+  @Tag("slow")
   void entriesAreAppendedWhileCompactionWaitsForTheDisk() throws Exception {
     CountDownLatch deletion = beginSlowCompaction();
 
@@ -130,6 +132,7 @@ class RaftLogStorageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"reset", "truncateSuffix", "shutdown"})
+  @Tag("slow")
   void otherChangesWaitForCompaction(String change) throws Exception {
     CountDownLatch deletion = beginSlowCompaction();
     Runnable action =

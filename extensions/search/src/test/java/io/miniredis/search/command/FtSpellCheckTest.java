@@ -7,6 +7,7 @@ import io.miniredis.search.SearchTestBase;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FtSpellCheckTest extends SearchTestBase {
@@ -31,6 +32,7 @@ class FtSpellCheckTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aLongCheckEndsAtItsTimeout() throws IOException {
     try (MiniRedis onRealClock = MiniRedis.builder().port(0).start();
         SearchClient other = new SearchClient(onRealClock.port())) {

@@ -121,6 +121,7 @@ class JsonCommandsTest extends TranscriptTest {
   }
 
   @Test
+  @Tag("slow")
   void aCommandThatFailsHalfwayChangesNothing() {
     expect(
         """

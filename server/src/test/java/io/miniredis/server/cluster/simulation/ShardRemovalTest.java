@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +112,7 @@ class ShardRemovalTest {
   }
 
   @Test
+  @Tag("slow")
   void anImportAndARemovalAtTheSameTimeLoseNothing() {
     for (int delay : List.of(0, 3, 10)) {
       play(
@@ -197,6 +199,7 @@ class ShardRemovalTest {
   }
 
   @Test
+  @Tag("slow")
   void noKeyIsStrandedByRandomSteps() {
     Scenario.play(Shape.cluster(2, 3), simulation -> new ShardRetirement(simulation).verify());
   }

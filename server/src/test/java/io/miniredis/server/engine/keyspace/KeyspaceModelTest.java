@@ -74,6 +74,7 @@ class KeyspaceModelTest {
   }
 
   @Test
+  @Tag("slow")
   void defragmentationEndsForAnySizeOfRecords() {
     for (int length = 0; length < Arena.MAX_LENGTH; length += 1 + length / 8) {
       keys.clear();

@@ -156,6 +156,7 @@ class FlowAdmissionTest {
 
   @ParameterizedTest
   @CsvSource({"0, 10000", "300000, 45000"})
+  @Tag("slow")
   void flowsThatBarelyFitWaitForMoreMemoryOnlyOnce(int comesAndGoes, int maxMillis) {
     run("Q.MPUT q VALUES 5" + " large".repeat(5) + "; SETRANGE ballast 1700000 x");
 
