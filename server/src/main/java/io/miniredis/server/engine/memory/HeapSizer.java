@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes G1's heap follow the data, in a JVM that runs nothing but the server.
@@ -209,7 +210,8 @@ public final class HeapSizer {
     private static final int FRUITLESS_COLLECTIONS = 2;
     private static final int PROGRESS_BYTES = 64 << 10;
     private static final String TIMER = "G1PeriodicGCInterval";
-    private static final String TIMER_MILLIS = "200";
+    private static final String TIMER_MILLIS = "100";
+    private static final long LINGER_NANOS = 150_000_000; // longer than from one update to the next
     private static final long POLL_NANOS = 10_000_000;
 
     private volatile int minPercent;
@@ -217,6 +219,7 @@ public final class HeapSizer {
     private final AtomicBoolean isCollecting = new AtomicBoolean();
     private volatile boolean isUnsupported;
     private final AtomicLong finishedCycles = new AtomicLong();
+    private @Nullable String configuredTimer; // while the timer is ours; guarded by this
 
     @Override
     public long occupied() {
@@ -271,8 +274,9 @@ public final class HeapSizer {
       try {
         isUnsupported = !isControllable();
         if (!isUnsupported) {
+          startTimer();
           System.gc();
-          compact();
+          awaitCompaction();
           if (maxPercent < ALL) {
             System.gc(); // only marking shrinks the heap
           }
@@ -283,28 +287,44 @@ public final class HeapSizer {
         finishedCycles.incrementAndGet();
         isCollecting.set(false);
       }
+      // G1 looks at a stopped timer only once a second, so it stays on if another cycle follows.
+      LockSupport.parkNanos(LINGER_NANOS);
+      stopTimerIfIdle();
     }
 
     /**
-     * Temporarily turns on G1's periodic collections, and waits until they free nothing more. This
-     * is needed because marking frees only empty regions, and an idle server triggers no
-     * collections. It also makes JDK 27 shrink the heap.
+     * Turns on G1's periodic collections. They are needed because marking frees only empty regions,
+     * and neither an idle server nor writes to arenas trigger collections. They also make JDK 27
+     * shrink the heap.
      */
-    private void compact() {
-      String configured = jvm().getVMOption(TIMER).getValue();
+    private synchronized void startTimer() {
+      if (configuredTimer == null) {
+        configuredTimer = jvm().getVMOption(TIMER).getValue();
+      }
       jvm().setVMOption(TIMER, TIMER_MILLIS);
+    }
+
+    private synchronized void stopTimerIfIdle() {
       try {
-        long least = Long.MAX_VALUE;
-        for (int fruitless = 0; fruitless < FRUITLESS_COLLECTIONS; ) {
-          for (long before = collections(); collections() == before; ) {
-            LockSupport.parkNanos(POLL_NANOS);
-          }
-          long now = occupied();
-          fruitless = now < least - PROGRESS_BYTES ? 0 : fruitless + 1;
-          least = Math.min(least, now);
+        if (configuredTimer != null && !isCollecting.get()) {
+          jvm().setVMOption(TIMER, configuredTimer);
+          configuredTimer = null;
         }
-      } finally {
-        jvm().setVMOption(TIMER, configured);
+      } catch (OutOfMemoryError e) {
+        // a full heap starts another cycle, which ends here again
+      }
+    }
+
+    /** Waits until collections free nothing more. */
+    private void awaitCompaction() {
+      long least = Long.MAX_VALUE;
+      for (int fruitless = 0; fruitless < FRUITLESS_COLLECTIONS; ) {
+        for (long before = collections(); collections() == before; ) {
+          LockSupport.parkNanos(POLL_NANOS);
+        }
+        long now = occupied();
+        fruitless = now < least - PROGRESS_BYTES ? 0 : fruitless + 1;
+        least = Math.min(least, now);
       }
     }
 
