@@ -93,7 +93,7 @@ final class RaftStateMachine extends StateMachineAdapter {
     started = true;
   }
 
-  /** Passes no further event on. */
+  /** Passes no further event on, and cancels a snapshot that is being saved. */
   void stop() {
     stopped = true;
   }
@@ -233,17 +233,20 @@ final class RaftStateMachine extends StateMachineAdapter {
   private Status save(SnapshotSource source, SnapshotWriter writer) {
     try (source;
         SnapshotFile out =
-            new SnapshotFile(options.disk, Path.of(writer.getPath(), SNAPSHOT_FILE))) {
+            new SnapshotFile(
+                options.disk, Path.of(writer.getPath(), SNAPSHOT_FILE), () -> stopped)) {
       source.writeTo(out);
       out.force();
       return writer.addFile(SNAPSHOT_FILE)
           ? Status.OK()
           : new Status(RaftError.ECANCELED, "not saved");
     } catch (IOException | RuntimeException e) {
-      snapshotsFailed.incrementAndGet();
-      LOG.warn(
-          "Could not save a snapshot, so the Raft log is not compacted: {}",
-          FileErrors.describe(e));
+      if (!stopped) {
+        snapshotsFailed.incrementAndGet();
+        LOG.warn(
+            "Could not save a snapshot, so the Raft log is not compacted: {}",
+            FileErrors.describe(e));
+      }
       return new Status(RaftError.ECANCELED, "not saved");
     }
   }

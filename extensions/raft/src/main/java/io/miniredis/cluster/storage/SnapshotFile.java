@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.BooleanSupplier;
 
 /**
  * Writes the data of a snapshot, with an fsync after every few megabytes. A single fsync of
@@ -17,10 +18,12 @@ public final class SnapshotFile implements WritableByteChannel {
   private final WatchedDisk disk;
   private final Path file;
   private final FileChannel out;
+  private final BooleanSupplier isCancelled;
   private long unsynced;
 
-  /** Creates a file, which must not exist. */
-  public SnapshotFile(WatchedDisk disk, Path file) throws IOException {
+  /** Creates a file, which must not exist. Writes fail once {@code isCancelled} is true. */
+  public SnapshotFile(WatchedDisk disk, Path file, BooleanSupplier isCancelled) throws IOException {
+    this.isCancelled = isCancelled;
     this.disk = disk;
     this.file = file;
     out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -28,6 +31,9 @@ public final class SnapshotFile implements WritableByteChannel {
 
   @Override
   public int write(ByteBuffer bytes) throws IOException {
+    if (isCancelled.getAsBoolean()) {
+      throw new IOException("the snapshot is cancelled");
+    }
     int before = bytes.remaining();
     disk.attempt("write", file, () -> out.write(bytes));
     int written = before - bytes.remaining();

@@ -358,6 +358,23 @@ class RaftGroupLogTest {
 
   @Test
   @Tag("slow")
+  void aStopCancelsASnapshotAndKeepsThePreviousOne() throws IOException {
+    group = List.of(a);
+    startGroup();
+    snapshot(1);
+    commit(group, "endless snapshot");
+    patiently("it saves", () -> a.isSaving);
+
+    a.stop();
+
+    assertThat(a.isSaving).isFalse();
+    a.start(group);
+    commit(group, "two");
+    assertThat(a.words).containsExactly("snapshot1", "endless snapshot", "two");
+  }
+
+  @Test
+  @Tag("slow")
   void aNodeAtANewAddressReplacesADeadOne() throws IOException {
     startGroup();
     commit(group, "one");

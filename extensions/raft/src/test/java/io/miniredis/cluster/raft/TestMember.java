@@ -42,6 +42,7 @@ final class TestMember implements StateMachine {
 
   volatile CompletableFuture<Void> mayRestore = CompletableFuture.completedFuture(null);
   volatile boolean couldDeferRestore;
+  volatile boolean isSaving;
   volatile String failure;
   TcpBus bus;
   RaftGroupLog log;
@@ -96,6 +97,23 @@ final class TestMember implements StateMachine {
     words.add(word);
     if (word.startsWith("snapshot")) {
       entry.saveSnapshot(new Image(String.join(" ", words)));
+    } else if (word.equals("endless snapshot")) {
+      entry.saveSnapshot(new EndlessImage());
+    }
+  }
+
+  private final class EndlessImage implements SnapshotSource {
+    @Override
+    public void writeTo(WritableByteChannel out) throws IOException {
+      isSaving = true;
+      while (true) {
+        out.write(ByteBuffer.allocate(0));
+      }
+    }
+
+    @Override
+    public void close() {
+      isSaving = false;
     }
   }
 
