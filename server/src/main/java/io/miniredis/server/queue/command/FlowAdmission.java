@@ -105,6 +105,9 @@ final class FlowAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(FlowAdmission.class);
   private static final long MIN_PLENTY = 4L * JobFlow.MAX_SIZE;
 
+  /** What a warning adds to the refused bytes, since leases and queue tables grow too. */
+  private static final long WARNING_MARGIN = 64 << 10;
+
   /**
    * How long a flow that would barely fit waits for other flows to free memory, before it goes
    * ahead anyway.
@@ -207,6 +210,7 @@ final class FlowAdmission {
     boolean knowsKey = parent != null || Flows.queueOrNull(call) == queue; // Q.GET has several
     if (knowsKey && stall.takeWarning(now)) {
       long free = call.memory().available();
+      long largest = Math.max(stall.needed(), queue.flows().index().largestDeferredGather());
       LOG.warn(
           "The flows of queue {} have waited for memory for {} seconds without progress: they need {} bytes,"
               + " and {} are free. Raise maxmemory or the heap, delete other data, or cancel some flows",
@@ -214,7 +218,7 @@ final class FlowAdmission {
               .replaceAll("\\p{Cntrl}", "?"),
           stall.millis(now) / 1000,
           // Flows that would fit wait for the turn, which none needs while memory is plenty.
-          stall.needed() > free ? stall.needed() : stall.needed() + plenty(call),
+          largest + (stall.needed() > free ? WARNING_MARGIN : plenty(call)),
           free);
     }
   }

@@ -335,6 +335,15 @@ public final class FlowIndex {
     return deferredGathers;
   }
 
+  /** The bytes of the largest gather that waits for memory; 0 if none does. Visits all of them. */
+  public long largestDeferredGather() {
+    return forMemory.values().stream()
+        .flatMap(line -> line.jobs.values().stream())
+        .mapToLong(job -> Objects.requireNonNull(job.flow().deferred).childrenBytes())
+        .max()
+        .orElse(0);
+  }
+
   /** The number of parents that wait for children in a queue that has no worker. */
   public int withoutWorker() {
     return withoutWorker;

@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Sample;
 import java.time.Duration;
@@ -46,6 +47,7 @@ class FlowAdmissionTest {
           Map.entry("late", "c 1 tiny, 100000, c 400 tiny, 1"),
           Map.entry("early", "100000, c 1 tiny, 1"),
           Map.entry("wide", "c 300 tiny, 1"),
+          Map.entry("wider", "c 500 tiny, 1"),
           Map.entry("own", "q 10 page, 1"),
           Map.entry("nested", "c 4 chapter, 1"),
           Map.entry("chapter", "g 4 page, 20000"),
@@ -312,6 +314,7 @@ class FlowAdmissionTest {
     for (int i = 1; local.engine.memory().available() > 800_000; i++) {
       run("SET other" + i + " " + "x".repeat(20_000));
     }
+    raiseLimitUntilFree(780_000); // the last key may have taken a whole chunk
     TestLogs.takeWarnings();
     for (int second = 0; second < 120; second++) {
       workForASecond(12);
@@ -319,12 +322,12 @@ class FlowAdmissionTest {
     assertThat(client.send("INFO queues")).containsPattern("stalled_ms=[6-9]\\d{4},.*key=q");
     List<String> warnings = TestLogs.takeWarnings();
     assertThat(warnings).singleElement().asString().contains("The flows of queue q have waited");
-    long needed = Long.parseLong(warnings.getFirst().replaceAll(".*need (\\d+) bytes.*", "$1"));
+    long needed = neededBytes(warnings.getFirst());
     assertThat(needed).isBetween(800_000L, 1_200_000L);
 
     for (int i = 1; local.engine.memory().available() < needed; i++) {
       switch (remedy) {
-        case "raise" -> run("CONFIG SET maxmemory " + ((3 << 20) + 20_000 * i));
+        case "raise" -> raiseLimitUntilFree(needed);
         case "delete" -> assertThat(client.send("DEL other" + i)).isEqualTo(":1");
         default -> {
           assertThat(client.send("Q.CANCEL q " + i)).isEqualTo(":1");
@@ -339,6 +342,38 @@ class FlowAdmissionTest {
       workForASecond(12);
     }
     assertThat(client.send("INFO queues")).doesNotContainPattern("stalled_ms=[1-9]");
+  }
+
+  @Test
+  void theBytesOfTheWarningAreEnoughForEveryWaitingFlow() {
+    run("Q.CREATE c RESULTS 0; Q.MPUT q VALUES 4 wide wide wide wider");
+    List<MatchResult> jobs = take("q", 4);
+    fillServer();
+    jobs.forEach(this::handle);
+    // Cancelling one begins a new stall, in which only the first two in line ask for memory.
+    run("Q.CANCEL q 1");
+    TestLogs.takeWarnings();
+    for (int second = 0; second < 40; second++) {
+      workForASecond(3);
+    }
+
+    raiseLimitUntilFree(neededBytes(TestLogs.takeWarnings().getFirst()));
+
+    for (int second = 0; finished < 3; second++) {
+      assertThat(second).as(() -> client.send("INFO queues")).isLessThan(300);
+      workForASecond(3);
+    }
+  }
+
+  private void raiseLimitUntilFree(long bytes) {
+    MemoryBudget memory = local.engine.memory();
+    while (memory.available() < bytes) {
+      run("CONFIG SET maxmemory " + (memory.limit() + 1 + (bytes - memory.available()) / 2));
+    }
+  }
+
+  private static long neededBytes(String warning) {
+    return Long.parseLong(warning.replaceAll(".*need (\\d+) bytes.*", "$1"));
   }
 
   private void work(int round) {
