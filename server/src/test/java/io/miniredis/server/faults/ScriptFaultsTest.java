@@ -73,6 +73,19 @@ class ScriptFaultsTest {
     assertThat(miss.hits()).isEqualTo(1);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"EVAL_AFTER_A_MISS", "LOAD_AFTER_A_MISS"})
+  void aSimulatedMissCountsACallThatReallyMissed(Loading loading) {
+    server.execute("SCRIPT", "FLUSH");
+    for (String cache : List.of("cold", "warm")) {
+      Fault miss = server.faults().on("EVALSHA").after(1).once().error("NOSCRIPT No script");
+      call(loading);
+      assertThat(miss.hits()).as(cache).isZero();
+      call(loading);
+      assertThat(miss.hits()).as(cache).isOne();
+    }
+  }
+
   @Test
   void aFaultCanNameTheLoadItself() {
     server.execute("SCRIPT", "FLUSH");

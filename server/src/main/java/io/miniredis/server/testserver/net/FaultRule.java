@@ -31,7 +31,13 @@ final class FaultRule implements Fault {
 
   /** Whether the fault applies to this command; counts it. */
   boolean hits(FaultContext command) {
-    if (!scope.filter.test(command) || ScriptLoading.isFallback(command, action)) {
+    if (!scope.filter.test(command)) {
+      return false;
+    }
+    if (ScriptLoading.isFallback(command, action)) {
+      if (hits.get() == 0 && !scope.chance.test(seen.get())) {
+        seen.incrementAndGet(); // the miss was real, so this call has not been counted yet
+      }
       return false;
     }
     if (ScriptLoading.isPreparation(command, scope.namesCommands())) {
