@@ -27,8 +27,7 @@ def command(*arguments: str) -> list[str]:
     if os.name != "nt":
         return [str(_HOME / "bin/mini-redis"), *arguments]
     # Through mini-redis.cmd, the server would outlive the termination of its process.
-    variables = "MINI_REDIS_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS"
-    own = " ".join(os.environ.get(name, "") for name in variables)
+    own = os.environ.get("MINI_REDIS_JAVA_OPTS", "")
     collectors = set(re.findall(r"-XX:\+Use(\w+)GC\b", own))
     file = "windows.options" if collectors <= {"G1", "Serial"} else "windows-own-gc.options"
     flags = [f"-XX:VMOptionsFile={_HOME / 'bin' / file}"]
@@ -36,7 +35,7 @@ def command(*arguments: str) -> list[str]:
         flags.append("-XX:TieredStopAtLevel=1")
     if not collectors:
         flags.append("-XX:+UseSerialGC" if arguments[:1] == ("test-server",) else "-XX:+UseG1GC")
-    flags += os.environ.get("MINI_REDIS_JAVA_OPTS", "").split()
+    flags += own.split()
     java, jar = _HOME / "runtime/bin/java.exe", _HOME / "mini-redis.jar"
     return [str(java), *flags, "-jar", str(jar), *arguments]
 
