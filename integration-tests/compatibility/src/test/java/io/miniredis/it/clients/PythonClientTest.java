@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,8 +38,12 @@ class PythonClientTest {
   /** The payload and the result of a job. */
   public record Order(int number, String customer) {}
 
+  static Stream<String> interpreters() {
+    return Sample.of(PythonPackage.interpreters().stream());
+  }
+
   @ParameterizedTest
-  @MethodSource("io.miniredis.it.PythonPackage#interpreters")
+  @MethodSource("interpreters")
   void itsTestsPass(String interpreter) {
     PythonPackage.python(interpreter, "-m", "pytest", "--quiet", "-p", "no:cacheprovider")
         .environment(Map.of("SEED", System.getProperty("seed", "1")))
