@@ -21,6 +21,7 @@ set "MR_FLAGS=-XX:+UseG1GC"
 if "%~1"=="test-server" set "MR_FLAGS=-XX:+UseSerialGC"
 rem The JVM refuses two garbage collectors.
 set | findstr /r /i "^MINI_REDIS_JAVA_OPTS= ^JDK_JAVA_OPTIONS= ^JAVA_TOOL_OPTIONS= ^_JAVA_OPTIONS=" | findstr "+UseSerialGC +UseParallelGC +UseG1GC +UseZGC +UseShenandoahGC" >nul && set "MR_FLAGS="
+set | findstr /r /i "^MR_FLAGS= ^MINI_REDIS_JAVA_OPTS= ^JDK_JAVA_OPTIONS= ^JAVA_TOOL_OPTIONS= ^_JAVA_OPTIONS=" | findstr "+UseSerialGC" >nul && set "MR_FLAGS=%MR_FLAGS% -XX:MaxNewSize=16m"
 set "MR_OPTIONS=windows.options"
 set | findstr /r /i "^MINI_REDIS_JAVA_OPTS= ^JDK_JAVA_OPTIONS= ^JAVA_TOOL_OPTIONS= ^_JAVA_OPTIONS=" | findstr "+UseParallelGC +UseZGC +UseShenandoahGC" >nul && set "MR_OPTIONS=windows-own-gc.options"
 for %%j in ("%MR_JAVA%") do set "MR_RELEASE=%%~dpj..\release"

@@ -50,13 +50,16 @@ function run(args, stdio) {
   // Through mini-redis.cmd, the server would outlive the termination of its process.
   const root = named ? path.join(named, '../..') : home();
   const runtime = path.join(root, 'runtime/bin/java.exe');
-  const collector = env.MINI_REDIS_JAVA_OPTS?.match(/-XX:\+Use(\w+)GC\b/)?.[1];
-  const isTuned = [undefined, 'G1', 'Serial'].includes(collector);
+  const collector =
+    env.MINI_REDIS_JAVA_OPTS?.match(/-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC\b/)?.[1] ??
+    (args[0] === 'test-server' ? 'Serial' : 'G1');
+  const isTuned = ['G1', 'Serial'].includes(collector);
   const file = isTuned ? 'windows.options' : 'windows-own-gc.options';
   const flags = [
     `-XX:VMOptionsFile=${path.join(root, 'bin', file)}`,
     ...(args[0] === 'test-server' ? ['-XX:TieredStopAtLevel=1'] : []),
-    ...(collector ? [] : [args[0] === 'test-server' ? '-XX:+UseSerialGC' : '-XX:+UseG1GC']),
+    `-XX:+Use${collector}GC`,
+    ...(collector === 'Serial' ? ['-XX:MaxNewSize=16m'] : []),
     ...(env.MINI_REDIS_JAVA_OPTS?.match(/\S+/g) ?? []),
   ];
   const jar = path.join(root, 'mini-redis.jar');

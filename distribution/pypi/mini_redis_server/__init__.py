@@ -35,6 +35,8 @@ def command(*arguments: str) -> list[str]:
         flags.append("-XX:TieredStopAtLevel=1")
     if not collectors:
         flags.append("-XX:+UseSerialGC" if arguments[:1] == ("test-server",) else "-XX:+UseG1GC")
+    if "-XX:+UseSerialGC" in flags or "Serial" in collectors:
+        flags.append("-XX:MaxNewSize=16m")
     flags += own.split()
     java, jar = _HOME / "runtime/bin/java.exe", _HOME / "mini-redis.jar"
     return [str(java), *flags, "-jar", str(jar), *arguments]
