@@ -168,6 +168,18 @@ class MigrationGuideTest {
             "check moved 6379; check cli 6379 SET still writable"));
   }
 
+  @Test
+  void aServerThatHasTheTargetPortStopsTheMove() throws Exception {
+    StringBuilder script = new StringBuilder("password=\n" + OLD_SERVER);
+    script.append("redis-server --port 6380 --save '' &\nfill 6380\n");
+    for (String title :
+        List.of("With a snapshot", "While both servers run", "With the append-only file", BACK)) {
+      script.append(sections().get(title).getFirst());
+      script.append("check test $? != 0; check moved 6379; check moved 6380\n");
+    }
+    run(script + "check printed 4 'stopped: a server is still running.*'");
+  }
+
   /** Two equal error replies, or two empty outputs, are not equal data. */
   @Test
   void theChecksOfALiveMoveFailForServersThatAreNotLinked() throws Exception {
