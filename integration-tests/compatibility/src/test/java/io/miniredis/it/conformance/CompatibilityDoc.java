@@ -61,10 +61,10 @@ final class CompatibilityDoc {
         | units | Redis 8.8 passes | this server passes |
         | --- | --- | --- |
         | `unit/` | 3,700 | 3,565 (96.4 %) |
-        | `integration/` | 594 | 488 (82.2 %) |
-        | all | 4,294 | 4,053 (94.4 %) |
+        | `integration/` | 594 | 489 (82.3 %) |
+        | all | 4,294 | 4,054 (94.4 %) |
 
-        The figures come from two cores, with four units at a time. `unit/introspection` was repeated after a fix; `unit/wait` and `integration/replication` were repeated under less load.
+        The figures come from two busy cores. Eight units with timing-dependent failures were repeated under less load.
 
         These tests fail (timing-dependent ones only intermittently):
 
