@@ -218,7 +218,12 @@ _TRANSIENT = "BUSY CLUSTERDOWN LOADING MASTERDOWN MISCONF NOREPLICAS READONLY TR
 _OTHERS = (
     "DENIED JOBCANCELLED JOBDEAD JOBDONE NOJOB NOQUEUE NORESULT TIMEDOUT WRONGPASS WRONGTYPE"
 ).split()
-_TYPES = {"NOTLEASED": NotLeased, "QUEUEFULL": QueueFull, "QUEUESHUTDOWN": QueueShutDown}
+_TYPES = {
+    "NOTLEASED": NotLeased,
+    "QUEUEFULL": QueueFull,
+    "BATCHTOOLARGE": QueueFull,
+    "QUEUESHUTDOWN": QueueShutDown,
+}
 
 #: Not repeated after a lost reply, since they would change other jobs.
 _ONCE = ("Q.RETRY", "DEL")

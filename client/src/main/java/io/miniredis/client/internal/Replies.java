@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the replies that {@link ReplyOutput} collected. */
 final class Replies {
+  /** The error code for a batch that exceeds MAXSIZE, so that waiting cannot help it. */
+  static final String BATCH_TOO_LARGE = "BATCHTOOLARGE";
+
   private Replies() {}
 
   static String text(@Nullable Object reply) {
@@ -68,9 +71,8 @@ final class Replies {
 
   /** Returns the exception for an error reply. */
   static QueueException error(String message) {
-    int end = message.indexOf(' ');
-    return switch (end < 0 ? message : message.substring(0, end)) {
-      case "QUEUEFULL" -> new QueueFullException(message);
+    return switch (code(message)) {
+      case "QUEUEFULL", BATCH_TOO_LARGE -> new QueueFullException(message);
       case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
 
       case "NORESULT", "NOJOB" -> new NoSuchJobException(message);
@@ -78,6 +80,12 @@ final class Replies {
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);
     };
+  }
+
+  /** Returns the first word of an error reply. */
+  static String code(String message) {
+    int end = message.indexOf(' ');
+    return end < 0 ? message : message.substring(0, end);
   }
 
   static QueueConnectionException timedOut(String message) {

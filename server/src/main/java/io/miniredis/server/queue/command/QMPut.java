@@ -15,10 +15,10 @@ import java.nio.ByteBuffer;
 /**
  * Puts several jobs into a queue, all or none, and replies with their ids. It blocks until there is
  * room for all, as Q.PUT does, and later producers wait after it. A batch larger than MAXSIZE is an
- * error at once (QUEUEFULL).
+ * error at once (BATCHTOOLARGE).
  *
  * <p>With IDPREFIX the ids are the prefix and the index of the job, from 0. If one of them is
- * taken, the reply is 0. TOKEN, FOLLOWUP and FORCE are as in Q.PUT.
+ * taken, the reply is 0. TOKEN, FOLLOWUP, FORCE and DRYRUN are as in Q.PUT.
  *
  * <p>Checked in this order: the right to put jobs (NOPERM), the options in their order, the number
  * of payloads, whether the queue was deleted while the client waited (NOQUEUE), the key's type, the
@@ -42,7 +42,7 @@ final class QMPut implements Command {
               "key [PRIORITY p] [DELAY ms | AT unix-time-ms] [IDPREFIX prefix] [GROUP name] [TTL ms]"
                   + " [MAXDELIVERIES n] [TIMELIMIT ms]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [FORCE]"
-                  + " [TIMEOUT ms | NOWAIT] VALUES n payload [payload ...]")
+                  + " [TIMEOUT ms | NOWAIT | DRYRUN] VALUES n payload [payload ...]")
           .insertsInto(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING)
           .docs(
@@ -90,6 +90,10 @@ final class QMPut implements Command {
     }
     options.reserveAttributes(call, n);
     options.reserveIds(call, n);
+    if (options.dryRun) {
+      call.reply().simple("OK");
+      return;
+    }
     QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
     long due = options.due(call);
     call.reply().array(n);

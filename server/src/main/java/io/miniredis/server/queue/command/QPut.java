@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A put with the {@linkplain PutToken TOKEN} of an earlier one changes nothing, and gets the
  * same reply; it is an error if its payload, id, group or priority differs. FOLLOWUP marks the put
- * of a running job, which may use the reserve of a full server.
+ * of a running job, which may use the reserve of a full server. DRYRUN changes nothing: the reply
+ * is OK if the put would succeed with NOWAIT, and otherwise what that put would get.
  *
  * <p>Checked in this order: the options in their order, whether the queue was deleted while the
  * client waited (NOQUEUE), the key's type, the token, the id, that the queue is not shut down
@@ -59,7 +60,7 @@ final class QPut implements Command {
                   + " [GROUP name] [TTL ms]"
                   + " [MAXDELIVERIES n] [TIMELIMIT ms]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [FORCE]"
-                  + " [TIMEOUT ms | NOWAIT]")
+                  + " [TIMEOUT ms | NOWAIT | DRYRUN]")
           .insertsInto(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs(
@@ -104,6 +105,10 @@ final class QPut implements Command {
     if (replaced != null) {
       DeadLetters.requireRightAtOrigin(call, replaced);
     } else if (options.blockIfFull(call, queue, 1)) {
+      return;
+    }
+    if (options.dryRun) {
+      call.reply().simple("OK");
       return;
     }
 

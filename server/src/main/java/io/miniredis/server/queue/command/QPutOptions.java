@@ -62,6 +62,9 @@ final class QPutOptions {
   /** Whether the jobs are put even if the queue is full. */
   boolean force;
 
+  /** Whether the put is only checked. It then never waits. */
+  boolean dryRun;
+
   boolean hasPriority;
   long priority;
   long delay;
@@ -126,6 +129,7 @@ final class QPutOptions {
     token.clear();
     followUp = false;
     force = false;
+    dryRun = false;
     id = 0;
     group = 0;
     values = 0;
@@ -151,6 +155,9 @@ final class QPutOptions {
   private void option(Call call, OptionReader options, boolean batch) {
     if (!hasTimeout && options.accept("NOWAIT")) {
       noWait = true;
+    } else if (!hasTimeout && options.accept("DRYRUN")) {
+      noWait = true;
+      dryRun = true;
     } else if (options.option("PRIORITY")) {
       hasPriority = true;
       priority = QueueArguments.integer(call, options.value(), "PRIORITY");

@@ -24,7 +24,7 @@ final class QueueErrors {
           "QUEUESHUTDOWN the queue is shut down and has no job left to deliver: delete it to use"
               + " its key again");
   static final CommandError BATCH_TOO_LARGE =
-      CommandError.of("QUEUEFULL the batch is larger than the queue's MAXSIZE");
+      CommandError.of("BATCHTOOLARGE the batch is larger than the queue's MAXSIZE");
   static final CommandError OWN_DEAD_LETTER = CommandError.of("ERR DEADLETTER must be another key");
   static final CommandError NO_PRIORITIES =
       CommandError.of("ERR PRIORITY requires a queue with ORDER PRIORITY");

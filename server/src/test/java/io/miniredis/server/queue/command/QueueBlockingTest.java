@@ -97,6 +97,24 @@ class QueueBlockingTest {
   }
 
   @Test
+  void aDryRunIsRefusedLikeAPutButChangesNothingAndNeverWaits() {
+    assertThat(other.send("Q.PUT q a DRYRUN")).isEqualTo("+OK");
+    assertThat(other.send("Q.MPUT q TOKEN t DRYRUN VALUES 2 a b")).isEqualTo("+OK");
+    assertThat(other.send("EXISTS q")).isEqualTo(":0");
+    assertThat(other.send("INFO persistence")).contains("rdb_changes_since_last_save:0");
+
+    other.send("Q.CREATE q MAXSIZE 1");
+    other.send("Q.PUT q a ID taken");
+    assertThat(other.send("Q.PUT q b DRYRUN")).startsWith("-QUEUEFULL");
+    assertThat(other.send("Q.PUT q b ID taken DRYRUN")).isEqualTo(":0");
+    assertThat(other.send("Q.PUT q b ID taken REPLACE DRYRUN")).isEqualTo("+OK");
+    assertThat(other.send("Q.PUT q b FORCE DRYRUN")).isEqualTo("+OK");
+    assertThat(other.send("Q.PUT q b TIMEOUT 1 DRYRUN")).startsWith("-ERR");
+    assertThat(other.send("Q.MPUT q DRYRUN VALUES 2 a b")).startsWith("-BATCHTOOLARGE");
+    assertThat(jobs(other.send("Q.GET q COUNT 5"))).isEqualTo("[[q taken a :1]]");
+  }
+
+  @Test
   void forcePassesTheSizeLimitAndThoseWhoWait() {
     other.send("Q.CREATE q MAXSIZE 1");
     other.send("Q.PUT q a");
