@@ -2,6 +2,7 @@ package io.miniredis.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -10,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL or MariaDB process on the loopback address, with an empty database in a temporary
- * directory. It does not wait for the disk, so its commits survive a crash of the process only.
+ * A PostgreSQL, MariaDB or MySQL process on the loopback address, with an empty database in a
+ * temporary directory. It does not wait for the disk, so its commits survive a crash of the process
+ * only.
  */
 public final class DatabaseServer implements AutoCloseable {
   /** PostgreSQL refuses to run as root, as tests do in CI. */
@@ -79,6 +81,58 @@ public final class DatabaseServer implements AutoCloseable {
     started.process.close();
     started.restart();
     return started;
+  }
+
+  /** Starts the MySQL on the PATH. */
+  public static DatabaseServer mysql() {
+    Path server = Programs.require("mysqld");
+    Path directory = newDirectory();
+    Launcher launcher =
+        Launcher.of(
+            UNPRIVILEGED, server, "--no-defaults", "--datadir=" + directory.resolve("data"));
+    Launcher.of(launcher.command(), "--initialize-insecure").directory(directory).run();
+    int port = FreePorts.next();
+    return new DatabaseServer(
+        directory,
+        launcher
+            .arguments("--bind-address=127.0.0.1", "--port=" + port, "--socket=socket")
+            .arguments("--mysqlx=OFF", "--innodb-flush-log-at-trx-commit=2", "--sync-binlog=0"),
+        "ready for connections",
+        "KILL",
+        "jdbc:mysql://127.0.0.1:" + port + "/test?user=root&createDatabaseIfNotExist=true");
+  }
+
+  /**
+   * Starts a PgBouncer in front of this PostgreSQL, which gives each transaction any of its {@code
+   * connections}.
+   */
+  public DatabaseServer pgbouncer(int connections) throws IOException {
+    Path program = Programs.find("pgbouncer").orElse(Path.of("/usr/sbin/pgbouncer"));
+    TestRequirements.that(Files.exists(program), "no pgbouncer on the PATH: install PgBouncer");
+    Path home = newDirectory();
+    int port = FreePorts.next();
+    int target = URI.create(url.substring("jdbc:".length())).getPort();
+    Files.write(
+        home.resolve("pgbouncer.ini"),
+        List.of(
+            "[databases]",
+            "postgres = host=127.0.0.1 user=test port=" + target,
+            "[pgbouncer]",
+            "listen_addr = 127.0.0.1",
+            "listen_port = " + port,
+            "unix_socket_dir =",
+            "auth_type = any",
+            "pool_mode = transaction",
+            "default_pool_size = " + connections,
+            "server_round_robin = 1",
+            "server_login_retry = 1",
+            "ignore_startup_parameters = extra_float_digits"));
+    return new DatabaseServer(
+        home,
+        Launcher.of(UNPRIVILEGED, program, "pgbouncer.ini"),
+        "process up",
+        "KILL",
+        "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test&prepareThreshold=0");
   }
 
   /** The JDBC URL, with the user. */
