@@ -184,6 +184,12 @@ final class DefaultPut implements Put {
     return call.queue.pendingCalls();
   }
 
+  /** Returns the check that the server would accept this put. */
+  PutProbes.Check check() {
+    long bytes = call.payloads.stream().mapToLong(payload -> payload.length).sum();
+    return client().probes().ofPut(queue(), call.batch, call.followUp, bytes);
+  }
+
   /** Returns the command of this put, to be sent later and by any client. */
   StoredCommand stored() {
     CommandArgs<byte[], byte[]> arguments = Request.arguments();

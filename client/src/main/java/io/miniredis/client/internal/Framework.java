@@ -71,14 +71,19 @@ public interface Framework extends PutInterceptor {
     return ((DefaultPut) put).stored();
   }
 
-  /** Returns what tells whether the servers of a put's client answer. Each client has one. */
-  static Reachability reachability(Put put) {
-    return ((DefaultPut) put).client().reachability();
+  /** Whether a put is made with this client. */
+  static boolean isOf(Put put, MiniRedisQueues client) {
+    return ((DefaultPut) put).client() == StoredCommand.callsOf(client, put.queue());
   }
 
-  /** As {@link #reachability(Put)}, for the client of a queue. */
-  static Reachability reachability(Queue<?> queue) {
-    return DefaultAsyncQueue.of(queue).pendingCalls().reachability();
+  /** Returns the check that the server would accept a put. */
+  static PutProbes.Check check(Put put) {
+    return ((DefaultPut) put).check();
+  }
+
+  /** Returns the check that the server of a queue accepts writes at all, as a sent value needs. */
+  static PutProbes.Check check(Queue<?> queue) {
+    return DefaultAsyncQueue.of(queue).pendingCalls().probes().ofWrites(queue.name());
   }
 
   /** Recreates the declared options of a queue if the server has lost them. Never fails. */

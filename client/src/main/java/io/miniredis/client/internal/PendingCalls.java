@@ -24,7 +24,7 @@ final class PendingCalls {
   private final ClientContext context;
   private final Declarations declarations;
   private final Workers workers;
-  private final Reachability reachability;
+  private final PutProbes probes;
   private final Codecs codecs = new Codecs();
   private final String tokenPrefix = randomText();
   private final AtomicLong tokens = new AtomicLong();
@@ -39,7 +39,7 @@ final class PendingCalls {
     this.context = clientContext;
     this.declarations = new Declarations(clientContext.timer());
     this.workers = new Workers(clientContext.timer());
-    this.reachability = new Reachability(clientContext);
+    this.probes = new PutProbes(clientContext);
     this.puts =
         new SharedByKey<>(
             (queue, mayBeIdle) -> new PendingPuts(clientContext, mayBeIdle), PendingPuts::isIdle);
@@ -68,8 +68,8 @@ final class PendingCalls {
     return declarations;
   }
 
-  Reachability reachability() {
-    return reachability;
+  PutProbes probes() {
+    return probes;
   }
 
   Codecs codecs() {

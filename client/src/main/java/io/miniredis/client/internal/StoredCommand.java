@@ -3,6 +3,7 @@ package io.miniredis.client.internal;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.QueueFullException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,7 @@ public record StoredCommand(
    * Sends it, and repeats it for up to {@code timeout} while no server accepts it. A put does not
    * wait for room. Cancelling the future ends the repetitions.
    *
-   * @param force whether a put passes the queue's MAXSIZE
+   * @param force whether a put may exceed the queue's MAXSIZE
    */
   public CompletableFuture<?> send(MiniRedisQueues client, Duration timeout, boolean force) {
     byte[] key = PendingCalls.key(queue);
@@ -76,7 +77,13 @@ public record StoredCommand(
     return reply;
   }
 
-  private static PendingCalls callsOf(MiniRedisQueues client, String queue) {
+  /** Whether a batch has failed because it exceeds MAXSIZE even in an empty queue. */
+  public static boolean neverFits(@Nullable Throwable problem) {
+    return problem instanceof QueueFullException
+        && Replies.code(String.valueOf(problem.getMessage())).equals(Replies.BATCH_TOO_LARGE);
+  }
+
+  static PendingCalls callsOf(MiniRedisQueues client, String queue) {
     return DefaultAsyncQueue.of(client.queue(queue, Codec.bytes())).pendingCalls();
   }
 

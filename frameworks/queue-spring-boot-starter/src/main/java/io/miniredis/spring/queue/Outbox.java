@@ -1,19 +1,18 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
 import io.miniredis.client.internal.Framework;
-import io.miniredis.client.internal.Reachability;
-import io.miniredis.spring.queue.OutboxTable.Initialization;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -22,57 +21,74 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /**
  * The transactional outbox: a put becomes a row of the caller's transaction, and the {@link
- * OutboxRelay} sends it after the commit.
- *
- * <p>A put that is made after the commit, while the thread still holds its connection, is handed to
- * the relay, which stores it. Nobody would commit it on that connection, and a second one could
- * deadlock the pool.
+ * OutboxRelay} sends it after the commit. {@link OutboxLatePuts} takes the puts that are made when
+ * the transaction has ended.
  */
 final class Outbox implements SmartLifecycle, DisposableBean {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-  private final BeanFactory beans;
-  private final Reachability ownClient;
-  private final Transactions transactions;
-  private final DataSource dataSource;
-  private final boolean isRouted;
-  private final JdbcTemplate jdbc;
-  private final OutboxTable table;
-  private final OutboxRelay relay;
-  private Runnable detach = () -> {};
+  private static final int MAX_APPLICATION_LENGTH = 200;
 
-  Outbox(MiniRedisQueues client, Environment environment, BeanFactory beans) throws SQLException {
+  /** When the table is created at startup: Spring Boot's {@code DatabaseInitializationMode}. */
+  enum Initialization {
+    ALWAYS,
+    EMBEDDED,
+    NEVER
+  }
+
+  private final BeanFactory beans;
+  private final MiniRedisQueues client;
+  private final OutboxTable table;
+  private final OutboxLocation location;
+  private final OutboxRelay relay;
+  private final OutboxLatePuts latePuts;
+  private Runnable detach = () -> {};
+  private long lastCommitAtStop;
+  private volatile boolean destroyed;
+
+  Outbox(MiniRedisQueues client, Environment environment, BeanFactory beans)
+      throws SQLException, IOException {
     this.beans = beans;
-    ownClient = Framework.reachability(client.queue("", Codec.bytes()));
-    transactions = new Transactions(findDataSource(environment, beans));
-    dataSource = Objects.requireNonNull(transactions.getDataSource()); // without Spring's proxy
-    isRouted = dataSource.isWrapperFor(AbstractRoutingDataSource.class);
-    jdbc = new JdbcTemplate(dataSource);
-    String name =
-        QueueSettings.get(environment, "outbox.table", String.class, OutboxTable.DEFAULT_NAME);
-    if (!name.matches("(\\w+\\.)?\\w+")) {
-      throw new IllegalStateException(
-          QueueSettings.PREFIX + ".outbox.table must be a NAME or SCHEMA.NAME, was " + name);
+    this.client = client;
+    DataSource dataSource = findDataSource(environment, beans);
+    OutboxDialect dialect;
+    boolean isInMemory;
+    boolean autoCommits;
+    try (Connection connection = dataSource.getConnection()) {
+      autoCommits = connection.getAutoCommit();
+      if (!autoCommits) {
+        connection.commit(); // or else the pool's rollback would undo the schema that it has set
+      }
+      dialect = OutboxDialect.of(connection.getMetaData().getDatabaseProductName());
+      isInMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem");
     }
-    table = new OutboxTable(dataSource, name);
-    table.initialize(
+    Supplier<OutboxConnection> connections = () -> new OutboxConnection(dataSource, dialect);
+    Initialization mode =
         QueueSettings.get(
-            environment,
-            "outbox.initialize-schema",
-            Initialization.class,
-            Initialization.EMBEDDED));
-    relay = new OutboxRelay(table, client);
+            environment, "outbox.initialize-schema", Initialization.class, Initialization.EMBEDDED);
+    try (OutboxConnection db = connections.get()) {
+      table =
+          new OutboxTable(dialect, tableName(environment), applicationName(environment))
+              .open(
+                  db,
+                  mode == Initialization.ALWAYS || (mode == Initialization.EMBEDDED && isInMemory));
+    }
+    location = new OutboxLocation(dialect, connections);
+    relay = new OutboxRelay(table, location, connections, client);
+    lastCommitAtStop = relay.lastCommit();
+    latePuts = new OutboxLatePuts(dataSource, autoCommits, table, location, relay, client);
   }
 
   private static DataSource findDataSource(Environment environment, BeanFactory beans) {
@@ -87,71 +103,121 @@ final class Outbox implements SmartLifecycle, DisposableBean {
               + QueueSettings.PREFIX
               + ".outbox.data-source");
     }
-    return found;
+    return found instanceof TransactionAwareDataSourceProxy proxy
+        ? Objects.requireNonNull(proxy.getTargetDataSource())
+        : found;
+  }
+
+  private static String tableName(Environment environment) {
+    String name =
+        QueueSettings.get(environment, "outbox.table", String.class, OutboxTable.DEFAULT_NAME);
+    if (!name.matches("(\\w+\\.)?\\w+")) {
+      throw new IllegalStateException(
+          QueueSettings.PREFIX + ".outbox.table must be a NAME or SCHEMA.NAME, was " + name);
+    }
+    return name;
+  }
+
+  private static String applicationName(Environment environment) {
+    String name = environment.getProperty("spring.application.name", "").strip();
+    if (name.length() > MAX_APPLICATION_LENGTH) {
+      throw new IllegalStateException(
+          "the outbox takes a spring.application.name of up to 200 characters, was " + name);
+    }
+    return name;
   }
 
   OutboxStatus status() {
     return relay.status();
   }
 
-  /** As {@link #add(OutboxRow)}, for a put. */
-  void add(Put put) {
-    if (Framework.reachability(put) != ownClient) {
+  /** The number of late puts that wait in memory. */
+  int pending() {
+    return latePuts.pending();
+  }
+
+  /** As {@link #add(OutboxRow, TransactionState)}, for a put. */
+  boolean add(Put put, TransactionState state) {
+    if (!Framework.isOf(put, client)) {
       throw new IllegalStateException(
           "the outbox sends with the primary MiniRedisQueues bean, but the "
               + put
               + " uses another one: use the primary one, or add withImmediate()");
     }
-    add(OutboxRow.of(put));
+    return add(OutboxRow.of(put), state);
   }
 
   /**
-   * Adds a row to the thread's active transaction, or stores it soon if that has ended.
+   * Adds a row to an open transaction. Returns false if the put has to go without the outbox, since
+   * it cannot be told in time whether the transaction is in the relay's database.
    *
    * @throws IllegalStateException if the table is missing, or is not part of the transaction
    * @throws DataAccessException if the database fails
    */
-  void add(OutboxRow row) {
-    TransactionState state = TransactionState.current();
-    if (state == null || state.isCommitted()) {
-      relay.store(row);
-      return;
+  boolean add(OutboxRow row, TransactionState state) {
+    if (!state.isWatched()) {
+      throw refusal(row, "the manager of this transaction is not a bean. Declare it as one");
     }
-    if (!includesDataSource(state)) {
-      throw notInTransaction(row, "this transaction does not include the outbox's DataSource");
+    ConnectionHolder holder = connectionOf(state);
+    if (holder == null) {
+      throw refusal(row, "this transaction does not include the outbox's DataSource");
     }
-    Rows rows = TransactionState.find(Rows.class, () -> new Rows(state));
-    rows.queues.add(row.queue());
+    Rows rows = state.attachment(this, Rows.class, Rows::new);
+    holder.requested();
     try {
-      jdbc.execute((Connection connection) -> rows.insert(connection, row));
-    } catch (BadSqlGrammarException e) {
-      throw table.unusable(Objects.requireNonNullElse(e.getSQLException(), e));
+      Connection connection = holder.getConnection();
+      if (rows.queues.isEmpty() && !location.isReachedBy(connection)) {
+        if (!location.refresh()) {
+          LOG.warn("The relay's database cannot be compared now, so {} bypasses the outbox", row);
+          return false;
+        }
+        if (!location.isReachedBy(connection)) {
+          throw refusal(row, "this transaction is routed to another database");
+        }
+      }
+      table.insert(connection, row, holder.hasTimeout() ? holder.getTimeToLiveInSeconds() : 0);
+      rows.queues.add(row.queue());
+      TransactionSynchronizationManager.registerSynchronization(rows); // they are a set
+      return true;
+    } catch (SQLException e) {
+      String task = "writing " + row + " to the outbox";
+      DataAccessException known = new SQLExceptionSubclassTranslator().translate(task, null, e);
+      throw known instanceof BadSqlGrammarException
+          ? table.unusable(e)
+          : Objects.requireNonNullElse(known, new UncategorizedSQLException(task, null, e));
+    } finally {
+      holder.released();
     }
   }
 
-  private boolean includesDataSource(TransactionState state) {
-    if (!(TransactionSynchronizationManager.getResource(dataSource)
-        instanceof ConnectionHolder bound)) {
-      return false;
-    }
-    if (state.transaction() == null) {
-      // JPA's holder is not synchronized. One that a query has bound to a foreign transaction is.
-      return !bound.isSynchronizedWithTransaction() || transactions.isOpen();
-    }
-    return state.transaction() instanceof JdbcTransactionObjectSupport own
-        && own.hasConnectionHolder()
-        && own.getConnectionHolder() == bound;
+  /** Returns the JDBC connection of a transaction; null if it has none that may write. */
+  static @Nullable ConnectionHolder connectionOf(TransactionState state) {
+    return state.writableTransaction() instanceof JdbcTransactionObjectSupport transaction
+            && transaction.hasConnectionHolder()
+        ? transaction.getConnectionHolder()
+        : null;
   }
 
-  private static IllegalStateException notInTransaction(OutboxRow row, String reason) {
+  private static IllegalStateException refusal(OutboxRow row, String reason) {
     return new IllegalStateException(
         "cannot write "
             + row
             + " to the outbox: "
             + reason
-            + ". Use the transaction manager of the DataSource that has the outbox ("
+            + ". A put needs the transaction manager of the DataSource that has the outbox ("
             + QueueSettings.PREFIX
-            + ".outbox.data-source), or put with withImmediate()");
+            + ".outbox.data-source), or else withImmediate()");
+  }
+
+  /** As {@link #addLate(Supplier, boolean, Duration)}, for a put. */
+  boolean addLate(Put put, Duration limit) {
+    boolean isOrdered = put.options().group() != null || put.options().id() != null;
+    return Framework.isOf(put, client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
+  }
+
+  /** See {@link OutboxLatePuts#add}. After the shutdown, no relay would send a row. */
+  boolean addLate(Supplier<OutboxRow> row, boolean isOrdered, Duration limit) {
+    return !destroyed && latePuts.add(row, isOrdered, limit);
   }
 
   /** Starts before the workers and the web server, and stops after them. */
@@ -163,6 +229,8 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   @Override
   public synchronized void start() {
     if (!relay.isRunning()) {
+      // The post-processor has not seen the managers of a parent context, or of a FactoryBean.
+      beans.getBeanProvider(TransactionManager.class).forEach(TransactionState::watch);
       relay.start();
       if (ClassUtils.isPresent("io.miniredis.server.PendingWork", getClass().getClassLoader())) {
         detach = OutboxInTests.attach(beans, relay);
@@ -173,8 +241,14 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   @Override
   public synchronized void stop() {
     detach.run();
-    relay.flush();
-    relay.stop();
+    if (relay.isRunning()) {
+      lastCommitAtStop = relay.lastCommit();
+      if (!relay.stop() || relay.status().rows() > 0) {
+        LOG.warn(
+            "The outbox stops while rows may wait in {}. Only an instance with the outbox sends them",
+            table.name());
+      }
+    }
   }
 
   @Override
@@ -183,72 +257,22 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   }
 
   @Override
-  public void destroy() {
+  public synchronized void destroy() {
+    destroyed = true;
+    if (relay.lastCommit() != lastCommitAtStop) {
+      relay.start(); // for the rows that other beans have written while they shut down
+    }
     stop();
-    relay.close();
   }
 
-  /** Gives access to what Spring knows about the JDBC transaction of a {@link DataSource}. */
-  private static final class Transactions extends DataSourceTransactionManager {
-    Transactions(DataSource dataSource) {
-      super(dataSource);
-    }
-
-    boolean isOpen() {
-      return isExistingTransaction(doGetTransaction());
-    }
-  }
-
-  /** The rows of one transaction. */
+  /** The queues for which one transaction has rows. */
   private final class Rows implements TransactionSynchronization {
     final Set<String> queues = new HashSet<>();
-    private final TransactionState state;
 
-    /** The rows, by ID, that may have been written after the commit. */
-    private final Map<Long, OutboxRow> doubtful = new LinkedHashMap<>();
-
-    Rows(TransactionState state) {
-      this.state = state;
-    }
-
-    long insert(Connection connection, OutboxRow row) throws SQLException {
-      if (isRouted && !table.isReachedBy(connection)) {
-        throw notInTransaction(row, "this transaction is routed to another database");
-      }
-      long id = table.insert(connection, row, !state.isCertainlyOpen());
-      if (!state.isCertainlyOpen()) {
-        doubtful.put(id, row);
-      }
-      return id;
-    }
-
-    /**
-     * The rows have come too late if they have missed {@code afterCommit}. So have those of a
-     * method that joins a finished transaction, for which Spring reports a commit and then an
-     * unknown outcome.
-     */
     @Override
     public void afterCompletion(int status) {
-      if (state.hasMissedCommit(status) || (state.isCommitted() && status == STATUS_UNKNOWN)) {
-        doubtful.forEach(this::handOver);
-      }
       if (status != STATUS_ROLLED_BACK) {
         queues.forEach(relay::wake);
-      }
-    }
-
-    private void handOver(long id, OutboxRow row) {
-      Boolean isWithdrawn = true;
-      try {
-        isWithdrawn =
-            jdbc.execute(
-                (Connection connection) ->
-                    !connection.getAutoCommit() && table.withdraw(connection, id));
-      } catch (DataAccessException e) {
-        LOG.debug("Row {} may be sent twice, with the same token", id, e);
-      }
-      if (Boolean.TRUE.equals(isWithdrawn)) {
-        relay.store(row);
       }
     }
   }

@@ -2,408 +2,269 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
-import io.miniredis.client.NoSuchJobException;
-import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.Queue;
-import io.miniredis.client.QueueCommandException;
-import io.miniredis.client.QueueConnectionException;
-import io.miniredis.client.QueueFullException;
 import io.miniredis.client.internal.Framework;
-import io.miniredis.spring.queue.OutboxTable.Change;
+import io.miniredis.spring.queue.OutboxBatch.Outcome;
+import io.miniredis.spring.queue.OutboxBatch.Result;
 import io.miniredis.spring.queue.OutboxTable.Page;
 import io.miniredis.spring.queue.OutboxTable.State;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one kind of rows of one queue: it reads a page, sends it, and records the outcomes. It
- * never blocks on the server, so that a full or silent queue pauses only its own lanes. Only the
- * relay's thread calls it.
- *
- * <p><b>Order without locks.</b> IDs rise, so a query that sees a row also sees those of earlier
- * transactions. A row is sent only after its predecessors in its job group and job were accepted;
- * the rest of a page is pipelined. Every instance follows this rule by itself, so the first send of
- * a row, by whichever instance, follows that of its predecessor. Further sends are absorbed by the
- * row's token.
+ * Sends one kind of rows of one queue, in a cycle of two steps: it reads a page and sends it as an
+ * {@link OutboxBatch}; when the server has replied, it records the outcomes in the table. It never
+ * blocks between the steps, so that a full or silent queue, or a locked row, pauses only its own
+ * lanes. {@link OutboxRetryPolicy} chooses the pauses. Only the relay's thread calls it.
  *
  * <p>A refused row and its successors become {@linkplain State#HELD held}, which takes them out of
- * the way of new rows. A held row never has a predecessor that is still to be sent as a ready one.
+ * the way of new rows. They do so in their order, so no held row has a ready predecessor.
  */
 final class OutboxLane {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxLane.class);
 
-  private static final int MAX_ROWS = 200;
-  private static final int MAX_SILENT_ATTEMPTS = 2;
-  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final long MIN_SEND_SECONDS = 10;
-  private static final long MAX_SEND_SECONDS = 60;
-  private static final long UPLOAD_BYTES_PER_SECOND = 512 << 10;
+  private static final long MEMORY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The rows that a lane sends. */
   enum Kind {
     READY,
     HELD,
-    /** The ready values of a full queue. They need no room, and their jobs may have to make it. */
+    /**
+     * The ready values of a full queue. They must not wait behind its puts, since the queue may
+     * stay full until the jobs that await them have finished.
+     */
     VALUES
   }
 
-  /** What has become of a row of a page. */
-  private enum Result {
-    ACCEPTED,
-    REFUSED,
-    UNDELIVERABLE,
-    FULL,
-    UNANSWERED,
-    /** Not sent, because it follows a refused row. */
-    HELD,
-    /** Not sent, because its predecessor has to be sent again. */
-    SKIPPED;
+  /**
+   * What the lanes of a relay share.
+   *
+   * @param onReply called in any thread when a lane has stopped waiting for the server
+   */
+  record Context(
+      OutboxTable table, OutboxConnection db, MiniRedisQueues client, Runnable onReply) {}
 
-    boolean isOpen() {
-      return this == FULL || this == UNANSWERED || this == SKIPPED;
-    }
-
-    boolean holdsUp() {
-      return this == REFUSED || this == HELD;
-    }
-  }
-
-  private record Outcome(OutboxRow row, Result result, @Nullable String error) {}
-
-  private final OutboxTable table;
-  private final MiniRedisQueues client;
+  private final Context context;
   private final String queue;
   private final Kind kind;
-  private final Runnable onProgress;
+  private final OutboxRetryPolicy policy = new OutboxRetryPolicy();
 
-  private final ConcurrentLinkedQueue<CompletableFuture<?>> requests =
-      new ConcurrentLinkedQueue<>();
-  private volatile boolean cancelled;
-
-  private CompletableFuture<?> awaited = CompletableFuture.completedFuture(null);
-  private List<CompletableFuture<Outcome>> outcomes = List.of();
-  private long pageBytes;
-  private boolean isCut;
-  private long startedAt;
-
-  private boolean wanted;
+  private boolean mayHaveRows;
+  private @Nullable OutboxBatch batch; // from its sending until its outcomes are recorded
+  private CompletableFuture<?> server = CompletableFuture.completedFuture(null);
   private long notBefore = System.nanoTime();
-  private int maxRows = MAX_ROWS;
-  private long cursor; // the held rows up to this ID have had their turn
-  private long fullPause; // 0 unless the queue was full
-  private int silentAttempts;
+  private long retriedUpTo; // the ID of the last held row that this round has retried
+  private long readNanos;
   private @Nullable String failure;
 
-  /**
-   * @param onProgress called in any thread when {@link #step} has work
-   */
-  OutboxLane(
-      OutboxTable table, MiniRedisQueues client, String queue, Kind kind, Runnable onProgress) {
-    this.table = table;
-    this.client = client;
+  OutboxLane(Context context, String queue, Kind kind) {
+    this.context = context;
     this.queue = queue;
     this.kind = kind;
-    this.onProgress = onProgress;
   }
 
   /** Notes that there may be new rows. */
-  void want() {
-    wanted = true;
+  void wake() {
+    mayHaveRows = true;
   }
 
-  void endPause() {
-    notBefore = System.nanoTime();
+  boolean isQueueFull() {
+    return policy.isQueueFull();
   }
 
-  boolean isFull() {
-    return fullPause > 0;
+  /** The size of the rows that it keeps in memory; 0 unless it has a batch under way. */
+  long bytes() {
+    return batch == null ? 0 : batch.bytes();
   }
 
-  /** The size of the rows that it keeps in memory. */
-  long pageBytes() {
-    return pageBytes;
-  }
-
-  /** Why it cannot reach the database or the server; null if it can. */
+  /** Why it cannot go on, for the health check; null if it can. */
   @Nullable String failure() {
     return failure;
   }
 
   boolean awaitsServer() {
-    return !awaited.isDone();
+    return !server.isDone();
   }
 
-  /** The time until {@link #step} has work, unless it {@link #awaitsServer}. */
+  /** The time until {@link #step} has work; Long.MAX_VALUE if that needs a commit or a reply. */
   long nanosUntilDue() {
-    return wanted || !outcomes.isEmpty()
+    return (mayHaveRows || batch != null) && !awaitsServer()
         ? Math.max(0, notBefore - System.nanoTime())
         : Long.MAX_VALUE;
   }
 
-  /** Whether nothing is lost if this lane is dropped. */
-  boolean isFinished() {
-    return !awaitsServer() && !wanted && outcomes.isEmpty() && notBefore - System.nanoTime() <= 0;
+  /** Whether it has had nothing to do for so long that its policy may be forgotten. */
+  boolean isUnused() {
+    return !mayHaveRows && batch == null && System.nanoTime() - notBefore > UNUSED_NANOS;
   }
 
-  /** Ends its requests, and sends no further ones. */
   void cancel() {
-    cancelled = true;
-    requests.forEach(request -> request.cancel(false));
+    if (batch != null) {
+      batch.cancel();
+    }
   }
 
   /**
-   * Records the outcomes of the last page, or sends the next one, if that is due.
+   * Takes the next step if it is due, and returns whether that has handled any rows.
    *
    * @param mayRead false while the lanes have too many rows in memory
    */
-  void step(boolean mayRead) {
-    if (awaitsServer() || nanosUntilDue() > 0) {
-      return;
+  boolean step(boolean mayRead) {
+    if (nanosUntilDue() > 0) {
+      return false;
     }
+    OutboxBatch answered = batch;
+    long pause;
     try {
-      if (!outcomes.isEmpty()) {
-        settle();
-      } else if (mayRead) {
-        sendPage();
-      } else {
-        pause(RETRY_NANOS / 10);
-      }
+      pause = answered != null ? record(answered) : mayRead ? read() : MEMORY_PAUSE_NANOS;
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-      if (failure == null) {
-        LOG.warn("The outbox cannot relay the rows of queue {}, retrying", queue, e);
-      }
-      failure = e.toString();
-      wanted = true;
-      pause(RETRY_NANOS);
+      fail(e.toString(), e);
+      mayHaveRows = true;
+      retriedUpTo = 0;
+      pause = policy.afterObstacle();
     }
+    notBefore = System.nanoTime() + pause;
+    return batch != answered;
   }
 
-  private void pause(long nanos) {
-    notBefore = System.nanoTime() + nanos;
+  private void fail(@Nullable String reason, @Nullable Throwable cause) {
+    if (failure == null) {
+      LOG.warn("The rows of queue {} wait in the outbox: {}", queue, reason, cause);
+    }
+    failure = reason;
   }
 
-  /** The pause between attempts that may be in vain, which leaves the database mostly alone. */
-  static long pauseAfter(long startedAt) {
-    return Math.min(Math.max(RETRY_NANOS, 10 * (System.nanoTime() - startedAt)), MAX_RETRY_NANOS);
-  }
-
-  private void sendPage() throws SQLException {
-    wanted = false;
-    startedAt = System.nanoTime();
+  /** Reads a page and starts to send it. Returns the pause before the next step. */
+  private long read() throws SQLException {
+    OutboxTable table = context.table;
+    OutboxConnection db = context.db;
+    int max = policy.pageRows();
+    db.jdbc(); // the wait for the pool is not part of the time that a read takes
+    long start = System.nanoTime();
     Page page =
         switch (kind) {
-          case READY -> table.readFirst(queue, maxRows);
-          case HELD -> table.scan(queue, State.HELD, row -> row.id() > cursor, maxRows);
-          case VALUES -> table.scan(queue, State.READY, OutboxRow::isValue, maxRows);
+          case READY -> table.readFirst(db, queue, max);
+          case HELD -> table.scan(db, queue, State.HELD, row -> row.id() > retriedUpTo, max);
+          case VALUES -> table.scan(db, queue, State.READY, OutboxRow::isValue, max);
         };
-    failure = null;
-    isCut = page.isCut();
-    wanted = isCut || page.rows().size() == maxRows;
+    readNanos = System.nanoTime() - start;
+    policy.recordRead(readNanos);
+    mayHaveRows = page.isCut() || page.rows().size() == max;
     if (page.rows().isEmpty()) {
-      cursor = 0;
-      fullPause = 0;
-      silentAttempts = 0;
-      maxRows = MAX_ROWS;
-      pause(kind == Kind.READY ? 0 : pauseAfter(startedAt));
-      return;
+      return plan(List.of(), false);
     }
-    pageBytes = page.rows().stream().mapToLong(OutboxRow::bytes).sum();
-    Duration timeout =
-        Duration.ofSeconds(
-            Math.min(MIN_SEND_SECONDS + pageBytes / UPLOAD_BYTES_PER_SECOND, MAX_SEND_SECONDS));
-    List<CompletableFuture<Outcome>> sending = new ArrayList<>();
-    Map<String, CompletableFuture<Outcome>> lastOfKey = new HashMap<>();
-    for (OutboxRow row : page.rows()) {
-      List<CompletableFuture<Outcome>> before =
-          row.keys().stream().map(lastOfKey::get).filter(Objects::nonNull).toList();
-      boolean isHeld = !Collections.disjoint(page.heldKeys(), row.keys());
-      CompletableFuture<Outcome> outcome =
-          all(before).thenCompose(done -> sendAfter(before, row, isHeld, timeout));
-      row.keys().forEach(key -> lastOfKey.put(key, outcome));
-      sending.add(outcome);
-    }
-    outcomes = sending;
-    await(all(sending));
+    OutboxBatch sending = new OutboxBatch(context.client, page, start);
+    await(sending.send());
+    batch = sending;
+    return 0;
   }
 
-  private static CompletableFuture<Void> all(List<CompletableFuture<Outcome>> outcomes) {
-    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new));
+  private void await(CompletableFuture<?> reply) {
+    server = reply;
+    reply.whenComplete((answer, problem) -> context.onReply.run());
   }
 
-  private void await(CompletableFuture<?> server) {
-    awaited = server;
-    server.whenComplete((reply, problem) -> onProgress.run());
+  /**
+   * Writes the outcomes to the table, and returns the pause before the next step. Until that has
+   * succeeded, this step is repeated, so that the server does not get an accepted row again.
+   */
+  private long record(OutboxBatch answered) throws SQLException {
+    List<Outcome> outcomes = answered.outcomes();
+    Outcome first = outcomes.get(0);
+    if (first.result() == Result.UNANSWERED && policy.blamesRowForSilence()) {
+      outcomes = List.of(new Outcome(first.row(), Result.HELD, first.error()));
+    }
+    List<OutboxRow> accepted = with(outcomes, Result.ACCEPTED).stream().map(Outcome::row).toList();
+    if (!accepted.isEmpty() && !context.table.delete(context.db, accepted)) {
+      if (policy.hasBackedOffFully()) {
+        fail("another session has locked a row of queue " + queue + ": end its transaction", null);
+      }
+      return policy.afterObstacle();
+    }
+    recordRefusals(outcomes);
+    batch = null;
+    return plan(outcomes, answered.page().isCut());
   }
 
-  /** Runs on a network thread if the row has predecessors. */
-  private CompletableFuture<Outcome> sendAfter(
-      List<CompletableFuture<Outcome>> before, OutboxRow row, boolean isHeld, Duration timeout) {
-    List<Result> results = before.stream().map(outcome -> outcome.join().result).toList();
-    if (cancelled || results.stream().anyMatch(Result::isOpen)) {
-      return CompletableFuture.completedFuture(new Outcome(row, Result.SKIPPED, row.error()));
-    }
-    if (isHeld || results.stream().anyMatch(Result::holdsUp)) {
-      return CompletableFuture.completedFuture(new Outcome(row, Result.HELD, row.error()));
-    }
-    return send(row, timeout, false);
+  private static List<Outcome> with(List<Outcome> outcomes, Result result) {
+    return outcomes.stream().filter(outcome -> outcome.result() == result).toList();
   }
 
-  private CompletableFuture<Outcome> send(OutboxRow row, Duration timeout, boolean force) {
-    CompletableFuture<?> reply;
-    try {
-      reply = row.decode().send(client, timeout, force);
-    } catch (RuntimeException | OutOfMemoryError e) {
-      reply = CompletableFuture.failedFuture(e);
-    }
-    requests.add(reply);
-    return reply
-        .handle((answer, problem) -> problem)
-        .thenCompose(
-            problem ->
-                !force && neverFits(problem)
-                    ? send(row, timeout, true)
-                    : CompletableFuture.completedFuture(outcome(row, problem)));
-  }
+  private record Change(State state, @Nullable String error, List<OutboxRow> rows) {}
 
-  private static boolean neverFits(@Nullable Throwable problem) {
-    return problem instanceof QueueFullException
-        && String.valueOf(problem.getMessage()).contains("batch is larger");
-  }
-
-  private static Outcome outcome(OutboxRow row, @Nullable Throwable problem) {
-    if (problem == null) {
-      return new Outcome(row, Result.ACCEPTED, null);
-    }
-    if (problem instanceof QueueFullException) {
-      return new Outcome(row, Result.FULL, null);
-    }
-    boolean isTooLate =
-        problem instanceof NoSuchJobException
-            || problem instanceof NoSuchQueueException
-            || (problem instanceof QueueCommandException refusal
-                && refusal.code().equals("TIMEDOUT"));
-    Result result = isTooLate ? Result.UNDELIVERABLE : Result.REFUSED;
-    return new Outcome(
-        row,
-        problem instanceof QueueConnectionException ? Result.UNANSWERED : result,
-        OutboxTable.asError(Objects.requireNonNullElse(problem.getMessage(), problem.toString())));
-  }
-
-  /** If the database fails, this runs again, so that nothing is sent again meanwhile. */
-  private void settle() throws SQLException {
-    if (awaited.isCompletedExceptionally()) { // a callback has run out of memory
-      outcomes = List.of();
-      pageBytes = 0;
-      awaited.join();
-    }
-    List<Outcome> page = outcomes.stream().map(CompletableFuture::join).toList();
-    // The server answers probes, but not this row: perhaps it closes the connection for its size.
-    Outcome first = page.get(0);
-    if (silentAttempts >= MAX_SILENT_ATTEMPTS && first.result == Result.UNANSWERED) {
-      page = List.of(new Outcome(first.row, Result.REFUSED, first.error));
-    }
-    List<OutboxRow> accepted = with(page, Result.ACCEPTED).stream().map(Outcome::row).toList();
-    if (!accepted.isEmpty()) {
-      table.delete(accepted);
-    }
-    List<Change> changes = page.stream().map(this::change).filter(Objects::nonNull).toList();
-    if (!changes.isEmpty()) {
-      table.update(changes);
-      logRefusals(changes);
-    }
-    outcomes = List.of();
-    pageBytes = 0;
-    requests.clear();
-    failure = null;
-    plan(page, accepted.size());
-  }
-
-  private static List<Outcome> with(List<Outcome> page, Result result) {
-    return page.stream().filter(outcome -> outcome.result == result).toList();
-  }
-
-  private @Nullable Change change(Outcome outcome) {
+  /** Updates the rows in their order, with one statement for neighbors that change alike. */
+  private void recordRefusals(List<Outcome> outcomes) throws SQLException {
     State before = kind == Kind.HELD ? State.HELD : State.READY;
-    State after =
-        switch (outcome.result) {
-          case ACCEPTED, UNANSWERED, SKIPPED -> null;
-          case FULL -> before;
-          case REFUSED, HELD -> State.HELD;
-          case UNDELIVERABLE -> State.UNDELIVERABLE;
-        };
-    return after == null || (after == before && Objects.equals(outcome.error, outcome.row.error()))
-        ? null
-        : new Change(outcome.row, after, outcome.error);
-  }
-
-  private void logRefusals(List<Change> changes) {
-    List<Change> refused = changes.stream().filter(change -> change.error() != null).toList();
-    if (!refused.isEmpty()) {
-      Change first = refused.get(0);
+    List<Change> changes = new ArrayList<>();
+    Change last = null;
+    for (Outcome outcome : outcomes) {
+      String error = outcome.error();
+      State after =
+          switch (outcome.result()) {
+            case ACCEPTED, UNANSWERED, SKIPPED -> null;
+            case FULL -> before;
+            case HELD -> State.HELD;
+            case UNDELIVERABLE -> State.UNDELIVERABLE;
+          };
+      if (after != null && (after != before || !Objects.equals(error, outcome.row().error()))) {
+        if (last == null || last.state != after || !Objects.equals(last.error, error)) {
+          last = new Change(after, error, new ArrayList<>());
+          changes.add(last);
+        }
+        last.rows.add(outcome.row());
+      }
+    }
+    for (Change change : changes) {
+      context.table.update(context.db, change.rows, change.state, change.error);
+    }
+    List<Change> refusals = changes.stream().filter(change -> change.error != null).toList();
+    if (!refusals.isEmpty()) {
+      OutboxRow row = refusals.get(0).rows.get(0);
+      int others = refusals.stream().mapToInt(change -> change.rows.size()).sum() - 1;
       LOG.error(
           "Row {} of table {}, {}, was refused{}: {}. It stays in the table: see \"Refused rows\" in"
               + " docs/guides/queue-spring.md",
-          first.row().id(),
-          table.name(),
-          first.row(),
-          refused.size() == 1 ? "" : ", as were " + (refused.size() - 1) + " more",
-          first.error());
+          row.id(),
+          context.table.name(),
+          row,
+          others == 0 ? "" : ", as were " + others + " more",
+          refusals.get(0).error);
     }
   }
 
-  /** Decides when the next page is read, and its size. */
-  private void plan(List<Outcome> page, int accepted) {
-    List<Outcome> unanswered = with(page, Result.UNANSWERED);
-    boolean isFull = !with(page, Result.FULL).isEmpty();
+  /** Returns the pause after a page whose outcomes are recorded. */
+  private long plan(List<Outcome> outcomes, boolean isCut) {
+    mayHaveRows |= outcomes.stream().anyMatch(outcome -> outcome.result().needsResending());
+    List<Outcome> unanswered = with(outcomes, Result.UNANSWERED);
     if (!unanswered.isEmpty()) {
-      failure = unanswered.get(0).error;
-      if (silentAttempts++ == 0) {
-        LOG.warn("The rows of queue {} wait in the outbox until it answers: {}", queue, failure);
-      }
-      wanted = true;
-      maxRows = 1;
-      awaitServer();
-      return;
+      fail(unanswered.get(0).error(), null);
+      // A server that comes back empty first needs the queue's options, which a put would not set.
+      Queue<byte[]> target = context.client.queue(queue, Codec.bytes());
+      await(
+          Framework.check(target)
+              .whenAnswered()
+              .thenCompose(answered -> Framework.restoreDeclarations(target)));
+      return policy.afterSilence();
     }
-    silentAttempts = 0;
-    if (isFull) {
-      wanted = true;
-      maxRows = Math.min(accepted + 1, MAX_ROWS);
-      fullPause = accepted > 0 ? 0 : Math.min(2 * fullPause, RETRY_NANOS);
-      fullPause = Math.max(fullPause, MIN_PAUSE_NANOS);
-      pause(fullPause);
-      return;
+    failure = null;
+    int accepted = with(outcomes, Result.ACCEPTED).size();
+    if (!with(outcomes, Result.FULL).isEmpty()) {
+      return policy.afterFullQueue(accepted);
     }
-    fullPause = 0;
-    maxRows = Math.min(isCut ? 2 * page.size() : 2 * maxRows, MAX_ROWS);
+    long pause = policy.afterPage(outcomes.size(), isCut);
     if (kind == Kind.HELD) {
-      wanted |= accepted > 0;
-      cursor = wanted ? page.get(page.size() - 1).row.id() : 0;
-      pause(accepted > 0 ? 0 : pauseAfter(startedAt));
+      mayHaveRows |= accepted > 0;
+      boolean continues = mayHaveRows && !outcomes.isEmpty();
+      retriedUpTo = continues ? outcomes.get(outcomes.size() - 1).row().id() : 0;
     }
-  }
-
-  /** A server that comes back empty first needs the queue's options, which a put would not set. */
-  private void awaitServer() {
-    Queue<byte[]> target = client.queue(queue, Codec.bytes());
-    await(
-        Framework.reachability(target)
-            .whenReachable(queue)
-            .thenCompose(answered -> Framework.restoreDeclarations(target)));
-    pause(RETRY_NANOS / 10);
+    return kind == Kind.READY || accepted > 0 ? pause : OutboxRetryPolicy.pollPause(readNanos);
   }
 }

@@ -1,24 +1,25 @@
 package io.miniredis.spring.queue;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.spring.queue.OutboxConnection.Loan;
 import io.miniredis.spring.queue.OutboxLane.Kind;
 import io.miniredis.spring.queue.OutboxTable.State;
 import io.miniredis.spring.queue.OutboxTable.Tally;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,57 +33,56 @@ final class OutboxRelay {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxRelay.class);
 
   private static final long MAX_BYTES_IN_MEMORY = 32 << 20;
-  private static final int MAX_ROWS_TO_STORE = 1000;
-  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
-  private static final Duration DIRECT_SEND_LIMIT = Duration.ofMinutes(1);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+  private static final long FINISH_SECONDS = 3;
+  private static final long STUCK_SECONDS = 10;
+  private static final long MAX_UNUSED_NANOS = SECONDS.toNanos(2);
+  private static final long WARNING_NANOS = MINUTES.toNanos(10);
 
   private record Key(String queue, Kind kind) {}
 
   private final OutboxTable table;
+  private final OutboxLocation location;
+  private final Supplier<OutboxConnection> connections;
   private final MiniRedisQueues client;
   private final Set<String> woken = ConcurrentHashMap.newKeySet();
-  private final Queue<OutboxRow> unstored = new ConcurrentLinkedQueue<>();
-  private final AtomicReference<@Nullable CompletableFuture<Boolean>> flush =
-      new AtomicReference<>();
-  private volatile OutboxStatus status;
+  private volatile long lastCommit = System.nanoTime();
+  private volatile long nextWarning = System.nanoTime();
+  private volatile OutboxStatus surveyed = OutboxStatus.EMPTY;
   private volatile @Nullable Loop loop;
-  private volatile boolean closed;
-  private volatile boolean written; // since the last flush
-  private volatile boolean stalled; // the last flush has timed out, and nothing has moved since
 
-  OutboxRelay(OutboxTable table, MiniRedisQueues client) throws SQLException {
+  OutboxRelay(
+      OutboxTable table,
+      OutboxLocation location,
+      Supplier<OutboxConnection> connections,
+      MiniRedisQueues client) {
     this.table = table;
+    this.location = location;
+    this.connections = connections;
     this.client = client;
-    status = OutboxStatus.of(table.survey(), null);
   }
 
+  /** The last survey, and what keeps the relay from working now. Never blocks. */
   OutboxStatus status() {
-    return status;
+    Loop running = loop;
+    if (running == null) {
+      return surveyed.orError("the relay is stopped");
+    }
+    long seconds = NANOSECONDS.toSeconds(System.nanoTime() - running.lastSignOfLife);
+    return seconds < STUCK_SECONDS
+        ? surveyed.orError(running.failure)
+        : OutboxStatus.unknown(
+            "the relay has waited " + seconds + " s for the database, or a connection of the pool");
+  }
+
+  /** When this instance has last committed a row, by {@link System#nanoTime}. */
+  long lastCommit() {
+    return lastCommit;
   }
 
   /** Notes that rows of a queue have been committed. */
   void wake(String queue) {
     woken.add(queue);
-    written = true;
-    signal();
-  }
-
-  /**
-   * Takes a row whose transaction has ended, and stores it in one of its own. After {@link #close}
-   * the caller sends it instead, since it still holds a connection, and nobody else is left.
-   */
-  void store(OutboxRow row) {
-    unstored.add(row);
-    written = true;
-    signal();
-    if (closed && unstored.remove(row)) {
-      LOG.warn("The outbox is closed, so {} is sent without it", row);
-      sendDirectly(row, CLOSE_LIMIT).join();
-    }
-  }
-
-  private void signal() {
+    lastCommit = System.nanoTime();
     Loop running = loop;
     if (running != null) {
       running.work.release();
@@ -97,222 +97,233 @@ final class OutboxRelay {
     if (loop == null) {
       Loop started = new Loop();
       loop = started;
-      started.thread.start();
+      OutboxLocation.newThread(started).start();
     }
   }
 
-  /** Leaves the rows that are not sent yet to another instance, or to the next start. */
-  synchronized void stop() {
-    Loop running = loop;
+  /**
+   * Sends the rows that can be sent now, and leaves the others to another instance or the next
+   * start. Returns false if it has given up waiting for the server or the database.
+   */
+  synchronized boolean stop() {
+    boolean finished = finish();
+    if (finished) {
+      start(); // new lanes have no pauses, so each waiting row gets one more attempt
+      finished = finish();
+    }
     loop = null;
-    if (running != null) {
-      running.work.release();
-      running.ended.completeOnTimeout(null, FLUSH_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
-    }
+    return finished;
   }
 
-  /** Stores the rows that were taken since the last {@link #stop}. */
-  void close() {
-    closed = true;
-    while (!unstored.isEmpty()) {
-      storeUnstored().completeOnTimeout(null, CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+  private boolean finish() {
+    Loop running = loop;
+    if (running == null) {
+      return true;
     }
+    running.endsWhenIdle = true;
+    running.work.release();
+    boolean finished =
+        running.ended.copy().completeOnTimeout(false, FINISH_SECONDS, SECONDS).join();
+    loop = null;
+    running.work.release();
+    running.ended.completeOnTimeout(false, 1, SECONDS).join(); // until it has canceled its requests
+    return finished;
   }
 
-  /** Waits a few seconds at most until each row has been sent, refused, or has found no room. */
-  synchronized void flush() {
-    if (loop == null || (!written && (stalled || status.rows() == 0))) {
-      return;
+  /** Deletes this application's rows, while the relay is stopped. */
+  void discard() throws SQLException {
+    try (OutboxConnection db = connections.get()) {
+      table.deleteAll(db);
     }
-    written = false;
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    flush.set(done);
-    signal();
-    stalled = !done.completeOnTimeout(false, FLUSH_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    surveyed = OutboxStatus.EMPTY;
   }
 
-  /** Deletes the rows that a {@link #flush} has left. Only for tests. */
-  synchronized void discard() throws SQLException {
-    if (loop != null && (stalled || status.rows() > 0)) {
-      stop();
-      try {
-        unstored.clear();
-        table.deleteAll();
-        status = OutboxStatus.of(List.of(), null);
-        stalled = false;
-      } finally {
-        start();
-      }
-    }
-  }
-
-  /** Stores the rows of {@link #store}, or else sends them. Completes when both have ended. */
-  private CompletableFuture<?> storeUnstored() {
-    List<OutboxRow> rows = new ArrayList<>();
-    while (rows.size() < MAX_ROWS_TO_STORE) {
-      OutboxRow row = unstored.poll();
-      if (row == null) {
-        break;
-      }
-      rows.add(row);
-    }
-    CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
-    try {
-      if (!rows.isEmpty()) {
-        table.insert(rows);
-        rows.forEach(row -> woken.add(row.queue()));
-      }
-    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-      LOG.warn(
-          "Cannot store {} puts that were made after a commit, so they are sent without the outbox",
-          rows.size(),
-          e);
-      for (OutboxRow row : rows) {
-        sent = sent.thenCompose(done -> sendDirectly(row, DIRECT_SEND_LIMIT));
-      }
-    }
-    return sent;
-  }
-
-  private CompletableFuture<Boolean> sendDirectly(OutboxRow row, Duration limit) {
-    return row.decode()
-        .send(client, limit, true)
-        .handle(
-            (reply, problem) -> {
-              if (problem != null) {
-                LOG.error(
-                    "Neither the outbox nor the server has taken {}: repeat it", row, problem);
-              }
-              return problem == null;
-            });
-  }
-
-  /** The thread between one start and the next stop, with the state that only it uses. */
+  /** The thread between one start and the next stop, with the state that only it changes. */
   private final class Loop implements Runnable {
-    final Thread thread = new Thread(this, "mini-redis-outbox");
     final Semaphore work = new Semaphore(0);
-    final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    volatile boolean endsWhenIdle;
+    volatile long lastSignOfLife = System.nanoTime();
+    volatile @Nullable String failure;
 
+    private final OutboxConnection db = connections.get();
+    private final OutboxLane.Context context =
+        new OutboxLane.Context(table, db, client, work::release);
     private final Map<Key, OutboxLane> lanes = new LinkedHashMap<>();
-    private long nextSurvey = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-    private @Nullable CompletableFuture<Boolean> flushing;
-    private boolean hasRetried; // for that flush
-
-    Loop() {
-      thread.setDaemon(true);
-    }
+    private final Set<String> queuesWithValues = new HashSet<>();
+    private long nextSurvey = System.nanoTime();
+    private long lastSurveyNanos;
+    private long lastRows = System.nanoTime();
 
     @Override
     public void run() {
-      while (loop == this) {
-        long idleNanos;
-        try {
-          idleNanos = turn();
-        } catch (RuntimeException | Error e) {
-          LOG.error("The relay of the outbox has failed, retrying", e);
-          status = OutboxStatus.unknown(e);
-          idleNanos = TimeUnit.SECONDS.toNanos(1);
-        }
-        try {
-          if (work.tryAcquire(idleNanos, TimeUnit.NANOSECONDS)) {
-            work.drainPermits();
+      try (db) {
+        while (loop == this) {
+          boolean mayEnd = endsWhenIdle;
+          long idleNanos = turnOrRecover();
+          if (mayEnd && idleNanos > 0 && lanes.values().stream().noneMatch(this::isWaiting)) {
+            survey();
+            break;
           }
-        } catch (InterruptedException e) {
-          LOG.debug("Ignored an interrupt: the relay ends with its application context");
+          await(Math.min(idleNanos, SECONDS.toNanos(1)));
         }
+      } finally {
+        lanes.values().forEach(OutboxLane::cancel);
+        ended.complete(true);
       }
-      lanes.values().forEach(OutboxLane::cancel);
-      ended.complete(null);
     }
 
-    /** Lets each lane take a step, and returns the nanoseconds until one has more to do. */
-    private long turn() {
-      CompletableFuture<Boolean> request = flush.getAndSet(null);
-      if (request != null) {
-        flushing = request;
-        hasRetried = false;
+    /** Whether the lane's server has not replied yet, or has just done so. */
+    private boolean isWaiting(OutboxLane lane) {
+      return lane.awaitsServer() || lane.nanosUntilDue() == 0;
+    }
+
+    private void await(long nanos) {
+      try {
+        if (work.tryAcquire(nanos, NANOSECONDS)) {
+          work.drainPermits();
+        }
+      } catch (InterruptedException e) {
+        LOG.debug("Ignored an interrupt: the relay ends with its application context");
       }
-      storeUnstored();
-      if (System.nanoTime() - nextSurvey >= 0) {
+    }
+
+    private long turnOrRecover() {
+      try {
+        return turn();
+      } catch (RuntimeException | Error e) {
+        LOG.error("The relay of the outbox has failed, retrying", e);
+        surveyed = OutboxStatus.unknown(e.toString());
+        db.close();
+        return SECONDS.toNanos(1);
+      }
+    }
+
+    /** Lets each lane take a step, and returns the nanoseconds until there is more to do. */
+    private long turn() {
+      lastSignOfLife = System.nanoTime();
+      if (lastSignOfLife - nextSurvey >= 0) {
         survey();
       }
       for (String queue : List.copyOf(woken)) {
         woken.remove(queue);
-        lane(queue, Kind.READY).want();
+        lane(queue, Kind.READY).wake();
       }
-      long bytes = lanes.values().stream().mapToLong(OutboxLane::pageBytes).sum();
-      long idleNanos = unstored.isEmpty() ? Math.max(0, nextSurvey - System.nanoTime()) : 0;
-      boolean awaitsServer = false;
+      long bytes = lanes.values().stream().mapToLong(OutboxLane::bytes).sum();
       for (OutboxLane lane : lanes.values()) {
-        if (loop != this) {
-          return 0;
+        bytes -= lane.bytes();
+        if (loop == this && lane.step(bytes < MAX_BYTES_IN_MEMORY)) {
+          lastRows = System.nanoTime();
+          lastSignOfLife = lastRows;
         }
-        bytes -= lane.pageBytes();
-        lane.step(bytes < MAX_BYTES_IN_MEMORY);
-        bytes += lane.pageBytes();
-        if (lane.awaitsServer()) {
-          awaitsServer = true;
-        } else {
-          idleNanos = Math.min(idleNanos, lane.nanosUntilDue());
+        bytes += lane.bytes();
+      }
+      for (String queue : List.copyOf(queuesWithValues)) {
+        if (lane(queue, Kind.READY).isQueueFull()) {
+          queuesWithValues.remove(queue);
+          lane(queue, Kind.VALUES).wake();
         }
       }
-      lanes.values().removeIf(OutboxLane::isFinished);
-      if (flushing == null || awaitsServer || idleNanos == 0) {
-        return idleNanos;
+      failure =
+          lanes.values().stream()
+              .map(OutboxLane::failure)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
+      long idleNanos = Math.min(keepOrReturnConnection(), nextSurvey - System.nanoTime());
+      for (OutboxLane lane : lanes.values()) {
+        idleNanos = Math.min(idleNanos, lane.nanosUntilDue());
       }
-      if (hasRetried) {
-        count();
-        flushing.complete(true);
-        flushing = null;
-        stalled = false;
-      } else { // only now, since the pages so far may be older than the flush
-        survey();
-        lanes.values().forEach(OutboxLane::endPause);
-        hasRetried = true;
+      return Math.max(0, idleNanos);
+    }
+
+    /**
+     * In a busy pool, each request for a connection queues behind those of the application, and the
+     * relay would fall behind. So it keeps a connection while commits and rows keep coming. It
+     * returns it once either has ceased for as long as the pool made it wait: at once in an idle
+     * pool, and in a pool of one, so that the application gets at least half of the time.
+     *
+     * @return the nanoseconds until the connection is to be returned
+     */
+    private long keepOrReturnConnection() {
+      Loan loan = db.loan();
+      if (loan == null) {
+        return Long.MAX_VALUE;
       }
-      return 0;
+      long now = System.nanoTime();
+      long withoutCommits = Math.min(now - loan.since(), now - lastCommit);
+      long withoutRows = now - lastRows;
+      long left =
+          Math.min(
+              loan.waitNanos() - withoutCommits,
+              Math.min(loan.waitNanos(), MAX_UNUSED_NANOS) - withoutRows);
+      if (left > 0) {
+        return left;
+      }
+      db.close();
+      return Long.MAX_VALUE;
     }
 
     private OutboxLane lane(String queue, Kind kind) {
       return lanes.computeIfAbsent(
-          new Key(queue, kind), key -> new OutboxLane(table, client, queue, kind, work::release));
+          new Key(queue, kind), key -> new OutboxLane(context, queue, kind));
     }
 
     private void survey() {
-      long start = System.nanoTime();
-      for (Tally tally : count()) {
+      lanes.values().removeIf(OutboxLane::isUnused);
+      queuesWithValues.clear();
+      long queryNanos = 0;
+      try {
+        location.follow(db);
+        long start = System.nanoTime();
+        try {
+          wakeLanes(table.survey(db));
+        } catch (SQLException e) {
+          reportFailedSurvey(e);
+          // A table that is too large to be counted within the time limit must still drain.
+          table.queues(db, State.READY).forEach(queue -> lane(queue, Kind.READY).wake());
+          table.queues(db, State.HELD).forEach(queue -> lane(queue, Kind.HELD).wake());
+        }
+        queryNanos = System.nanoTime() - start;
+      } catch (SQLException e) {
+        reportFailedSurvey(e);
+      }
+      // A single slow survey may only have met a lock, so it takes two to lengthen the pause.
+      long usualNanos = Math.min(queryNanos, lastSurveyNanos);
+      nextSurvey = System.nanoTime() + OutboxRetryPolicy.pollPause(usualNanos);
+      lastSurveyNanos = queryNanos;
+    }
+
+    private void wakeLanes(List<Tally> tallies) {
+      OutboxStatus status = OutboxStatus.of(table, tallies);
+      if (loop == this) {
+        surveyed = status;
+      }
+      if (status.warning() != null && System.nanoTime() - nextWarning >= 0) {
+        nextWarning = System.nanoTime() + WARNING_NANOS;
+        LOG.warn("In the outbox, {}", status.warning());
+      }
+      for (Tally tally : tallies) {
+        if (!tally.application().equals(table.application())) {
+          continue;
+        }
         if (tally.state().equals(State.HELD.text())) {
-          lane(tally.queue(), Kind.HELD).want();
+          lane(tally.queue(), Kind.HELD).wake();
         } else if (tally.state().equals(State.READY.text())) {
-          OutboxLane ready = lane(tally.queue(), Kind.READY);
-          ready.want();
-          if (ready.isFull() && tally.areValues()) {
-            lane(tally.queue(), Kind.VALUES).want();
+          lane(tally.queue(), Kind.READY).wake();
+          if (tally.areValues()) {
+            queuesWithValues.add(tally.queue());
           }
         }
       }
-      nextSurvey =
-          System.nanoTime()
-              + (status.isKnown() ? OutboxLane.pauseAfter(start) : TimeUnit.SECONDS.toNanos(1));
     }
 
-    private List<Tally> count() {
-      try {
-        List<Tally> tallies = table.survey();
-        String failure =
-            lanes.values().stream()
-                .map(OutboxLane::failure)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-        status = OutboxStatus.of(tallies, failure);
-        return tallies;
-      } catch (SQLException e) {
-        if (status.isKnown()) {
-          LOG.warn("The outbox cannot read its table {}, retrying", table.name(), e);
+    private void reportFailedSurvey(SQLException failed) {
+      if (loop == this) {
+        if (surveyed.isKnown()) {
+          LOG.warn("The outbox cannot count the rows of {}, retrying", table.name(), failed);
         }
-        status = OutboxStatus.unknown(e);
-        return List.of();
+        surveyed = OutboxStatus.unknown(failed.toString());
       }
     }
   }

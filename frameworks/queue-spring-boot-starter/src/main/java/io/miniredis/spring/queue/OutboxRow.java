@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * A row of the outbox: one put, batch or sent value.
  *
  * @param id 0 until it is stored
- * @param createdAt in UTC
- * @param group with {@code jobId}, only for the order of rows: the command has its own copies
+ * @param createdAt as the database writes it; empty until it is stored
+ * @param group like {@code jobId}, it only orders the rows; the server gets those in the arguments
  * @param error the server's last refusal
  * @param content null if it was not read
  */
 record OutboxRow(
     long id,
-    LocalDateTime createdAt,
+    String createdAt,
     String queue,
     @Nullable String group,
     String jobId,
@@ -43,7 +43,8 @@ record OutboxRow(
   static final int FORMAT = 1;
 
   private static final int MAX_QUEUE_LENGTH = 200;
-  private static final int MAX_KEY_LENGTH = 512;
+  private static final int MAX_GROUP_LENGTH = 255;
+  private static final int MAX_ID_LENGTH = 512;
   private static final Pattern ID_IN_BATCH = Pattern.compile("([0-9a-f-]{36})-[0-9]+");
 
   /**
@@ -80,10 +81,10 @@ record OutboxRow(
     Matcher inBatch = ID_IN_BATCH.matcher(jobId);
     return new OutboxRow(
         0,
-        now(),
+        "",
         queue,
-        group == null ? null : key(group),
-        key(inBatch.matches() ? inBatch.group(1) : jobId),
+        group == null ? null : key(group, MAX_GROUP_LENGTH),
+        key(inBatch.matches() ? inBatch.group(1) : jobId, MAX_ID_LENGTH),
         null,
         command.name(),
         arguments.length() + payload.length,
@@ -94,9 +95,12 @@ record OutboxRow(
     return LocalDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS);
   }
 
-  /** A text that all databases store, and compare as Java does. Others may have the same. */
-  private static String key(String text) {
-    String cut = text.substring(0, Math.min(text.length(), MAX_KEY_LENGTH));
+  /**
+   * Shortens a job group or ID to a text that all databases store, and compare as Java does. If two
+   * become equal, their rows only keep an order that they do not need.
+   */
+  private static String key(String text, int maxLength) {
+    String cut = text.substring(0, Math.min(text.length(), maxLength));
     return cut.replace('\0', ' ').stripTrailing();
   }
 

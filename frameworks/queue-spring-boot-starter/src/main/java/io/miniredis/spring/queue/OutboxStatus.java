@@ -13,32 +13,55 @@ import org.jspecify.annotations.Nullable;
  * The outbox at its last survey, for health and metrics.
  *
  * @param isKnown false if the table could not be read
- * @param rows all that wait, including the refused ones
+ * @param rows all of this application that wait, including the refused ones
  * @param oldest in UTC; null if there are no rows
  * @param error a refusal, or why the relay cannot work; null if all is well
+ * @param warning about rows that have waited long under another application's name; or null
  */
 record OutboxStatus(
     boolean isKnown,
     long rows,
     long refused,
     @Nullable LocalDateTime oldest,
-    @Nullable String error) {
+    @Nullable String error,
+    @Nullable String warning) {
 
-  static OutboxStatus of(List<Tally> tallies, @Nullable String failure) {
+  static final OutboxStatus EMPTY = new OutboxStatus(true, 0, 0, null, null, null);
+
+  static OutboxStatus of(OutboxTable table, List<Tally> all) {
+    List<Tally> own =
+        all.stream().filter(tally -> tally.application().equals(table.application())).toList();
+    LocalDateTime longAgo = OutboxRow.now().minusMinutes(1);
     return new OutboxStatus(
         true,
-        tallies.stream().mapToLong(Tally::rows).sum(),
-        tallies.stream().mapToLong(Tally::refused).sum(),
-        tallies.stream().map(Tally::oldest).min(Comparator.naturalOrder()).orElse(null),
-        tallies.stream()
+        own.stream().mapToLong(Tally::rows).sum(),
+        own.stream().mapToLong(Tally::refused).sum(),
+        own.stream().map(Tally::oldest).min(Comparator.naturalOrder()).orElse(null),
+        own.stream()
             .filter(tally -> tally.refused() > 0)
             .map(tally -> "a row of queue " + tally.queue() + " was refused: " + tally.error())
             .findFirst()
-            .orElse(failure));
+            .orElse(null),
+        all.stream()
+            .filter(tally -> tally.oldest().isBefore(longAgo))
+            .map(Tally::application)
+            .filter(name -> !name.equals(table.application()))
+            .distinct()
+            .map(
+                name ->
+                    ("rows of the application '" + name + "' have waited for over a minute.")
+                        + " If that was this one's spring.application.name, adopt them: "
+                        + table.adoption(name))
+            .reduce((first, next) -> first + "; " + next)
+            .orElse(null));
   }
 
-  static OutboxStatus unknown(Throwable problem) {
-    return new OutboxStatus(false, 0, 0, null, problem.toString());
+  static OutboxStatus unknown(String error) {
+    return new OutboxStatus(false, 0, 0, null, error, null);
+  }
+
+  OutboxStatus orError(@Nullable String other) {
+    return error != null ? this : new OutboxStatus(isKnown, rows, refused, oldest, other, warning);
   }
 
   /** The age of the oldest row; 0 if there is none. */
@@ -56,6 +79,9 @@ record OutboxStatus(
     }
     if (error != null) {
       details.put("error", error);
+    }
+    if (warning != null) {
+      details.put("warning", warning);
     }
     return details;
   }

@@ -3,18 +3,15 @@ package io.miniredis.spring.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.internal.StoredCommand;
+import io.miniredis.spring.queue.OutboxConnection.Reader;
 import io.miniredis.spring.queue.OutboxRow.Content;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import javax.sql.DataSource;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
@@ -34,33 +31,25 @@ import org.springframework.jdbc.datasource.init.ScriptException;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
- * The SQL of the outbox.
+ * The SQL of the outbox, for the rows of one application.
  *
- * <p>A method without a {@link Connection} borrows one, and has returned it when it ends. Reads
- * take no locks. A transaction changes rows only by their primary key and in its order, so it waits
- * for no transaction of the application, and two relays cannot deadlock.
+ * <p>Reads take no locks, and changes wait for none. So neither another relay, nor a transaction of
+ * the application, nor a row that somebody is editing can block the relay's thread.
+ *
+ * @param name with its schema, so that it means the same table on the connection of any tenant
+ * @param application the {@code spring.application.name}; empty if there is none
  */
-final class OutboxTable {
+record OutboxTable(OutboxDialect dialect, String name, String application) {
   static final String DEFAULT_NAME = "mini_redis_outbox";
 
+  /** Times are read as text, since a driver may shift them by the time zone of the JVM. */
   private static final String HEAD =
-      "id, created_at, queue, job_group, job_id, error, command, byte_count";
+      "id, CONCAT(created_at, ''), queue, job_group, job_id, error, command, byte_count";
 
-  /** An ID alone may name another row after a TRUNCATE, or a failover of the database. */
-  private static final String THE_ROW = " WHERE id = ? AND created_at = ?";
-
+  private static final Reader NO_ROWS = row -> false;
   private static final int INLINE_BYTES = 8 << 10;
   private static final int PAGE_BYTES = 4 << 20;
-  private static final int FETCH_SIZE = 1000;
-  private static final int MAX_ERROR_LENGTH = 1000;
-  private static final int NETWORK_TIMEOUT_MILLIS = 60_000;
-
-  /** When the table is created at startup: Spring Boot's {@code DatabaseInitializationMode}. */
-  enum Initialization {
-    ALWAYS,
-    EMBEDDED,
-    NEVER
-  }
+  private static final int FIRST_SCAN_ROWS = 1000;
 
   /** The column {@code state}. */
   enum State {
@@ -79,13 +68,14 @@ final class OutboxTable {
   /**
    * Rows to send, in their order.
    *
-   * @param heldKeys those of their keys that held rows have too
+   * @param heldKeys the job groups and jobs of these rows that wait behind a refused row
    * @param isCut whether rows were left out because of their size
    */
   record Page(List<OutboxRow> rows, Set<String> heldKeys, boolean isCut) {}
 
-  /** The rows of one queue, state and command. */
+  /** The rows of one application, queue, state and command. */
   record Tally(
+      String application,
       String queue,
       String state,
       boolean areValues,
@@ -94,113 +84,54 @@ final class OutboxTable {
       @Nullable String error,
       LocalDateTime oldest) {}
 
-  /** The new state and error of a row. */
-  record Change(OutboxRow row, State state, @Nullable String error) {}
-
   private record Selection(List<OutboxRow> rows, boolean isComplete, boolean anyHeld) {}
 
-  private interface Work<T> {
-    T run(Connection connection) throws SQLException;
-  }
-
-  private interface Reader {
-    /** Returns whether to go on. */
-    boolean read(ResultSet row) throws SQLException;
-  }
-
-  private final DataSource dataSource;
-  private final String name;
-  private final String url;
-  private final @Nullable String platform;
-  private final int isolation;
-
-  OutboxTable(DataSource dataSource, String name) throws SQLException {
-    this.dataSource = dataSource;
-    this.name = name;
-    try (Connection connection = dataSource.getConnection()) {
-      DatabaseMetaData database = connection.getMetaData();
-      url = String.valueOf(database.getURL());
-      isolation = connection.getTransactionIsolation();
-      platform =
-          switch (database.getDatabaseProductName()) {
-            case "PostgreSQL" -> "postgresql";
-            case "MySQL", "MariaDB" -> "mysql";
-            case "H2" -> "h2";
-            default -> null;
-          };
-      if (platform == null) {
-        throw new IllegalStateException(
-            "the outbox runs on PostgreSQL, MariaDB, MySQL and H2, but its DataSource is "
-                + database.getDatabaseProductName());
-      }
-    }
-  }
-
-  String name() {
-    return name;
-  }
-
-  /** Whether a connection leads to the database that the relay reads. */
-  boolean isReachedBy(Connection connection) throws SQLException {
-    return url.equals(connection.getMetaData().getURL());
-  }
-
-  /** Creates the table if it is missing and {@code mode} says so; otherwise fails without it. */
-  void initialize(Initialization mode) {
-    Exception problem = check();
-    boolean creates =
-        mode == Initialization.ALWAYS
-            || (mode == Initialization.EMBEDDED && url.startsWith("jdbc:h2:mem"));
-    if (problem != null && creates) {
-      try {
-        create();
-      } catch (SQLException | ScriptException e) {
-        if (check() != null) { // or else another instance was faster
-          throw unusable(e);
-        }
-      }
-      problem = check();
-    }
-    if (problem != null) {
-      throw unusable(problem);
-    }
-  }
-
-  private @Nullable SQLException check() {
-    String sql = "SELECT " + HEAD + ", state, format, arguments, payload FROM " + name;
+  /**
+   * Returns this table under the name with its schema.
+   *
+   * @param creates whether a missing table is created
+   * @throws IllegalStateException if the table cannot be used
+   */
+  OutboxTable open(OutboxConnection db, boolean creates) throws IOException {
+    Exception failedCreation = null;
     try {
-      return borrow(
-          false,
-          connection -> {
-            query(connection, sql + " WHERE id = 0", List.of(), row -> false);
-            return null;
-          });
+      if (creates && !exists(db)) {
+        String script =
+            new ClassPathResource(dialect.script, OutboxTable.class.getClassLoader())
+                .getContentAsString(UTF_8)
+                .replace(DEFAULT_NAME + " ", name + " ")
+                .replace(DEFAULT_NAME + "_by_", name.replace('.', '_') + "_by_");
+        ScriptUtils.executeSqlScript(db.jdbc(), new ByteArrayResource(script.getBytes(UTF_8)));
+      }
+    } catch (SQLException | ScriptException e) {
+      failedCreation = e; // harmless if another instance was faster
+    }
+    try {
+      List<String> schema = new ArrayList<>();
+      if (!name.contains(".")) {
+        String sql = dialect.selectSchema.replace("{table}", name);
+        db.execute(sql, List.of(), row -> schema.add(row.getString(1) + "."));
+      }
+      OutboxTable qualified = new OutboxTable(dialect, String.join("", schema) + name, application);
+      qualified.check(db);
+      return qualified;
     } catch (SQLException e) {
-      return e;
+      throw unusable(Objects.requireNonNullElse(failedCreation, e));
     }
   }
 
-  private void create() throws SQLException {
-    String script;
+  private boolean exists(OutboxConnection db) {
     try {
-      script =
-          new ClassPathResource(script(), OutboxTable.class.getClassLoader())
-              .getContentAsString(UTF_8)
-              .replace(DEFAULT_NAME + " ", name + " ")
-              .replace(DEFAULT_NAME + "_by_", name.replace('.', '_') + "_by_");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      check(db);
+      return true;
+    } catch (SQLException e) {
+      return false;
     }
-    borrow(
-        true,
-        connection -> {
-          ScriptUtils.executeSqlScript(connection, new ByteArrayResource(script.getBytes(UTF_8)));
-          return null;
-        });
   }
 
-  private String script() {
-    return "io/miniredis/spring/queue/schema-" + platform + ".sql";
+  private void check(OutboxConnection db) throws SQLException {
+    String columns = HEAD + ", application, state, format, arguments, payload";
+    db.execute("SELECT " + columns + " FROM " + name + " WHERE id = 0", List.of(), NO_ROWS);
   }
 
   IllegalStateException unusable(Exception cause) {
@@ -208,7 +139,7 @@ final class OutboxTable {
         "the outbox cannot use its table "
             + name
             + ". Create it with classpath:"
-            + script()
+            + dialect.script
             + ", or set "
             + QueueSettings.PREFIX
             + ".outbox.initialize-schema=always. The reason: "
@@ -216,90 +147,54 @@ final class OutboxTable {
         cause);
   }
 
-  /** Adds a row to the connection's transaction. Returns its ID if {@code needsId}, or else 0. */
-  long insert(Connection connection, OutboxRow row, boolean needsId) throws SQLException {
-    String sql =
-        "INSERT INTO "
-            + name
-            + " (created_at, queue, job_group, job_id, state, format, command, byte_count,"
-            + " arguments, payload) VALUES (?, ?, ?, ?, 'ready', ?, ?, ?, ?, ?)";
+  /**
+   * Adds a row to the connection's transaction.
+   *
+   * @param seconds the time limit; 0 for none
+   */
+  void insert(Connection connection, OutboxRow row, int seconds) throws SQLException {
     Content content = Objects.requireNonNull(row.content());
-    try (PreparedStatement insert =
-        needsId
-            ? connection.prepareStatement(sql, new String[] {"id"})
-            : connection.prepareStatement(sql)) {
-      insert.setObject(1, row.createdAt());
-      insert.setString(2, row.queue());
-      insert.setString(3, row.group());
-      insert.setString(4, row.jobId());
-      insert.setInt(5, content.format());
-      insert.setString(6, row.command());
-      insert.setInt(7, row.bytes());
-      insert.setString(8, content.arguments());
-      insert.setBytes(9, content.payload());
-      insert.executeUpdate();
-      if (!needsId) {
-        return 0;
-      }
-      try (ResultSet keys = insert.getGeneratedKeys()) {
-        keys.next();
-        return keys.getLong(1);
-      }
-    }
-  }
-
-  /** Takes back an {@link #insert}. Returns false if the row is gone. */
-  boolean withdraw(Connection connection, long id) throws SQLException {
-    try (PreparedStatement delete =
-        connection.prepareStatement("DELETE FROM " + name + " WHERE id = ?")) {
-      delete.setLong(1, id);
-      return delete.executeUpdate() > 0;
-    }
-  }
-
-  /** Inserts rows in a transaction of their own. */
-  void insert(List<OutboxRow> rows) throws SQLException {
-    borrow(
-        true,
-        connection -> {
-          for (OutboxRow row : rows) {
-            insert(connection, row, false);
-          }
-          return null;
-        });
+    String sql =
+        ("INSERT INTO " + name + " (application, created_at, queue, job_group, job_id, state,")
+            + " format, command, byte_count, arguments, payload)"
+            + " VALUES (?, ?, ?, ?, ?, 'ready', ?, ?, ?, ?, ?)";
+    List<?> values =
+        Arrays.asList(
+            application,
+            OutboxRow.now(),
+            row.queue(),
+            row.group(),
+            row.jobId(),
+            content.format(),
+            row.command(),
+            row.bytes(),
+            content.arguments(),
+            content.payload());
+    OutboxConnection.run(connection, sql, values, NO_ROWS, seconds);
   }
 
   /** Returns the first ready rows of a queue. */
-  Page readFirst(String queue, int max) throws SQLException {
-    return borrow(
-        false,
-        connection ->
-            load(
-                connection,
-                queue,
-                select(connection, queue, State.READY, row -> true, max, max, INLINE_BYTES)));
+  Page readFirst(OutboxConnection db, String queue, int max) throws SQLException {
+    return load(db, queue, select(db, queue, State.READY, row -> true, max, max, INLINE_BYTES));
   }
 
   /**
    * Returns the first rows that are wanted, and follow no unwanted row of their job group or job.
    */
-  Page scan(String queue, State state, Predicate<OutboxRow> wanted, int max) throws SQLException {
-    return borrow(
-        true, // PostgreSQL streams a result only in a transaction
-        connection -> {
-          // Each attempt starts at the first row: a second query might see a row, after the first
-          // has missed its predecessor.
-          for (long limit = FETCH_SIZE; ; limit *= 16) {
-            Selection found = select(connection, queue, state, wanted, max, limit, -1);
-            if (found.isComplete) {
-              return load(connection, queue, found);
-            }
-          }
-        });
+  Page scan(OutboxConnection db, String queue, State state, Predicate<OutboxRow> wanted, int max)
+      throws SQLException {
+    // Each attempt starts at the first row. A query that continued an earlier one might find a row
+    // whose predecessor the earlier one could not see yet.
+    for (long limit = FIRST_SCAN_ROWS; ; limit *= 16) {
+      Selection found = select(db, queue, state, wanted, max, limit, -1);
+      if (found.isComplete) {
+        return load(db, queue, found);
+      }
+    }
   }
 
   private Selection select(
-      Connection connection,
+      OutboxConnection db,
       String queue,
       State state,
       Predicate<OutboxRow> wanted,
@@ -315,48 +210,31 @@ final class OutboxTable {
     List<OutboxRow> rows = new ArrayList<>();
     Set<String> passed = new HashSet<>();
     boolean[] anyHeld = {false};
-    long count =
-        query(
-            connection,
-            sql,
-            Collections.nCopies(4, queue),
-            result -> {
-              OutboxRow row = head(result);
-              anyHeld[0] = state == State.READY && result.getObject(12) != null;
-              if (wanted.test(row) && Collections.disjoint(passed, row.keys())) {
-                rows.add(row);
-              } else {
-                passed.addAll(row.keys());
-              }
-              return rows.size() < max;
-            });
+    Reader reader =
+        result -> {
+          OutboxRow row = head(result);
+          anyHeld[0] = state == State.READY && result.getObject(12) != null;
+          if (wanted.test(row) && Collections.disjoint(passed, row.keys())) {
+            rows.add(row);
+          } else {
+            passed.addAll(row.keys());
+          }
+          return rows.size() < max;
+        };
+    List<String> parameters = List.of(application, queue, queue, application, queue, queue);
+    long count = db.execute(sql, parameters, reader, 0, limit > FIRST_SCAN_ROWS);
     return new Selection(rows, rows.size() == max || count < limit, anyHeld[0]);
   }
 
-  /**
-   * Has the queue as two parameters. Each form makes its database read the index in order: with the
-   * other one, PostgreSQL may walk the primary key past all rows of other queues, and MariaDB
-   * sorts.
-   */
   private String firstRows(State state, long limit) {
-    String inOrder =
-        "mysql".equals(platform)
-            ? "queue = ? AND queue = ? ORDER BY id"
-            : "queue BETWEEN ? AND ? ORDER BY state, queue, id";
-    return " FROM "
-        + name
-        + " WHERE state = '"
-        + state.text()
-        + "' AND "
-        + inOrder
-        + " LIMIT "
-        + limit;
+    return (" FROM " + name + " WHERE application = ? AND state = '" + state.text() + "' AND ")
+        + (dialect.inOrder + " LIMIT " + limit);
   }
 
   private static OutboxRow head(ResultSet row) throws SQLException {
     return new OutboxRow(
         row.getLong(1),
-        row.getObject(2, LocalDateTime.class),
+        row.getString(2),
         row.getString(3),
         row.getString(4),
         row.getString(5),
@@ -373,25 +251,24 @@ final class OutboxTable {
         : new Content(row.getInt(column), arguments, row.getBytes(column + 2));
   }
 
-  /** Limits the size of a selection, and reads what it lacks. */
-  private Page load(Connection connection, String queue, Selection found) throws SQLException {
+  /** Cuts a selection to the size of a page, and reads the payloads that were too large for it. */
+  private Page load(OutboxConnection db, String queue, Selection found) throws SQLException {
     int fitting = 0;
-    for (long bytes = 0; fitting < found.rows.size() && bytes < PAGE_BYTES; fitting++) {
-      bytes += found.rows.get(fitting).bytes();
+    long bytes = 0;
+    while (fitting < found.rows.size() && bytes < PAGE_BYTES) {
+      bytes += found.rows.get(fitting++).bytes();
     }
     List<OutboxRow> heads = found.rows.subList(0, fitting);
-    List<Long> lacking =
-        heads.stream().filter(row -> row.content() == null).map(OutboxRow::id).toList();
+    List<OutboxRow> lacking = heads.stream().filter(row -> row.content() == null).toList();
     Map<Long, @Nullable Content> contents = new HashMap<>();
     if (!lacking.isEmpty()) {
-      query(
-          connection,
-          "SELECT id, format, arguments, payload FROM " + name + " WHERE id" + in(lacking),
-          lacking,
+      String sql = "SELECT id, format, arguments, payload FROM " + name + " WHERE " + is(lacking);
+      Reader reader =
           row -> {
             contents.put(row.getLong(1), content(row, 2));
             return true;
-          });
+          };
+      db.execute(sql, List.of(), reader, bytes, false);
     }
     List<OutboxRow> rows = new ArrayList<>();
     for (OutboxRow row : heads) {
@@ -400,18 +277,18 @@ final class OutboxTable {
         rows.add(row.with(content));
       }
     }
+    // These queries follow the selection, so they find every held predecessor of its rows.
     Set<String> heldKeys = new HashSet<>();
     if (found.anyHeld) {
-      heldKeys.addAll(held(connection, queue, "job_id", rows, OutboxRow::jobId, OutboxRow::jobKey));
-      heldKeys.addAll(
-          held(connection, queue, "job_group", rows, OutboxRow::group, OutboxRow::groupKey));
+      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId, OutboxRow::jobKey));
+      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group, OutboxRow::groupKey));
     }
     return new Page(rows, heldKeys, rows.size() < found.rows.size());
   }
 
-  /** It runs after the selection, so it misses no row that was held before these were written. */
+  /** Returns the keys for those values of a column that both the rows and a held row have. */
   private List<String> held(
-      Connection connection,
+      OutboxConnection db,
       String queue,
       String column,
       List<OutboxRow> rows,
@@ -423,148 +300,100 @@ final class OutboxTable {
     List<String> keys = new ArrayList<>();
     if (!parameters.isEmpty()) {
       String sql =
-          ("SELECT DISTINCT " + column + " FROM " + name + " WHERE " + column + in(parameters))
-              + " AND queue = ? AND state = 'held'";
-      parameters.add(queue);
-      query(connection, sql, parameters, row -> keys.add(key.apply(row.getString(1))));
+          dialect
+              .selectHeld
+              .replace("{values}", String.join(",", Collections.nCopies(parameters.size(), "?")))
+              .replace("{column}", column)
+              .replace("{table}", name);
+      parameters.addAll(List.of(queue, application));
+      db.execute(sql, parameters, row -> keys.add(key.apply(row.getString(1))));
     }
     return keys;
   }
 
-  private static String in(Collection<?> values) {
-    return " IN (" + String.join(", ", Collections.nCopies(values.size(), "?")) + ")";
+  /**
+   * Returns the condition for these rows. It has their times too, since an ID alone may name a
+   * newer row after a TRUNCATE, or a failover of the database.
+   */
+  private static String is(List<OutboxRow> rows) {
+    return ("id" + in(rows, row -> Long.toString(row.id())))
+        + (" AND created_at" + in(rows, row -> "'" + row.createdAt() + "'"));
   }
 
-  /** Counts all rows. */
-  List<Tally> survey() throws SQLException {
+  private static String in(List<OutboxRow> rows, Function<OutboxRow, String> sql) {
+    return rows.stream().map(sql).collect(Collectors.joining(",", " IN (", ")"));
+  }
+
+  /** Counts the rows of all applications. */
+  List<Tally> survey(OutboxConnection db) throws SQLException {
     String sql =
-        "SELECT queue, state, command, COUNT(*), COUNT(error), MIN(error), MIN(created_at) FROM "
-            + name
-            + " GROUP BY queue, state, command";
+        "SELECT application, queue, state, command, COUNT(*), COUNT(error), MIN(error),"
+            + (" CONCAT(MIN(created_at), '') FROM " + name)
+            + " GROUP BY application, state, queue, command";
     List<Tally> tallies = new ArrayList<>();
-    Reader reader =
+    db.execute(
+        sql,
+        List.of(),
         row ->
             tallies.add(
                 new Tally(
                     row.getString(1),
                     row.getString(2),
-                    row.getString(3).equals(StoredCommand.SEND),
-                    row.getLong(4),
+                    row.getString(3),
+                    row.getString(4).equals(StoredCommand.SEND),
                     row.getLong(5),
-                    row.getString(6),
-                    row.getObject(7, LocalDateTime.class)));
-    borrow(false, connection -> query(connection, sql, List.of(), reader));
+                    row.getLong(6),
+                    row.getString(7),
+                    LocalDateTime.parse(row.getString(8).replace(' ', 'T')))),
+        0,
+        true);
     return tallies;
   }
 
-  void delete(List<OutboxRow> rows) throws SQLException {
-    borrow(
-        true,
-        connection -> {
-          try (PreparedStatement delete =
-              connection.prepareStatement("DELETE FROM " + name + THE_ROW)) {
-            for (OutboxRow row : rows) {
-              delete.setLong(1, row.id());
-              delete.setObject(2, row.createdAt());
-              delete.addBatch();
-            }
-            return delete.executeBatch();
-          }
-        });
+  /** Returns the queues that have rows in a state. Unlike a survey, it reads one row of each. */
+  List<String> queues(OutboxConnection db, State state) throws SQLException {
+    String sql = "SELECT queue FROM " + name + " WHERE application = ? AND state = ? AND queue ";
+    String first = " ? ORDER BY queue LIMIT 1";
+    List<String> queues = new ArrayList<>();
+    Reader reader = row -> queues.add(row.getString(1));
+    long found = db.execute(sql + ">=" + first, List.of(application, state.text(), ""), reader);
+    while (found > 0) {
+      String last = queues.get(queues.size() - 1);
+      found = db.execute(sql + ">" + first, List.of(application, state.text(), last), reader);
+    }
+    return queues;
   }
 
-  void update(List<Change> changes) throws SQLException {
-    borrow(
-        true,
-        connection -> {
-          try (PreparedStatement update =
-              connection.prepareStatement(
-                  "UPDATE " + name + " SET state = ?, error = ?" + THE_ROW)) {
-            for (Change change : changes) {
-              update.setString(1, change.state.text());
-              update.setString(2, change.error);
-              update.setLong(3, change.row.id());
-              update.setObject(4, change.row.createdAt());
-              update.addBatch();
-            }
-            return update.executeBatch();
-          }
-        });
+  /** Deletes those of the rows that are not locked, and returns whether all are gone. */
+  boolean delete(OutboxConnection db, List<OutboxRow> rows) throws SQLException {
+    long bytes = rows.stream().mapToLong(OutboxRow::bytes).sum();
+    String sql = locking(dialect.delete, rows, "SKIP LOCKED");
+    return db.execute(sql, List.of(), NO_ROWS, bytes, false) == rows.size()
+        || db.execute("SELECT id FROM " + name + " WHERE " + is(rows), List.of(), NO_ROWS) == 0;
   }
 
-  /** Returns a text as the column {@code error} can hold it. */
-  static String asError(String text) {
-    return text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH)).replace('\0', ' ');
-  }
-
-  void deleteAll() throws SQLException {
-    borrow(
-        true,
-        connection -> {
-          try (Statement delete = connection.createStatement()) {
-            return delete.executeUpdate("DELETE FROM " + name);
-          }
-        });
-  }
-
-  /** Returns the number of rows that were read. */
-  private static long query(Connection connection, String sql, List<?> parameters, Reader reader)
+  /** Sets the state and the error of all the rows, or fails at once if one of them is locked. */
+  void update(OutboxConnection db, List<OutboxRow> rows, State state, @Nullable String error)
       throws SQLException {
-    try (PreparedStatement query = connection.prepareStatement(sql)) {
-      query.setFetchSize(FETCH_SIZE);
-      for (int i = 0; i < parameters.size(); i++) {
-        query.setObject(i + 1, parameters.get(i));
-      }
-      try (ResultSet rows = query.executeQuery()) {
-        long count = 0;
-        for (boolean goesOn = true; goesOn && rows.next(); count++) {
-          goesOn = reader.read(rows);
-        }
-        return count;
-      }
-    }
+    String sql = locking(dialect.update.replace("{set}", "state = ?, error = ?"), rows, "NOWAIT");
+    db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
   }
 
-  /**
-   * Runs work at READ COMMITTED, whatever the pool's defaults: a lower level would show rows that
-   * may roll back, and a higher one takes locks.
-   */
-  private <T extends @Nullable Object> T borrow(boolean inTransaction, Work<T> work)
-      throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      boolean commits = inTransaction || !autoCommit;
-      int timeout = connection.getNetworkTimeout();
-      connection.setNetworkTimeout(Runnable::run, timeout > 0 ? timeout : NETWORK_TIMEOUT_MILLIS);
-      if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
-        connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-      }
-      if (autoCommit && commits) {
-        connection.setAutoCommit(false);
-      }
-      try (Cleanup restore = () -> restore(connection, autoCommit, timeout)) {
-        T result = work.run(connection);
-        if (commits) {
-          connection.commit();
-        }
-        return result;
-      }
-    }
+  /** The LIMIT makes MySQL run the subquery by itself, instead of merging it into the join. */
+  private String locking(String statement, List<OutboxRow> rows, String ifLocked) {
+    return statement
+        .replace("{rows}", is(rows) + " LIMIT " + rows.size() + " FOR UPDATE " + ifLocked)
+        .replace("{table}", name);
   }
 
-  private interface Cleanup extends AutoCloseable {
-    @Override
-    void close() throws SQLException;
+  void deleteAll(OutboxConnection db) throws SQLException {
+    String sql = "DELETE FROM " + name + " WHERE application = ?";
+    db.execute(sql, List.of(application), NO_ROWS, 0, true);
   }
 
-  private void restore(Connection connection, boolean autoCommit, int timeout) throws SQLException {
-    if (!connection.getAutoCommit()) {
-      connection.rollback();
-      connection.setAutoCommit(autoCommit);
-    }
-    if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
-      connection.setTransactionIsolation(isolation);
-    }
-    connection.setNetworkTimeout(Runnable::run, timeout);
+  /** Returns the SQL with which an operator gives this application the rows of another name. */
+  String adoption(String other) {
+    return ("UPDATE " + name + " SET application = '" + application.replace("'", "''"))
+        + ("' WHERE application = '" + other.replace("'", "''") + "'");
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -85,26 +86,36 @@ final class PutSender implements Framework {
     Put put = Framework.withIds(original);
     Duration limit = Objects.requireNonNullElse(put.options().retryFor(), timeout);
     Observation parent = observations.getCurrentObservation();
-    if (!put.options().isImmediate() && isInTransaction()) {
-      if (Framework.needsReply(put)) {
-        if (TransactionState.current() != null) {
-          throw new IllegalStateException(
-              "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
-        }
-      } else if (usesOutbox()) {
-        return write(put, parent);
-      }
-      Put forced = Framework.forced(put);
-      Supplier<CompletableFuture<List<String>>> send = () -> send(forced, limit, parent);
-      Target target = new Target(Framework.reachability(put), put.queue(), failoverTimeout);
-      if (TransactionPuts.defer(forced, target, limit, send)) {
+    if (put.options().isImmediate() || !isInTransaction()) {
+      return observe(put, parent, traced -> send(Framework.withDefaultWait(traced, limit), limit));
+    }
+    TransactionState state = TransactionState.current();
+    if (Framework.needsReply(put) && state != null) {
+      throw new IllegalStateException(
+          "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
+    }
+    boolean usesOutbox = usesOutbox() && !Framework.needsReply(put);
+    if (usesOutbox) {
+      TransactionPuts.check(put.options());
+      if (state != null && takesRows(state) && write(put, parent, state)) {
         return CompletableFuture.completedFuture(put.ids());
       }
-      if (!Framework.hasOwnWait(put)) {
-        return send.get(); // the transaction has ended, but still has its connection
-      }
     }
-    return send(Framework.withDefaultWait(put, limit), limit, parent);
+    // The thread holds a connection while the put is sent, so the put must not wait for room.
+    Function<Boolean, CompletableFuture<List<String>>> afterCommit =
+        force ->
+            observe(
+                put,
+                parent,
+                traced ->
+                    usesOutbox && outbox().addLate(traced, limit)
+                        ? CompletableFuture.completedFuture(traced.ids())
+                        : send(force ? Framework.forced(traced) : traced, limit));
+    Target target = new Target(Framework.check(put), failoverTimeout);
+    return TransactionPuts.defer(
+            Framework.forced(put), target, limit, () -> afterCommit.apply(true))
+        ? CompletableFuture.completedFuture(put.ids())
+        : afterCommit.apply(!Framework.hasOwnWait(put));
   }
 
   /**
@@ -120,12 +131,22 @@ final class PutSender implements Framework {
     if (!isInTransaction()) {
       return false;
     }
-    if (usesOutbox()) {
-      outbox().add(row.get());
+    TransactionState state = TransactionState.current();
+    boolean usesOutbox = usesOutbox();
+    if (usesOutbox && state != null && takesRows(state) && outbox().add(row.get(), state)) {
       return true;
     }
-    Target target = new Target(Framework.reachability(queue), queue.name(), failoverTimeout);
-    return TransactionPuts.deferValue(description, target, send);
+    BooleanSupplier addLate = () -> usesOutbox && outbox().addLate(row, true, timeout);
+    return TransactionPuts.deferValue(
+            description,
+            new Target(Framework.check(queue), failoverTimeout),
+            () -> addLate.getAsBoolean() ? CompletableFuture.completedFuture(null) : send.get())
+        || addLate.getAsBoolean();
+  }
+
+  /** Whether a put is for the transaction itself, and not one that comes after its commit. */
+  private static boolean takesRows(TransactionState state) {
+    return state.isWatched() ? state.isCertainlyOpen() : !state.hasJoinedTooLate();
   }
 
   private boolean isInTransaction() {
@@ -146,26 +167,24 @@ final class PutSender implements Framework {
     return found;
   }
 
-  private CompletableFuture<List<String>> write(Put put, @Nullable Observation parent) {
+  /** Returns false if the outbox has not taken the put. */
+  private boolean write(Put put, @Nullable Observation parent, TransactionState state) {
     CompletableFuture<List<String>> written =
         observe(
             put,
             parent,
-            traced -> {
-              TransactionPuts.check(traced.options());
-              outbox().add(traced);
-              return CompletableFuture.completedFuture(traced.ids());
-            });
+            traced ->
+                CompletableFuture.completedFuture(
+                    outbox().add(traced, state) ? traced.ids() : List.of()));
     // Thrown as it is, also by the asynchronous API: the transaction must not commit.
     if (written.handle((ids, problem) -> problem).join() instanceof RuntimeException failure) {
       throw failure;
     }
-    return written;
+    return !written.join().isEmpty();
   }
 
-  private CompletableFuture<List<String>> send(
-      Put put, Duration limit, @Nullable Observation parent) {
-    return observe(put.withOptions(put.options().withRetryFor(limit)), parent, Put::send);
+  private static CompletableFuture<List<String>> send(Put put, Duration limit) {
+    return put.withOptions(put.options().withRetryFor(limit)).send();
   }
 
   /** Passes a put on with the headers of its trace. */

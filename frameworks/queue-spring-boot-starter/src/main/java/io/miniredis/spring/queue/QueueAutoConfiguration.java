@@ -5,6 +5,7 @@ import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.internal.Framework;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
@@ -131,7 +132,7 @@ public class QueueAutoConfiguration {
     @Bean
     @DependsOnDatabaseInitialization
     Outbox queueOutbox(MiniRedisQueues queues, Environment environment, BeanFactory beans)
-        throws SQLException {
+        throws SQLException, IOException {
       Outbox outbox = new Outbox(queues, environment, beans);
       if (hasMicrometer()) {
         QueueMeters.register(beans, outbox);

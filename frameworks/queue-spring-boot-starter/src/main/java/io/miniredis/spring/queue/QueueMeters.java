@@ -57,6 +57,9 @@ final class QueueMeters {
           .description("The age of the oldest row in the outbox")
           .baseUnit("seconds")
           .register(registry);
+      Gauge.builder("miniredis.outbox.pending", outbox, Outbox::pending)
+          .description("The puts made after a commit that wait in memory to become rows")
+          .register(registry);
     }
   }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A put in a transaction returns its ID at once, is sent after the commit, and is dropped by a
  * rollback. With {@code mini-redis.queue.outbox.enabled=true} it is a row of that transaction, and
- * survives crashes and outages. Without the outbox, it throws if the server is unreachable; if it
- * fails after the commit, the commit throws a {@link PutAfterCommitException}. {@link
+ * survives crashes and outages. Without the outbox, it throws if the server would not accept it; if
+ * it fails after the commit, the commit throws a {@link PutAfterCommitException}. {@link
  * PutOptions#withImmediate} sends it at once instead. All this holds for the puts of {@link #queue}
  * too.
  */

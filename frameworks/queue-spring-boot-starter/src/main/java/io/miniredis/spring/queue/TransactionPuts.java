@@ -3,7 +3,7 @@ package io.miniredis.spring.queue;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
-import io.miniredis.client.internal.Reachability;
+import io.miniredis.client.internal.PutProbes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,12 +35,16 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * thrown or has made them, are sent in {@code afterCompletion}, which Spring always calls.
  *
  * <p>The thread still holds its JDBC connection then, and a failure can roll nothing back. So the
- * puts never wait for room, and the transaction commits only if their servers have just answered.
+ * puts never wait for room, and the transaction commits only if their servers have just confirmed
+ * that they would accept them.
  */
 final class TransactionPuts implements TransactionSynchronization {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionPuts.class);
 
-  /** Lets the client report its own timeout first, which says whether the put may have run. */
+  /**
+   * Added to the wait for a put, so that the client's own timeout ends it first. Only that one says
+   * whether the put may have run.
+   */
   private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final Duration VALUE_LIMIT = Duration.ofMinutes(1);
@@ -62,11 +66,11 @@ final class TransactionPuts implements TransactionSynchronization {
   private boolean committed;
 
   /**
-   * A queue of a client.
+   * What a put needs of its server before the commit.
    *
-   * @param tolerance how long its server may be unreachable, as in a failover
+   * @param tolerance how long the server may fail the check, as in a failover
    */
-  record Target(Reachability client, String queue, Duration tolerance) {}
+  record Target(PutProbes.Check check, Duration tolerance) {}
 
   /**
    * @param put null for a value
@@ -77,7 +81,10 @@ final class TransactionPuts implements TransactionSynchronization {
       String description,
       Duration limit,
       Supplier<? extends CompletableFuture<?>> send) {
-    /** A failover may reorder pipelined commands. A value may be for a job that was just put. */
+    /**
+     * Whether it is sent only after the earlier puts have been accepted, since a failover may
+     * reorder pipelined commands. A value is, because its job may be among those puts.
+     */
     boolean isOrdered() {
       return put == null || put.options().group() != null || put.options().isReplace();
     }
@@ -91,7 +98,7 @@ final class TransactionPuts implements TransactionSynchronization {
    * Keeps a put until the commit; returns false if the thread's active transaction has ended.
    *
    * @param limit the longest wait for the put after the commit
-   * @throws io.miniredis.client.QueueConnectionException if the server is unreachable
+   * @throws QueueException if the server would not accept it
    */
   static boolean defer(
       Put put, Target target, Duration limit, Supplier<CompletableFuture<List<String>>> send) {
@@ -108,8 +115,15 @@ final class TransactionPuts implements TransactionSynchronization {
   private static boolean defer(Deferred deferred) {
     TransactionState state = TransactionState.current();
     return state != null
-        && TransactionState.find(TransactionPuts.class, () -> new TransactionPuts(state))
+        && state
+            .attachment(TransactionPuts.class, TransactionPuts.class, () -> register(state))
             .add(deferred);
+  }
+
+  private static TransactionPuts register(TransactionState state) {
+    TransactionPuts puts = new TransactionPuts(state);
+    TransactionSynchronizationManager.registerSynchronization(puts);
+    return puts;
   }
 
   private boolean add(Deferred deferred) {
@@ -128,12 +142,12 @@ final class TransactionPuts implements TransactionSynchronization {
   private void requireServer(Target target) {
     Long last = answeredAt.get(target);
     if (last == null || System.nanoTime() - last > ANSWER_AGE_NANOS) {
-      target.client().require(target.queue(), target.tolerance());
+      target.check().require(target.tolerance());
       answeredAt.put(target, System.nanoTime());
     }
   }
 
-  /** The server refuses these too, but only after the commit, when nothing can be rolled back. */
+  /** Throws for options that the server would refuse after the commit, too late for a rollback. */
   static void check(PutOptions options) {
     String id = options.id();
     if (id != null && REFUSED_ID.matcher(id).matches()) {
@@ -187,7 +201,7 @@ final class TransactionPuts implements TransactionSynchronization {
     countAtSavepoint.put(savepoint, puts.size());
   }
 
-  /** A savepoint that is unknown here is older than the first put. */
+  /** Drops the puts since a savepoint: all of them, if it was set before the first put. */
   @Override
   public void savepointRollback(Object savepoint) {
     int kept = Math.min(countAtSavepoint.getOrDefault(savepoint, 0), puts.size());

@@ -1,35 +1,59 @@
 package io.miniredis.spring.queue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
- * What Spring does not tell about the thread's transaction: whose it is, and whether it has
- * committed already. During {@code afterCommit}, a transaction looks as open as before.
+ * What Spring does not tell about the thread's transaction: which manager's it is, and whether the
+ * database has ended it. In the callbacks after a commit, Spring reports it as active.
  *
  * <p>A transaction manager that is a bean is {@linkplain #watch watched}, so its transactions have
  * this synchronization from their start, ahead of all others. Any other transaction gets it with
- * its first put, and if that is made in {@code afterCommit}, this shows only at the completion.
+ * its first put. So does a method that <i>joins too late</i>: an event listener calls it after the
+ * commit, and Spring goes through the callbacks of a commit for it without committing anything.
  */
 final class TransactionState implements TransactionSynchronization, PriorityOrdered {
-  /** The outermost watched transaction whose {@code afterCompletion} callbacks are running. */
-  private static final ThreadLocal<Object> COMPLETING = new ThreadLocal<>();
+  private static final boolean HAS_JPA =
+      isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+          && isPresent("jakarta.persistence.EntityManager");
 
-  private final @Nullable Object transaction;
+  /** Spring's own list of synchronizations is copied and sorted for each lookup. */
+  private static final ThreadLocal<TransactionState> CURRENT = new ThreadLocal<>();
+
+  /** The innermost watched transaction that has reached {@code afterCompletion}. */
+  private static final ThreadLocal<TransactionState> COMPLETING = new ThreadLocal<>();
+
+  private final @Nullable DefaultTransactionStatus status; // null unless the manager is watched
+  private final @Nullable Object resource; // what the manager has bound to the thread
+  private final Map<Object, Object> attachments = new HashMap<>();
+  private final List<Runnable> lastActions = new ArrayList<>();
+  private @Nullable TransactionState outerCompleting;
   private boolean ending;
   private boolean committed;
+  private boolean hasLateSavepoint;
+  private volatile boolean completed; // JTA may complete a transaction in another thread
 
-  private TransactionState(@Nullable Object transaction) {
-    this.transaction = transaction;
+  private TransactionState(@Nullable DefaultTransactionStatus status, @Nullable Object resource) {
+    this.status = status;
+    this.resource = resource;
+  }
+
+  private static boolean isPresent(String className) {
+    return ClassUtils.isPresent(className, TransactionState.class.getClassLoader());
   }
 
   /** Watches a bean if it is a transaction manager. */
@@ -38,7 +62,8 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
       List<TransactionExecutionListener> listeners =
           new ArrayList<>(manager.getTransactionExecutionListeners());
       if (listeners.stream().noneMatch(Watcher.class::isInstance)) {
-        listeners.add(0, new Watcher());
+        listeners.add(0, new Watcher(manager, true));
+        listeners.add(new Watcher(manager, false));
         manager.setTransactionExecutionListeners(listeners);
       }
     }
@@ -46,7 +71,9 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
 
   /** Whether the thread holds the resources of a transaction, which may have ended. */
   static boolean isActive() {
-    return TransactionSynchronizationManager.isActualTransactionActive();
+    // A method that has joined too late clears Spring's flag when it returns.
+    return TransactionSynchronizationManager.isActualTransactionActive()
+        || (!TransactionSynchronizationManager.isSynchronizationActive() && completing() != null);
   }
 
   static boolean isReadOnly() {
@@ -58,61 +85,102 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
    * afterCompletion}, where a {@code @TransactionalEventListener} runs.
    */
   static @Nullable TransactionState current() {
-    return TransactionSynchronizationManager.isSynchronizationActive()
-        ? find(TransactionState.class, () -> new TransactionState(null))
-        : null;
-  }
-
-  /**
-   * Returns the transaction's synchronization of a type, and registers one if it has none. Unlike a
-   * bound resource, it is suspended for the inner transaction of any manager.
-   */
-  static <T extends TransactionSynchronization> T find(Class<T> type, Supplier<T> factory) {
-    for (TransactionSynchronization each :
-        TransactionSynchronizationManager.getSynchronizations()) {
-      if (type.isInstance(each)) {
-        return type.cast(each);
-      }
+    if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+      return null;
     }
-    T created = factory.get();
-    TransactionSynchronizationManager.registerSynchronization(created);
-    return created;
+    TransactionState state = CURRENT.get();
+    return state == null || state.completed ? new TransactionState(null, null).register() : state;
   }
 
-  /** The manager's own object for the transaction; null unless it is watched. */
-  @Nullable Object transaction() {
-    return transaction;
+  /** Returns the watched transaction that has ended, and whose callbacks are running, or null. */
+  static @Nullable TransactionState ended() {
+    TransactionState state = CURRENT.get();
+    return state != null && state.isWatched() && state.committed ? state : completing();
   }
 
-  /** Whether {@code afterCommit} is known to have begun. */
-  boolean isCommitted() {
-    return committed;
+  private static @Nullable TransactionState completing() {
+    TransactionState state = COMPLETING.get();
+    while (state != null && state.status != null && state.status.isCompleted()) {
+      state = state.leave(); // a listener has thrown, so the last watcher was not called
+    }
+    return state;
   }
 
+  private @Nullable TransactionState leave() {
+    if (outerCompleting == null) {
+      COMPLETING.remove();
+    } else {
+      COMPLETING.set(outerCompleting);
+    }
+    return outerCompleting;
+  }
+
+  private TransactionState register() {
+    TransactionSynchronizationManager.registerSynchronization(this);
+    CURRENT.set(this);
+    return this;
+  }
+
+  /** Returns what an owner keeps for this transaction, which is created at its first use. */
+  <T> T attachment(Object owner, Class<T> type, Supplier<T> factory) {
+    return type.cast(attachments.computeIfAbsent(owner, absent -> factory.get()));
+  }
+
+  /** Runs an action after the callbacks of an {@link #ended} transaction, before its cleanup. */
+  void afterCallbacks(Runnable action) {
+    lastActions.add(action);
+  }
+
+  boolean isWatched() {
+    return status != null;
+  }
+
+  /** The manager's own object for the transaction; null unless it is watched and may write. */
+  @Nullable Object writableTransaction() {
+    return status == null || status.isReadOnly() ? null : status.getTransaction();
+  }
+
+  /** Whether it is known that the database has neither committed nor rolled back yet. */
   boolean isCertainlyOpen() {
-    return transaction != null && !committed;
+    // JPA flushes inside its commit, and Hibernate calls its post-commit listeners there too.
+    boolean isJpa = HAS_JPA && Jpa.isResource(resource);
+    return isWatched() && !committed && !(ending && isJpa && !Jpa.isInTransaction(resource));
   }
 
-  /** Whether this is a method that has joined a finished transaction, from one of its listeners. */
+  /** Whether a callback has begun work on the connection that a commit would cut in two. */
+  boolean hasLateTransaction() {
+    return hasLateSavepoint || (HAS_JPA && Jpa.isInTransaction(resource));
+  }
+
   boolean hasJoinedTooLate() {
-    return transaction == null && COMPLETING.get() != null;
+    return !isWatched() && completing() != null;
   }
 
   /**
    * Whether the first put was made in {@code afterCommit}, of a transaction or of a method that has
    * joined too late. Spring reports an unknown outcome for the latter, even if it has not thrown.
    *
-   * @param status that of {@code afterCompletion}
+   * @param outcome the status that {@code afterCompletion} has received
    */
-  boolean hasMissedCommit(int status) {
+  boolean hasMissedCommit(int outcome) {
     return !committed
-        && (status == STATUS_COMMITTED
-            || (status == STATUS_UNKNOWN && !ending && hasJoinedTooLate()));
+        && (outcome == STATUS_COMMITTED
+            || (outcome == STATUS_UNKNOWN && !ending && hasJoinedTooLate()));
   }
 
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;
+  }
+
+  @Override
+  public void suspend() {
+    CURRENT.remove();
+  }
+
+  @Override
+  public void resume() {
+    CURRENT.set(this);
   }
 
   @Override
@@ -126,38 +194,65 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
   }
 
   @Override
-  public void afterCompletion(int status) {
-    if (transaction != null && status != STATUS_UNKNOWN && COMPLETING.get() == null) {
-      COMPLETING.set(transaction);
+  public void afterCompletion(int outcome) {
+    completed = true;
+    if (CURRENT.get() == this) {
+      CURRENT.remove();
+    }
+    if (isWatched() && outcome != STATUS_UNKNOWN) {
+      outerCompleting = completing();
+      COMPLETING.set(this);
     }
   }
 
-  private static final class Watcher implements TransactionExecutionListener {
+  /** Is loaded only if JPA is on the class path. */
+  private static final class Jpa {
+    static boolean isResource(@Nullable Object resource) {
+      return resource instanceof EntityManagerHolder;
+    }
+
+    static boolean isInTransaction(@Nullable Object resource) {
+      return resource instanceof EntityManagerHolder holder
+          && holder.getEntityManager().getTransaction().isActive();
+    }
+  }
+
+  /** A manager has two: one before its other listeners, which may throw, and one after them. */
+  private record Watcher(AbstractPlatformTransactionManager manager, boolean isFirst)
+      implements TransactionExecutionListener {
     @Override
     public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-      if (failure == null
-          && execution instanceof DefaultTransactionStatus status
-          && status.isNewSynchronization()) {
-        TransactionSynchronizationManager.registerSynchronization(
-            new TransactionState(status.getTransaction()));
+      if (!isFirst || failure != null || !(execution instanceof DefaultTransactionStatus begun)) {
+        return;
+      }
+      TransactionState ended = completing();
+      if (begun.isNewSynchronization()) {
+        Object resource =
+            manager instanceof ResourceTransactionManager local
+                ? TransactionSynchronizationManager.getResource(local.getResourceFactory())
+                : null;
+        new TransactionState(begun, resource).register();
+      } else if (begun.isNested() && ended != null) {
+        ended.hasLateSavepoint = true;
       }
     }
 
     @Override
     public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
-      completed(execution);
+      TransactionState state = completing();
+      if (state != null && state.status == execution) {
+        while (!state.lastActions.isEmpty()) {
+          state.lastActions.remove(0).run();
+        }
+        if (!isFirst) {
+          state.leave();
+        }
+      }
     }
 
     @Override
     public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-      completed(execution);
-    }
-
-    private static void completed(TransactionExecution execution) {
-      if (execution instanceof DefaultTransactionStatus status
-          && status.getTransaction().equals(COMPLETING.get())) {
-        COMPLETING.remove();
-      }
+      afterCommit(execution, failure);
     }
   }
 }

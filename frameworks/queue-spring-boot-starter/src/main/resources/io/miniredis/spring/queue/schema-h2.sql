@@ -1,18 +1,19 @@
 -- The outbox of Mini-Redis's queue starter.
 CREATE TABLE mini_redis_outbox (
-  id         BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-  created_at TIMESTAMP(6) NOT NULL, -- in UTC
-  queue      VARCHAR(200) NOT NULL,
-  job_group  VARCHAR(512),
-  job_id     VARCHAR(512) NOT NULL,
-  state      VARCHAR(16) NOT NULL,
-  error      VARCHAR(1000),
-  format     INT NOT NULL,
-  command    VARCHAR(16) NOT NULL,
-  byte_count INT NOT NULL,
-  arguments  VARCHAR NOT NULL,
-  payload    VARBINARY NOT NULL
+  id          BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+  application VARCHAR(200) NOT NULL, -- spring.application.name
+  created_at  TIMESTAMP(6) NOT NULL, -- in UTC
+  queue       VARCHAR(200) NOT NULL,
+  job_group   VARCHAR(255),
+  job_id      VARCHAR(512) NOT NULL,
+  state       VARCHAR(16) NOT NULL,
+  error       VARCHAR(1000),
+  format      INT NOT NULL,
+  command     VARCHAR(16) NOT NULL,
+  byte_count  INT NOT NULL,
+  arguments   VARCHAR NOT NULL,
+  payload     VARBINARY NOT NULL
 );
-CREATE INDEX mini_redis_outbox_by_queue ON mini_redis_outbox (state, queue, id);
-CREATE INDEX mini_redis_outbox_by_group ON mini_redis_outbox (job_group, state, queue);
+CREATE INDEX mini_redis_outbox_by_queue ON mini_redis_outbox (application, state, queue, id);
+CREATE INDEX mini_redis_outbox_by_group ON mini_redis_outbox (job_group, state, queue, application);
 CREATE INDEX mini_redis_outbox_by_job ON mini_redis_outbox (job_id);

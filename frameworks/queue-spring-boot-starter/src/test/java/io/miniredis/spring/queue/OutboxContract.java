@@ -16,13 +16,22 @@ import io.miniredis.client.Queue;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Sample;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,12 +40,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -45,6 +55,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Timeout(120)
 abstract class OutboxContract {
   static final PutOptions PLAIN = PutOptions.defaults();
+  static final PutOptions GROUPED = PLAIN.withGroup("g");
+  static final String ALL_ROWS = "SELECT id FROM mini_redis_outbox";
 
   static MiniRedis server;
   private static MiniRedisQueues observer;
@@ -73,6 +85,8 @@ abstract class OutboxContract {
     database.batchUpdate(
         "DROP TABLE IF EXISTS mini_redis_outbox",
         "DROP TABLE IF EXISTS orders",
+        "CREATE SCHEMA IF NOT EXISTS acme",
+        "DROP TABLE IF EXISTS acme.mini_redis_outbox",
         "CREATE TABLE orders (id INT PRIMARY KEY)");
   }
 
@@ -188,61 +202,117 @@ abstract class OutboxContract {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-  void aPutFromAnyCallbackIsSentOnceWithASingleConnection(boolean autoCommit, boolean isBean) {
-    assertCallbacksPut(poolOfOne(autoCommit), isBean);
+  @ValueSource(booleans = {true, false})
+  void aPutFromAnyCallbackIsSentOnceAndInOrderWithASingleConnection(boolean autoCommit) {
+    assertCallbacksPut(poolOfOne(autoCommit).start());
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  @ValueSource(booleans = {true, false})
   @Tag("slow")
-  void theSameHoldsWithJpaAndItsEntityListeners(boolean autoCommit, boolean isBean) {
-    Shop shop = poolOfOne(autoCommit).withJpa();
-    assertCallbacksPut(shop, isBean);
-    Runnable persist =
-        () -> {
-          Shop.Order order = new Shop.Order();
-          order.onInsert = () -> shop.jobs.put("q", "flushed");
-          SharedEntityManagerCreator.createSharedEntityManager(shop.entities).persist(order);
-        };
+  void theSameHoldsWithJpaAndItsListeners(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit).withJpa().start();
+    assertCallbacksPut(shop);
     shop.context.stop();
 
     shop.rollBack(() -> shop.jobs.put("q", "dropped"));
-    shop.commit(persist);
+    shop.commit(
+        () ->
+            shop.persist(
+                1,
+                () -> shop.jobs.put("q", "flushed", GROUPED),
+                () -> shop.jobs.put("q", "committed", GROUPED)));
 
-    assertThat(shop.rows()).as("stored by the transaction, not by the relay").isOne();
+    assertThat(shop.rows()).isEqualTo(2);
     shop.context.start();
-    assertThat(sent()).containsExactly("flushed");
+    awaitRelay();
+    assertThat(drain()).containsExactly("flushed", "committed");
   }
 
-  private Shop poolOfOne(boolean autoCommit) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void whileTheServerIsSilentALatePutIsARowWhenItsTransactionReturns(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit);
+    List<Runnable> lastOfAll = new ArrayList<>();
+    ((ConfigurableTransactionManager) shop.manager)
+        .addListener(
+            new TransactionExecutionListener() {
+              @Override
+              public void afterCommit(TransactionExecution transaction, Throwable failure) {
+                lastOfAll.forEach(Runnable::run);
+                lastOfAll.clear();
+              }
+            });
+    shop.start().context.stop();
+    server.faults().on("Q.PUT").delay(Duration.ofHours(1));
+    List<Consumer<Runnable>> callbacks = new ArrayList<>(callbacks(shop));
+    callbacks.add(lastOfAll::add);
+
+    for (Consumer<Runnable> callback : callbacks) {
+      shop.commit(() -> callback.accept(() -> shop.jobs.put("q", "a")));
+    }
+
+    assertThat(shop.rows()).isEqualTo(callbacks.size());
+    assertThat(shop.gauge("pending")).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aListenerThatGoesOnAfterItsPutKeepsNoJobInMemory(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit).start();
+    shop.jobs.put("other", "opens the connection");
+    shop.context.stop();
+    JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url()));
+    List<Integer> stored = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          shop.jobs.put("q", "a");
+          Await.until(
+              "it is durable",
+              () -> queue("q").size() + outside.queryForList(ALL_ROWS).size() == 1);
+          stored.add(1);
+        };
+
+    shop.commit(() -> listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(stored).hasSize(1);
+  }
+
+  Shop poolOfOne(boolean autoCommit) {
     Shop shop = shop();
     shop.pool.setAutoCommit(autoCommit);
     shop.pool.setMaximumPoolSize(1);
     return shop;
   }
 
-  private static void assertCallbacksPut(Shop unstarted, boolean isBean) {
-    Shop shop = isBean ? unstarted.start() : unstarted.startWithoutManagerBean();
-    List<Consumer<Runnable>> callbacks =
-        List.of(
-            Shop::afterCommit,
-            work -> listen(TransactionPhase.BEFORE_COMMIT, work),
-            work -> listen(TransactionPhase.AFTER_COMMIT, work),
-            work -> listen(TransactionPhase.AFTER_COMPLETION, work),
-            work -> afterCommit(() -> shop.commit(work)),
-            work -> listen(TransactionPhase.AFTER_COMMIT, () -> shop.commit(work)));
-    for (Consumer<Runnable> callback : callbacks) {
+  /** The ways to run code around the end of a transaction. */
+  static List<Consumer<Runnable>> callbacks(Shop shop) {
+    return List.of(
+        Shop::afterCommit,
+        work -> listen(TransactionPhase.BEFORE_COMMIT, work),
+        work -> listen(TransactionPhase.AFTER_COMMIT, work),
+        work -> listen(TransactionPhase.AFTER_COMPLETION, work),
+        work -> afterCommit(() -> shop.commit(work)),
+        work -> listen(TransactionPhase.AFTER_COMMIT, () -> shop.commit(work)),
+        work -> {
+          listen(TransactionPhase.AFTER_COMMIT, () -> shop.commit(() -> {}));
+          listen(TransactionPhase.AFTER_COMMIT, work);
+        });
+  }
+
+  private static void assertCallbacksPut(Shop shop) {
+    for (Consumer<Runnable> callback : callbacks(shop)) {
       shop.commit(() -> callback.accept(() -> shop.jobs.put("q", "alone")));
       assertThat(sent()).containsExactly("alone");
       shop.commit(
           () -> {
-            callback.accept(() -> shop.jobs.put("q", "second"));
-            shop.jobs.put("q", "first");
+            callback.accept(() -> shop.jobs.put("q", "second", GROUPED));
+            shop.jobs.put("q", "first", GROUPED);
           });
-      assertThat(sent()).containsExactly("alone", "first", "second");
+      awaitRelay();
+      assertThat(drain()).containsExactly("alone", "first", "second");
       assertThat(shop.rows()).isZero();
-      drain();
     }
     shop.rollBack(() -> listen(TransactionPhase.AFTER_ROLLBACK, () -> shop.jobs.put("q", "sorry")));
     awaitRelay();
@@ -292,7 +362,8 @@ abstract class OutboxContract {
     assertThat(drain()).containsExactly("a");
 
     String columns =
-        "created_at, queue, job_id, state, format, command, byte_count, arguments, payload";
+        "application, created_at, queue, job_id, state, format, command, byte_count, arguments,"
+            + " payload";
     other.database.batchUpdate(
         "INSERT INTO mini_redis_outbox (" + columns + ") SELECT " + columns + " FROM copied",
         "DROP TABLE copied");
@@ -363,7 +434,7 @@ abstract class OutboxContract {
     shop.database.update(
         "UPDATE mini_redis_outbox SET arguments = REPLACE(arguments, 'PRIORITY 1 ', '')"
             + " WHERE job_id = 'last'");
-    Await.patiently("the last one is retried", () -> sent().size() == 2);
+    Await.patiently("the last one is retried", () -> queue("q").size() == 2);
     assertThat(drain()).containsExactly("free", "repaired");
 
     shop.database.update("DELETE FROM mini_redis_outbox WHERE job_id = 'first'");
@@ -413,8 +484,9 @@ abstract class OutboxContract {
     shop.context.stop();
     for (int format : new int[] {2, 1}) {
       shop.database.update(
-          "INSERT INTO mini_redis_outbox (created_at, queue, job_id, state, format, command,"
-              + " byte_count, arguments, payload) VALUES (TIMESTAMP '2027-01-01 00:00:00', 'q', ?,"
+          "INSERT INTO mini_redis_outbox (application, created_at, queue, job_id, state, format,"
+              + " command, byte_count, arguments, payload)"
+              + " VALUES ('', TIMESTAMP '2027-01-01 00:00:00', 'q', ?,"
               + " 'ready', ?, 'Q.MPUT', 50, 'HEADER a+b %C3%A4 IDPREFIX x- TOKEN t', ?)",
           "format " + format, format, "\0\0\0\1a\0\0\0\2bc".getBytes(UTF_8));
     }
@@ -424,6 +496,167 @@ abstract class OutboxContract {
     assertThat(sent()).containsExactly("a", "bc");
     assertThat(queue("q").getNowait().headers()).containsOnly(entry("a b", "\u00e4"));
     assertThat(shop.health().getDetails().toString()).contains("has format 2", "upgrade");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRelayThatFreezesAtAnyMomentHoldsNoRowLock(boolean autoCommit) throws SQLException {
+    Shop shop = poolOfOne(autoCommit);
+    List<String> callsWithLocks = new CopyOnWriteArrayList<>();
+    AtomicInteger calls = new AtomicInteger();
+    try (Connection other = DriverManager.getConnection(url());
+        Statement lockAll = other.createStatement()) {
+      JdbcSpy.Observer tryLocks =
+          (method, arguments) -> {
+            calls.incrementAndGet();
+            try {
+              lockAll.execute(ALL_ROWS + " FOR UPDATE NOWAIT");
+            } catch (SQLException locked) {
+              callsWithLocks.add(method + ": " + locked);
+            }
+          };
+      shop.with(JdbcSpy.ofRelay(shop.pool, tryLocks)).start().context.stop();
+      shop.commit(
+          () -> {
+            shop.jobs.put("q", "deleted");
+            shop.jobs.put("q", "updated", refused().withGroup("g"));
+            shop.jobs.put("q", "updated too", GROUPED);
+          });
+      shop.context.start();
+      assertThat(sent()).containsExactly("deleted");
+      shop.context.stop();
+    }
+
+    assertThat(shop.database.queryForList(ALL_ROWS + " WHERE state = 'held'")).hasSize(2);
+    assertThat(calls).hasValueGreaterThan(20);
+    assertThat(callsWithLocks).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void aRowThatIsLockedByHandHoldsUpOnlyItsQueueAndIsSentOnce() throws SQLException {
+    Shop shop = shop().start();
+    shop.context.stop();
+    shop.commit(() -> shop.jobs.put("q", "locked"));
+    var puts = server.faults().on("Q.PUT").delay(Duration.ofMillis(1));
+    try (Connection operator = lock(shop.database.queryForObject(ALL_ROWS, Long.class))) {
+      shop.context.start();
+      Await.until("it shows", () -> shop.health().getDetails().toString().contains("has locked"));
+      assertThat(shop.health().getStatus()).isEqualTo(Status.DOWN);
+
+      shop.commit(() -> shop.jobs.put("other", "passes"));
+      Await.until("the other queue goes on", () -> queue("other").size() == 1 && shop.rows() == 1);
+      operator.rollback();
+    }
+
+    Await.until("it recovers", () -> shop.health().getStatus().equals(Status.UP));
+    assertThat(shop.rows()).isZero();
+    assertThat(puts.hits()).isEqualTo(2);
+  }
+
+  @Test
+  void aRefusedRowThatIsLockedByHandIsNotOvertakenInItsGroup() throws SQLException {
+    Shop shop = shop().start();
+    shop.context.stop();
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "first", refused().withGroup("g"));
+          shop.jobs.put("q", "second", GROUPED);
+        });
+    long first = shop.database.queryForObject(ALL_ROWS + " ORDER BY id LIMIT 1", Long.class);
+    try (Connection operator = lock(first)) {
+      shop.context.start();
+      assertThat(sent()).isEmpty();
+      assertThat(sent()).isEmpty();
+      operator.rollback();
+    }
+  }
+
+  private Connection lock(long id) throws SQLException {
+    Connection operator = DriverManager.getConnection(url());
+    operator.setAutoCommit(false);
+    try (Statement edit = operator.createStatement()) {
+      edit.executeUpdate("UPDATE mini_redis_outbox SET byte_count = 1 WHERE id = " + id);
+    }
+    return operator;
+  }
+
+  @Test
+  void aTableThatIsTooLargeToBeCountedStillDrains() {
+    Shop dead = shop().start();
+    dead.context.stop();
+    dead.commit(() -> List.of("", "b", "q").forEach(queue -> dead.jobs.put(queue, "a")));
+    Shop shop = shop();
+    JdbcSpy.Observer timesOut =
+        (method, arguments) -> {
+          if (arguments.toString().contains("GROUP BY")) {
+            throw new SQLTimeoutException("the statement has timed out");
+          }
+        };
+
+    shop.with(JdbcSpy.ofRelay(shop.pool, timesOut)).start();
+
+    Await.until("all are sent", () -> shop.rows() == 0);
+  }
+
+  @Test
+  void applicationsSendOnlyTheirOwnRowsAndAreToldHowToAdoptOldOnes() {
+    Shop former = shop().with("spring.application.name=Joe's shop").start();
+    former.context.stop();
+    former.commit(() -> former.jobs.put("q", "left", GROUPED));
+    Shop shop = shop().with("spring.application.name=shop").start();
+    shop.commit(() -> shop.jobs.put("q", "own", GROUPED));
+    awaitRelay();
+    assertThat(drain()).containsExactly("own");
+    assertThat(shop.gauge("rows")).isZero();
+    assertThat(shop.health().getDetails().toString()).doesNotContain("Joe");
+
+    shop.context.stop();
+    shop.database.update("UPDATE mini_redis_outbox SET created_at = '2020-01-01 00:00:00'");
+    String log = Logs.until("adopt them", shop.context::start);
+    assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+    assertThat(shop.health().getDetails().toString()).contains("'Joe's shop'");
+    shop.database.update(log.replaceFirst("(?s).*adopt them: ([^\\r\\n]*).*", "$1"));
+
+    shop.commit(() -> shop.jobs.put("other", "wakes the relay"));
+    assertThat(sent()).containsExactly("left");
+  }
+
+  /** For MySQL, a schema is what JDBC calls a catalog. */
+  private void useSchema(Connection connection, String schema) throws SQLException {
+    if (url().matches("jdbc:(mysql|mariadb).*")) {
+      connection.setCatalog(schema);
+    } else {
+      connection.setSchema(url().startsWith("jdbc:h2") ? schema.toUpperCase(Locale.ROOT) : schema);
+    }
+  }
+
+  @Test
+  void theRowOfATenantWithItsOwnSchemaGoesWhereTheRelayReads() {
+    shop().with("mini-redis.queue.outbox.table=acme.mini_redis_outbox").start().close();
+    ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+    DataSource tenants =
+        new DriverManagerDataSource(url()) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            Connection connection = super.getConnection();
+            if (tenant.get() != null) {
+              useSchema(connection, tenant.get());
+            }
+            return connection;
+          }
+        };
+    Shop shop = shop().with(tenants).start();
+
+    tenant.set("acme");
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "a");
+          afterCommit(() -> shop.jobs.put("q", "b"));
+        });
+
+    assertThat(sent()).containsExactly("a", "b");
+    assertThat(shop.count("acme.mini_redis_outbox")).isZero();
   }
 
   @Test
@@ -436,7 +669,7 @@ abstract class OutboxContract {
     Shop shop = shop().start();
     shop.database.execute("DROP TABLE mini_redis_outbox");
     assertThatThrownBy(() -> shop.commit(() -> shop.jobs.put("q", "a")))
-        .hasMessageContaining("cannot use its table mini_redis_outbox");
+        .hasMessageMatching("(?s).*cannot use its table \\S+\\.mini_redis_outbox.*");
     assertThat(sent()).isEmpty();
   }
 

@@ -1,10 +1,13 @@
 package io.miniredis.spring.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.miniredis.testkit.DatabaseServer;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("external")
 class OutboxOnMariaDbTest extends OutboxContract {
@@ -25,5 +28,14 @@ class OutboxOnMariaDbTest extends OutboxContract {
   @Override
   String url() {
     return database.url();
+  }
+
+  @Test
+  void aDriverThatConvertsTimesKeepsNoRowFromBeingDeleted() {
+    Shop shop = shop();
+    shop.pool.setJdbcUrl(url() + "&connectionTimeZone=GMT-7&preserveInstants=true");
+    shop.start().commit(() -> shop.jobs.put("q", "a"));
+    awaitRelay();
+    assertThat(shop.rows()).isZero();
   }
 }

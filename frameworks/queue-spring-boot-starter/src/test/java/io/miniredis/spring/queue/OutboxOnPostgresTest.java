@@ -1,10 +1,24 @@
 package io.miniredis.spring.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.DatabaseServer;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
 
 @Tag("external")
 class OutboxOnPostgresTest extends OutboxContract {
@@ -25,5 +39,80 @@ class OutboxOnPostgresTest extends OutboxContract {
   @Override
   String url() {
     return database.url();
+  }
+
+  @Test
+  void theTableIsCreatedInTheSchemaOfAPoolThatDoesNotCommitIt() {
+    Shop shop = poolOfOne(false);
+    shop.pool.setSchema("acme");
+    shop.start().commit(() -> shop.jobs.put("q", "a"));
+
+    assertThat(sent()).containsExactly("a");
+    assertThat(shop.count("acme.mini_redis_outbox")).isZero();
+    assertThat(shop.database.queryForObject("SHOW search_path", String.class)).isEqualTo("acme");
+  }
+
+  @Test
+  void aUrlWithSeveralHostsIsNotAnotherDatabase() {
+    Shop shop = shop();
+    String severalHosts = url().replace("//", "//127.0.0.1:1,");
+    shop.manager = new JdbcTransactionManager(new DriverManagerDataSource(severalHosts));
+    shop.start().commit(() -> shop.jobs.put("q", "a"));
+    assertThat(sent()).containsExactly("a");
+  }
+
+  @Test
+  void theDatabaseOfAHibernateTenantIsRefusedAlthoughItHasTheTable() {
+    Shop shop = shop();
+    shop.database.execute("CREATE DATABASE tenant");
+    String tenantUrl = url().replace("/postgres?", "/tenant?");
+    new Shop(tenantUrl, server).start().close();
+    shop.with(new DriverManagerDataSource(tenantUrl)).withJpa();
+    ((JpaTransactionManager) shop.manager).setDataSource(shop.pool);
+    shop.source = shop.pool;
+    shop.start();
+
+    assertThatThrownBy(() -> shop.commit(() -> shop.jobs.put("q", "a")))
+        .hasMessageContaining("routed to another database");
+  }
+
+  @Test
+  void aBacklogIsReadByTheIndexAlthoughTheStatisticsShowAnEmptyTable() {
+    Shop shop = poolOfOne(true).start();
+    shop.database.execute("VACUUM ANALYZE mini_redis_outbox");
+    for (int i = 0; i < 12; i++) { // until the database keeps a plan for the relay's query
+      shop.commit(() -> shop.jobs.put("other", "a"));
+      awaitRelay();
+    }
+    shop.context.stop();
+    shop.commit(() -> IntStream.range(0, 4000).forEach(i -> shop.jobs.put("q", "a")));
+    long before = rowsScanned(shop);
+
+    shop.context.start();
+    Await.patiently("all are sent", () -> queue("q").size() == 4000);
+    shop.context.stop();
+
+    assertThat(rowsScanned(shop) - before).as("by a few surveys").isLessThan(30_000);
+  }
+
+  private static long rowsScanned(Shop shop) {
+    shop.database.execute("SELECT pg_stat_force_next_flush()");
+    return shop.database.queryForObject(
+        "SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'mini_redis_outbox'",
+        Long.class);
+  }
+
+  @Test
+  void behindALockedTableHealthIsDownAndNoSessionStaysBlocked() throws SQLException {
+    Shop shop = shop().start();
+    String blocked = "SELECT query_start FROM pg_stat_activity WHERE wait_event_type = 'Lock'";
+    try (Connection operator = DriverManager.getConnection(url());
+        Statement lock = operator.createStatement()) {
+      lock.execute("BEGIN; LOCK TABLE mini_redis_outbox");
+      Await.patiently("it shows", () -> shop.health().getStatus().equals(Status.DOWN));
+      assertThat(shop.health().getDetails().toString()).contains("statement timeout");
+      assertThat(shop.database.queryForList(blocked)).hasSizeLessThan(2);
+    }
+    Await.patiently("it recovers", () -> shop.health().getStatus().equals(Status.UP));
   }
 }

@@ -11,13 +11,20 @@ import io.micrometer.observation.transport.SenderContext;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
+import io.miniredis.client.internal.StoredCommand;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,12 +32,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The contract on H2, and what does not depend on the database. */
@@ -42,21 +54,16 @@ class OutboxTest extends OutboxContract {
     return "jdbc:h2:mem:outbox;DB_CLOSE_DELAY=-1";
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aTransactionOfAnotherDataSourceIsAnError(boolean isBean) {
+  @Test
+  void aTransactionOfAnotherDatabaseIsAnError() {
     Shop shop = shop();
     shop.pool.setAutoCommit(false);
-    PlatformTransactionManager other = new JdbcTransactionManager(elsewhere);
-    if (isBean) {
-      shop.context.registerBean("other", PlatformTransactionManager.class, () -> other);
-    }
+    TransactionTemplate foreign = foreignTransactions(shop);
     shop.start();
-    TransactionTemplate foreign = new TransactionTemplate(other);
     Runnable refusedPut =
         () ->
             assertThatThrownBy(() -> shop.jobs.put("q", "a"))
-                .hasMessageContaining("does not include the outbox's DataSource");
+                .hasMessageContaining("routed to another database");
 
     foreign.executeWithoutResult(
         status -> {
@@ -64,12 +71,193 @@ class OutboxTest extends OutboxContract {
           shop.rows(); // binds a connection to the transaction, which does not commit it
           refusedPut.run();
         });
-    if (isBean) {
-      shop.commit(() -> foreign.executeWithoutResult(status -> refusedPut.run()));
-    }
+    shop.commit(() -> foreign.executeWithoutResult(status -> refusedPut.run()));
     foreign.executeWithoutResult(status -> shop.commit(() -> shop.jobs.put("q", "own")));
 
     assertThat(sent()).containsExactly("own");
+  }
+
+  private TransactionTemplate foreignTransactions(Shop shop) {
+    PlatformTransactionManager other = new JdbcTransactionManager(elsewhere);
+    shop.context.registerBean("other", PlatformTransactionManager.class, () -> other);
+    return new TransactionTemplate(other);
+  }
+
+  @Test
+  @Tag("slow")
+  void aPutAfterItsCommitIsSentOrStoredAndCommitsNoOuterTransaction() {
+    Shop shop = shop();
+    TransactionTemplate foreign = foreignTransactions(shop);
+    shop.start().jobs.put("other", "opens the connection");
+    Runnable order =
+        () -> foreign.executeWithoutResult(t -> Shop.afterCommit(() -> shop.jobs.put("q", "a")));
+
+    shop.rollBack(
+        () -> {
+          shop.database.update("INSERT INTO orders VALUES (1)");
+          order.run();
+        });
+    assertThat(sent()).containsExactly("a");
+    assertThat(shop.count("orders")).isZero();
+
+    shop.context.stop();
+    server.faults().on("Q.PUT").delay(Duration.ofHours(1));
+    order.run();
+    assertThat(shop.rows()).isOne();
+  }
+
+  @Test
+  void aManagerThatIsNoBeanIsRefusedButOneOfAParentContextIsNot() {
+    Shop shop = shop().startWithoutManagerBean();
+    assertThatThrownBy(() -> shop.commit(() -> shop.jobs.put("q", "a")))
+        .hasMessageContaining("manager of this transaction is not a bean");
+
+    Shop child = shop();
+    try (GenericApplicationContext parent = new GenericApplicationContext()) {
+      parent.registerBean(PlatformTransactionManager.class, () -> child.manager);
+      parent.refresh();
+      child.context.setParent(parent);
+      child.startWithoutManagerBean().commit(() -> child.jobs.put("q", "b"));
+      assertThat(sent()).containsExactly("b");
+    }
+  }
+
+  @Test
+  void aWrapperAroundThePoolIsNotAnotherDatabase() {
+    Shop shop = shop();
+    shop.source = new TransactionAwareDataSourceProxy(new DelegatingDataSource(shop.pool));
+    shop.manager = new JdbcTransactionManager(new LazyConnectionDataSourceProxy(shop.pool));
+    shop.start().commit(() -> shop.jobs.put("q", "a"));
+    assertThat(sent()).containsExactly("a");
+  }
+
+  @Test
+  void afterAFailoverToAnotherUrlTheRowsGoToTheNewDatabase() {
+    String standby = "jdbc:h2:mem:standby";
+    try (Shop migration = new Shop(standby, server).start()) {
+      migration.context.stop();
+      Shop shop = shop();
+      DelegatingDataSource endpoint = new DelegatingDataSource(shop.pool);
+      shop.with(endpoint).start().context.stop();
+
+      endpoint.setTargetDataSource(migration.pool);
+      shop.commit(() -> shop.jobs.put("q", "a"));
+
+      assertThat(migration.rows()).isOne();
+      shop.context.start();
+      assertThat(sent()).containsExactly("a");
+      shop.close();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void norIsAPutRefusedIfTheNewPoolHasNoSecondConnectionToCompareWith() {
+    try (Shop standby = new Shop("jdbc:h2:mem:standby", server)) {
+      standby.pool.setMaximumPoolSize(1);
+      standby.start().context.stop();
+      Shop shop = shop();
+      DelegatingDataSource endpoint = new DelegatingDataSource(shop.pool);
+      shop.with(endpoint).start();
+
+      endpoint.setTargetDataSource(standby.pool);
+      shop.commit(() -> shop.jobs.put("q", "a"));
+
+      assertThat(sent()).containsExactly("a");
+      shop.close();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void inABusyPoolTheRelayKeepsItsConnectionWhileItHasWork() {
+    Shop shop = shop();
+    AtomicInteger borrowed = new AtomicInteger();
+    JdbcSpy.Observer busyPool =
+        (method, arguments) -> {
+          if (method.equals("getConnection")) {
+            borrowed.incrementAndGet();
+            LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
+          }
+        };
+    shop.with(JdbcSpy.ofRelay(shop.pool, busyPool)).start();
+
+    for (int i = 1; i <= 30; i++) {
+      int jobs = i;
+      shop.commit(() -> shop.jobs.put("q", "a"));
+      Await.until("it is sent", () -> queue("q").size() == jobs);
+    }
+
+    assertThat(borrowed).hasValueLessThan(10);
+    Await.until("it is back", () -> shop.pool.getHikariPoolMXBean().getActiveConnections() == 0);
+  }
+
+  @Test
+  @Tag("slow")
+  void aBacklogLeavesAPoolOfOneToTheApplicationInTurns() {
+    Shop shop = poolOfOne(true).start();
+    shop.context.stop();
+    shop.commit(() -> IntStream.range(0, 3000).forEach(i -> shop.jobs.put("q", "a", GROUPED)));
+    server.faults().on("Q.PUT").delay(Duration.ofMillis(2));
+
+    shop.context.start();
+    Await.until("the relay works", () -> queue("q").size() > 0);
+
+    assertThat(shop.rows()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void healthIsDownWhileTheRelayGetsNoConnection() throws SQLException {
+    Shop shop = poolOfOne(true).start();
+    try (Connection only = shop.pool.getConnection()) {
+      Await.until("it shows", () -> shop.health().getStatus().equals(Status.DOWN));
+      assertThat(shop.health().getDetails().toString()).contains("a connection of the pool");
+      assertThat(only.isClosed()).isFalse();
+    }
+    Await.until("it recovers", () -> shop.health().getStatus().equals(Status.UP));
+  }
+
+  @Test
+  @Tag("slow")
+  void thePutsThatWaitForTheEndOfTheCallbacksAreCountedAndBounded() {
+    Shop shop = poolOfOne(false).start();
+    shop.context.stop();
+    List<Double> pending = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          for (int i = 0; i < 1200; i++) {
+            shop.jobs.put("q", "a", GROUPED);
+            pending.add(shop.gauge("pending"));
+          }
+        };
+
+    shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(pending).hasSize(1200).startsWith(1.0, 2.0).allMatch(count -> count < 1000);
+    assertThat(shop.rows()).isEqualTo(1200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPutDoesNotSortTheOtherSynchronizations(boolean hasOutbox) {
+    Shop shop = shop().with("mini-redis.queue.outbox.enabled=" + hasOutbox).start();
+    AtomicInteger comparisons = new AtomicInteger();
+    TransactionSynchronization other =
+        new TransactionSynchronization() {
+          @Override
+          public int getOrder() {
+            return comparisons.incrementAndGet();
+          }
+        };
+    shop.commit(
+        () -> {
+          Shop.afterCommit(() -> {});
+          TransactionSynchronizationManager.registerSynchronization(other);
+          shop.jobs.put("q", "a");
+          shop.jobs.put("q", "b");
+          assertThat(comparisons).hasValue(0);
+        });
   }
 
   @ParameterizedTest
@@ -94,16 +282,14 @@ class OutboxTest extends OutboxContract {
   @Test
   void aTransactionThatIsRoutedWhereTheRelayDoesNotLookIsAnError() {
     Shop shop = shop().with("mini-redis.queue.outbox.data-source=tenants");
-    ThreadLocal<String> tenant = new ThreadLocal<>();
-    AbstractRoutingDataSource tenants =
-        new AbstractRoutingDataSource() {
+    ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+    DataSource tenants =
+        new DelegatingDataSource(shop.pool) {
           @Override
-          protected Object determineCurrentLookupKey() {
-            return tenant.get();
+          public Connection getConnection() throws SQLException {
+            return tenant.get() == null ? super.getConnection() : elsewhere.getConnection();
           }
         };
-    tenants.setDefaultTargetDataSource(shop.pool);
-    tenants.setTargetDataSources(Map.of("acme", elsewhere));
     shop.context.registerBean("tenants", DataSource.class, () -> tenants);
     shop.manager = new JdbcTransactionManager(tenants);
     shop.start();
@@ -112,8 +298,24 @@ class OutboxTest extends OutboxContract {
     tenant.set("acme");
     assertThatThrownBy(() -> shop.commit(() -> shop.jobs.put("q", "b")))
         .hasMessageContaining("routed to another database");
+    shop.commit(() -> Shop.afterCommit(() -> shop.jobs.put("q", "late")));
     tenant.remove();
-    assertThat(sent()).containsExactly("a");
+    assertThat(sent()).containsExactlyInAnyOrder("a", "late");
+  }
+
+  @Test
+  void anInstanceThatWasFrozenForMinutesDoesNotSendThePageThatItHadRead() {
+    MiniRedisQueues client = shop().start().context.getBean(MiniRedisQueues.class);
+    StoredCommand put = new StoredCommand("Q.PUT", "q", List.of("FOLLOWUP"), List.of(new byte[1]));
+    OutboxTable.Page page =
+        new OutboxTable.Page(List.of(OutboxRow.of(put, null, "job")), Set.of(), false);
+
+    new OutboxBatch(client, page, System.nanoTime() - Duration.ofMinutes(2).toNanos())
+        .send()
+        .join();
+    assertThat(sent()).isEmpty();
+    new OutboxBatch(client, page, System.nanoTime()).send().join();
+    assertThat(sent()).hasSize(1);
   }
 
   @Test
@@ -267,17 +469,23 @@ class OutboxTest extends OutboxContract {
     Await.until("the pool is idle", () -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
   }
 
-  @Test
-  void aPutAfterTheCommitIsSentDirectlyIfTheRelayCannotStoreIt() {
-    Shop shop = shop().start();
-    shop.database.execute("ALTER TABLE mini_redis_outbox ADD CHECK (queue <> 'q')");
-    String log =
-        Logs.of(
-            () -> {
-              shop.commit(() -> Shop.afterCommit(() -> shop.jobs.put("q", "a")));
-              Await.until("it is sent", () -> queue("q").size() == 1);
-            });
-    assertThat(log).contains("WARN", "sent without the outbox");
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLatePutThatCannotBeStoredIsSentOrElseLoggedWithItsId(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit).start();
+    shop.commit(
+        () -> shop.database.execute("ALTER TABLE mini_redis_outbox ADD CHECK (queue = '')"));
+    server.execute("SET", "text", "no queue");
+    Runnable puts =
+        () -> {
+          shop.jobs.put("q", "a", GROUPED);
+          shop.jobs.put("text", "b", PLAIN.withId("lost-job"));
+        };
+
+    String log = Logs.of(() -> shop.commit(() -> Shop.afterCommit(puts)));
+
+    assertThat(sent()).containsExactly("a");
+    assertThat(log).contains("sent without the outbox").containsPattern("ERROR.*lost-job of queue");
   }
 
   @Test

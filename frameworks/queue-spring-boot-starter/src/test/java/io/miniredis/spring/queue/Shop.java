@@ -12,6 +12,11 @@ import jakarta.persistence.Table;
 import jakarta.persistence.Transient;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PostCommitInsertEventListener;
+import org.hibernate.event.spi.PostInsertEvent;
+import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -21,6 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -37,16 +43,17 @@ final class Shop implements AutoCloseable {
   final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
   final HikariDataSource pool = new HikariDataSource();
   final JdbcTemplate database = new JdbcTemplate(pool);
+  DataSource source = pool;
   PlatformTransactionManager manager = new JdbcTransactionManager(pool);
   EntityManagerFactory entities;
   QueueTemplate jobs;
 
-  /** Calls back when JPA flushes it. */
   @Entity
   @Table(name = "orders")
   static class Order {
     @Id int id;
-    @Transient Runnable onInsert;
+    @Transient Runnable onInsert = () -> {};
+    @Transient Runnable onCommit = () -> {};
 
     @PostPersist
     void inserted() {
@@ -58,7 +65,7 @@ final class Shop implements AutoCloseable {
     pool.setJdbcUrl(url);
     pool.setMinimumIdle(1);
     context.getBeanFactory().registerSingleton("server", server);
-    context.registerBean("pool", DataSource.class, () -> pool, bean -> bean.setPrimary(true));
+    context.registerBean("pool", DataSource.class, () -> source, bean -> bean.setPrimary(true));
     context.registerBean(SimpleMeterRegistry.class);
     with("spring.data.redis.url=" + server.uri());
     with(
@@ -70,15 +77,52 @@ final class Shop implements AutoCloseable {
     return this;
   }
 
+  /** Replaces the DataSource of the application. */
+  Shop with(DataSource wrapper) {
+    source = wrapper;
+    manager = new JdbcTransactionManager(wrapper);
+    return this;
+  }
+
   Shop withJpa() {
     LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
-    factory.setDataSource(pool);
+    factory.setDataSource(source);
     factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
     factory.setManagedTypes(PersistenceManagedTypes.of(Order.class.getName()));
     factory.afterPropertiesSet();
     entities = factory.getObject();
     manager = new JpaTransactionManager(entities);
+    entities
+        .unwrap(SessionFactoryImplementor.class)
+        .getEventListenerRegistry()
+        .appendListeners(EventType.POST_COMMIT_INSERT, new PostCommitListener());
     return this;
+  }
+
+  private static final class PostCommitListener implements PostCommitInsertEventListener {
+    @Override
+    public void onPostInsert(PostInsertEvent event) {
+      ((Order) event.getEntity()).onCommit.run();
+    }
+
+    @Override
+    public void onPostInsertCommitFailed(PostInsertEvent event) {}
+
+    @Override
+    public boolean requiresPostCommitHandling(EntityPersister persister) {
+      return true;
+    }
+  }
+
+  /**
+   * Persists an order, whose callbacks run when JPA flushes it, and when Hibernate has committed.
+   */
+  void persist(int id, Runnable onInsert, Runnable onCommit) {
+    Order order = new Order();
+    order.id = id;
+    order.onInsert = onInsert;
+    order.onCommit = onCommit;
+    SharedEntityManagerCreator.createSharedEntityManager(entities).persist(order);
   }
 
   Shop start() {

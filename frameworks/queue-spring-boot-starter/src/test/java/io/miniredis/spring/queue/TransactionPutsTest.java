@@ -308,11 +308,11 @@ class TransactionPutsTest {
 
   @Test
   void aPutThatFailsAfterTheCommitIsThrownAndLoggedAndStopsNothingElse() {
-    server.execute("SET", "text", "no queue");
     List<String> events = new ArrayList<>();
     Runnable work =
         () -> {
           jobs.put("text", "a", PLAIN.withId("lost"));
+          flush = () -> server.execute("SET", "text", "no queue"); // after the last probe
           jobs.put("q", "b", PLAIN.withGroup("g"));
           afterCommit(() -> events.add("a later callback"));
         };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.Worker;
 import io.miniredis.server.Deployment;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
@@ -16,10 +17,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.event.TransactionPhase;
 
@@ -27,6 +30,7 @@ import org.springframework.transaction.event.TransactionPhase;
 @Timeout(120)
 class WithoutOutboxTest {
   private static final String IMPATIENT = "mini-redis.queue.failover-timeout=300ms";
+  private static final byte[] KB_8 = new byte[8 << 10];
 
   private static Shop shop(Deployment server) {
     String url =
@@ -81,7 +85,7 @@ class WithoutOutboxTest {
   void soItDoesWhileTheServerIsSilent() {
     try (MiniRedis server = MiniRedis.builder().start();
         Shop shop = shop(server).with(IMPATIENT).start()) {
-      server.faults().on("Q.INFO", "Q.PUT").delay(Duration.ofHours(1));
+      server.faults().on("Q.PUT").delay(Duration.ofHours(1));
       assertThat(tryOrder(shop)).isFalse();
       assertThat(shop.count("orders")).isZero();
     }
@@ -147,23 +151,106 @@ class WithoutOutboxTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "REPLICAOF 127.0.0.1 1,              REPLICAOF NO ONE,                   READONLY",
+    "CONFIG SET min-replicas-to-write 1, CONFIG SET min-replicas-to-write 0, NOREPLICAS",
+    "CONFIG SET maxmemory 1,             CONFIG SET maxmemory 0,             OOM"
+  })
+  @Tag("slow")
+  void whileTheServerTakesNoWritesATransactionRollsBack(String cause, String cure, String error) {
+    try (MiniRedis server = MiniRedis.builder().start();
+        Shop shop = shop(server).with(IMPATIENT).start()) {
+      Await.until("the client is connected", () -> tryOrder(shop));
+      server.execute(cause.split(" "));
+      assertThatThrownBy(() -> order(shop))
+          .isInstanceOf(QueueConnectionException.class)
+          .hasMessageContaining(error);
+      assertThat(shop.count("orders")).isOne();
+
+      server.execute(cure.split(" "));
+      Await.until("an order is accepted", () -> tryOrder(shop));
+      assertThat(size(server)).isEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MISCONF the disk is full", "LOADING the data", "BUSY with a script"})
+  @Tag("slow")
+  void aRefusalThatEndsWithinTheTimeoutIsInvisible(String error) {
+    try (MiniRedis server = MiniRedis.builder().start();
+        Shop shop = shop(server).start();
+        Shop impatient = shop(server).with(IMPATIENT).start()) {
+      server.faults().on("Q.PUT").times(3).error(error);
+      order(shop);
+      assertThat(size(server)).isOne();
+
+      server.faults().on("Q.PUT").error(error);
+      assertThat(tryOrder(impatient)).isFalse();
+    }
+  }
+
+  @Test
+  void aFinalRefusalRollsBackAtOnceAndAProbeWritesNothing() {
+    try (MiniRedis server = MiniRedis.builder().start();
+        Shop shop = shop(server).start()) {
+      shop.rollBack(() -> shop.jobs.put("q", "a"));
+      assertThat(server.execute("DBSIZE").number()).isZero();
+
+      server.execute("SET", "q", "no queue");
+      assertThatThrownBy(() -> order(shop)).hasMessageContaining("WRONGTYPE");
+      assertThat(shop.count("orders")).isZero();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aFullServerRollsBackProducersButNotTheHandlersThatDrainIt() throws Exception {
+    try (MiniRedis server = MiniRedis.builder().config("maxmemory 8mb").start();
+        Shop shop = shop(server).with(IMPATIENT).start()) {
+      assertThatThrownBy(() -> IntStream.range(0, 9999).forEach(i -> shop.jobs.put("in", KB_8)))
+          .hasMessageContaining("OOM");
+      assertThat(tryOrder(shop)).isFalse();
+
+      CompletableFuture<Boolean> handled = new CompletableFuture<>();
+      var worker =
+          Worker.builder(
+              shop.jobs.queue("in", byte[].class), job -> handled.complete(tryOrder(shop)));
+      try (var started = worker.concurrency(1).prefetch(0).start()) {
+        assertThat(handled.get()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aServerWithoutRoomForALargePutRollsBackOnlyThat() {
+    try (MiniRedis server = MiniRedis.builder().config("maxmemory 8mb").start();
+        Shop shop = shop(server).with(IMPATIENT).start()) {
+      Await.until("the client is connected", () -> tryOrder(shop));
+      Runnable large = () -> shop.commit(() -> shop.jobs.put("q", new byte[3 << 20]));
+
+      assertThatThrownBy(() -> IntStream.range(0, 9).forEach(i -> large.run()))
+          .isInstanceOf(QueueConnectionException.class);
+    }
+  }
+
   @Test
   @Tag("slow")
   void aUserWhoMayOnlyPutNoticesASilentServerToo() {
     try (MiniRedis server = MiniRedis.builder().start();
         TcpProxy network = new TcpProxy(server.port())) {
-      server.execute("ACL", "SETUSER", "shop", "on", ">pw", "~q", "+@all", "-q.info");
+      server.execute("ACL", "SETUSER", "shop", "on", ">pw", "~q", "+@connection", "+q.put");
       try (Shop shop =
           shop(server)
               .with("mini-redis.queue.failover-timeout=1s")
-              .with("spring.data.redis.url=redis://shop:pw@127.0.0.1:" + network.port())) {
-        assertThat(Logs.of(() -> order(shop.start()))).contains("may not run Q.INFO");
-        assertThat(Logs.of(() -> order(shop))).doesNotContain("may not run Q.INFO");
-        assertThat(size(server)).isEqualTo(2);
+              .with("spring.data.redis.url=redis://shop:pw@127.0.0.1:" + network.port())
+              .start()) {
+        Await.until("an order is accepted", () -> tryOrder(shop));
 
         network.hold();
         assertThat(tryOrder(shop)).isFalse();
-        assertThat(shop.count("orders")).isEqualTo(2);
+        assertThat(shop.count("orders")).isOne();
         network.resume();
       }
     }

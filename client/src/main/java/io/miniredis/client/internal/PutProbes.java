@@ -1,0 +1,186 @@
+package io.miniredis.client.internal;
+
+import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a server would accept a put, before a transaction relies on that.
+ *
+ * <p>A probe is a put with DRYRUN, so it passes the same checks as the real one, and writes
+ * nothing. It is repeated while the server is silent, or refuses it for a reason that can pass,
+ * such as a failover or a full memory. Callers with similar puts share the probe that is under way,
+ * whose age is the length of the outage so far.
+ */
+public final class PutProbes {
+  /** How long a new probe gets although its node has failed others. */
+  private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A probe is not repeated any more once no caller has asked for it for this long. */
+  private static final long MAX_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /**
+   * A nearly full server refuses large puts first. From this size on, a probe therefore has a
+   * payload as long as that of its put.
+   */
+  private static final int LARGE_BYTES = 64 << 10;
+
+  private final ClientContext context;
+  private final Map<Kind, Probe> probes = new ConcurrentHashMap<>();
+
+  /**
+   * The puts that share a probe.
+   *
+   * @param sizeClass the size of the payloads rounded down to a power of two; 0 if they are small
+   */
+  private record Kind(String queue, boolean isBatch, boolean isFollowUp, int sizeClass) {}
+
+  PutProbes(ClientContext context) {
+    this.context = context;
+  }
+
+  Check ofPut(String queue, boolean isBatch, boolean isFollowUp, long payloadBytes) {
+    int bytes = payloadBytes < LARGE_BYTES ? 0 : Math.toIntExact(payloadBytes);
+    Kind kind = new Kind(queue, isBatch, isFollowUp, Integer.highestOneBit(bytes));
+    return new Check(this, kind, bytes, true);
+  }
+
+  Check ofWrites(String queue) {
+    return new Check(this, new Kind(queue, false, true, 0), 0, false);
+  }
+
+  /**
+   * A question to the server of a queue. Equal checks get the same answer.
+   *
+   * @param isForPut false if a final refusal, such as NOPERM, says nothing about the real command
+   */
+  public record Check(PutProbes owner, Kind kind, int bytes, boolean isForPut) {
+    /** Completes when the probe has ended, usually because the server accepts writes again. */
+    public CompletableFuture<?> whenAnswered() {
+      return owner.probe(this).outcome.copy();
+    }
+
+    /**
+     * Waits until the server would accept the put. An interrupt does not end the wait.
+     *
+     * @throws QueueConnectionException if the server has been silent, or unable to write, for
+     *     {@code tolerance}, which counts from the first caller that noticed it
+     * @throws QueueException as the put would, if waiting cannot help: for a missing permission, a
+     *     key of another type, or a queue that is shut down
+     */
+    public void require(Duration tolerance) {
+      QueueException refusal = owner.await(owner.probe(this), kind.queue, Request.nanos(tolerance));
+      if (refusal instanceof QueueConnectionException || (refusal != null && isForPut)) {
+        throw Replies.copyOf(refusal);
+      }
+    }
+  }
+
+  private static final class Probe {
+    final Request<Boolean> request;
+    final Node node;
+    final long start = System.nanoTime();
+
+    /** Null if the put would be accepted. */
+    final CompletableFuture<@Nullable QueueException> outcome = new CompletableFuture<>();
+
+    volatile long lastUse = start;
+
+    Probe(Request<Boolean> request, Node node) {
+      this.request = request;
+      this.node = node;
+    }
+  }
+
+  /** Returns why the put would fail, or null. */
+  private @Nullable QueueException await(Probe probe, String queue, long limit) {
+    long now = System.nanoTime();
+    long waited = now - probe.start;
+    // A lack of memory is no outage of the node: it may still accept smaller puts and follow-ups.
+    long outage =
+        probes.values().stream()
+            .filter(other -> other.node.equals(probe.node) && !other.request.waitsForMemory())
+            .mapToLong(other -> now - other.start)
+            .reduce(waited, Math::max);
+    long left = Math.max(limit - outage, Math.min(limit, MIN_WAIT_NANOS) - waited);
+    if (left > 0) {
+      probe.outcome.copy().completeOnTimeout(null, left, TimeUnit.NANOSECONDS).join();
+    }
+    if (probe.outcome.isDone()) {
+      return probe.outcome.join();
+    }
+    Refusal refusal = probe.request.lastRefusal;
+    QueueException failure = context.link().failure(PendingCalls.key(queue));
+    QueueException reason =
+        failure == null && refusal != null ? Replies.error(refusal.message()) : failure;
+    return new QueueConnectionException(
+        "the server of queue "
+            + queue
+            + (refusal == null ? " has been unreachable for " : " has accepted no such put for ")
+            + TimeUnit.NANOSECONDS.toMillis(outage + System.nanoTime() - now)
+            + " ms, so nothing was put"
+            + (reason == null ? "" : ": " + reason.getMessage()),
+        reason);
+  }
+
+  private Probe probe(Check check) {
+    Probe probe = probes.get(check.kind);
+    if (probe == null) {
+      Request<Boolean> request = request(check.kind, check.bytes);
+      Probe created = new Probe(request, context.topology().nodeOf(request));
+      probe = probes.putIfAbsent(check.kind, created);
+      if (probe == null) {
+        send(check.kind, created);
+        return created;
+      }
+    }
+    probe.lastUse = System.nanoTime();
+    return probe;
+  }
+
+  private static Request<Boolean> request(Kind kind, int bytes) {
+    CommandArgs<byte[], byte[]> all = Request.arguments().addKey(PendingCalls.key(kind.queue));
+    if (!kind.isBatch) {
+      all.add(new byte[bytes]);
+    }
+    if (kind.isFollowUp) {
+      all.add("FOLLOWUP");
+    }
+    all.add("FORCE").add("DRYRUN");
+    if (kind.isBatch) {
+      int parts = 1 + bytes / LARGE_BYTES; // a single one might exceed proto-max-bulk-len
+      byte[] part = new byte[bytes / parts];
+      all.add("VALUES").add(parts);
+      for (int i = 0; i < parts; i++) {
+        all.add(part);
+      }
+    }
+    return new Request<>(kind.isBatch ? Keyword.MPUT : Keyword.PUT, all, true, reply -> true)
+        .within(Request.FOREVER)
+        .persistent();
+  }
+
+  private void send(Kind kind, Probe probe) {
+    probe.request.onRepeat =
+        () -> {
+          probe.request.uncertain = false; // an attempt that was lost has changed nothing
+          if (System.nanoTime() - probe.lastUse > MAX_UNUSED_NANOS) {
+            probe.request.abandon(Replies.timedOut("the server has accepted no put for a minute"));
+          }
+        };
+    context
+        .link()
+        .send(probe.request)
+        .whenComplete(
+            (accepted, problem) -> {
+              probes.remove(kind);
+              probe.outcome.complete(problem == null ? null : Replies.asQueueException(problem));
+            });
+  }
+}

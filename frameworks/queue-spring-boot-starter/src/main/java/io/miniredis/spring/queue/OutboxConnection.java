@@ -1,0 +1,254 @@
+package io.miniredis.spring.queue;
+
+import static java.sql.Connection.TRANSACTION_READ_COMMITTED;
+import static java.sql.Connection.TRANSACTION_READ_UNCOMMITTED;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection of the application's pool, which is borrowed for the first statement and kept until
+ * {@link #close} or a failure. One thread uses it.
+ *
+ * <p>It is a guest in the application's database:
+ *
+ * <ul>
+ *   <li>Each change reaches the database together with its commit, so an instance that freezes
+ *       holds no lock.
+ *   <li>Each statement has a time limit, so that blocked sessions do not pile up.
+ *   <li>It sees only committed rows, and its reads take no locks, whatever the pool's isolation
+ *       level.
+ *   <li>It sets these for one transaction only. Behind a transaction pooler, a setting of the
+ *       session would reach other clients. H2 has no pooler, and gets its settings back.
+ * </ul>
+ */
+final class OutboxConnection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OutboxConnection.class);
+
+  static final int TIMEOUT_SECONDS = 5;
+
+  private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
+  private static final int NETWORK_SLACK_SECONDS = 10;
+  private static final int FETCH_SIZE = 1000;
+
+  private final DataSource dataSource;
+  private final OutboxDialect dialect;
+  private @Nullable Loan loan;
+
+  /**
+   * A borrowed connection, with the settings that it came with.
+   *
+   * @param since when the pool handed it over, by {@link System#nanoTime}
+   * @param waitNanos how long the pool took for that
+   */
+  record Loan(
+      Connection connection,
+      boolean autoCommit,
+      int networkTimeout,
+      int isolation,
+      long since,
+      long waitNanos) {}
+
+  interface Reader {
+    /** Reads the current row, and returns whether to read the next one. */
+    boolean read(ResultSet row) throws SQLException;
+  }
+
+  OutboxConnection(DataSource dataSource, OutboxDialect dialect) {
+    this.dataSource = dataSource;
+    this.dialect = dialect;
+  }
+
+  /** Null unless a connection is borrowed. */
+  @Nullable Loan loan() {
+    return loan;
+  }
+
+  /** Returns the connection, in auto-commit mode. */
+  Connection jdbc() throws SQLException {
+    return borrow().connection;
+  }
+
+  private Loan borrow() throws SQLException {
+    if (loan != null) {
+      return loan;
+    }
+    long start = System.nanoTime();
+    Connection connection = dataSource.getConnection();
+    long now = System.nanoTime();
+    try {
+      boolean autoCommit = connection.getAutoCommit();
+      int timeout = connection.getNetworkTimeout();
+      connection.setNetworkTimeout(Runnable::run, NETWORK_SLACK_SECONDS * 1000);
+      // This commits what the pool has set up in a new connection, such as its schema.
+      connection.setAutoCommit(true);
+      int isolation =
+          dialect == OutboxDialect.POSTGRESQL
+              ? TRANSACTION_READ_COMMITTED
+              : connection.getTransactionIsolation();
+      if (dialect == OutboxDialect.H2 && isolation != TRANSACTION_READ_COMMITTED) {
+        connection.setTransactionIsolation(TRANSACTION_READ_COMMITTED);
+      }
+      loan = new Loan(connection, autoCommit, timeout, isolation, now, now - start);
+      return loan;
+    } finally {
+      if (loan == null) {
+        connection.close();
+      }
+    }
+  }
+
+  /** Returns the number of rows that were read or changed. */
+  long execute(String sql, List<?> parameters, Reader reader) throws SQLException {
+    return execute(sql, parameters, reader, 0, false);
+  }
+
+  /**
+   * Runs a statement as a transaction of its own.
+   *
+   * @param bytes the size of the payloads that it handles, which extends its time limit
+   * @param isScan whether it may visit the whole table, and its result may not fit in memory
+   */
+  long execute(String sql, List<?> parameters, Reader reader, long bytes, boolean isScan)
+      throws SQLException {
+    Loan held = borrow();
+    Connection connection = held.connection;
+    int seconds = TIMEOUT_SECONDS + (int) (bytes / BYTES_PER_EXTRA_SECOND);
+    boolean succeeded = false;
+    try {
+      connection.setNetworkTimeout(Runnable::run, (seconds + NETWORK_SLACK_SECONDS) * 1000);
+      long count;
+      if (dialect == OutboxDialect.POSTGRESQL) {
+        count = executeOnPostgres(connection, sql, parameters, reader, seconds, isScan);
+      } else {
+        if (dialect == OutboxDialect.MYSQL && held.isolation == TRANSACTION_READ_UNCOMMITTED) {
+          run(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED"); // for the next one
+        }
+        // MariaDB's driver has the server enforce the limit. MySQL can do so only for a query.
+        String hint = "SELECT /*+ MAX_EXECUTION_TIME(" + seconds * 1000 + ") */";
+        String limited = dialect == OutboxDialect.MYSQL ? sql.replaceFirst("^SELECT", hint) : sql;
+        count = run(connection, limited, parameters, reader, seconds);
+      }
+      succeeded = true;
+      return count;
+    } finally {
+      if (!succeeded) {
+        giveBack(true);
+      }
+    }
+  }
+
+  private static long executeOnPostgres(
+      Connection connection,
+      String sql,
+      List<?> parameters,
+      Reader reader,
+      int seconds,
+      boolean isScan)
+      throws SQLException {
+    String settings =
+        " ISOLATION LEVEL READ COMMITTED"
+            + ("; SET LOCAL statement_timeout = " + seconds * 1000)
+            + ("; SET LOCAL idle_in_transaction_session_timeout = " + seconds * 2000);
+    if (!isScan) {
+      // The table is empty when its statistics are taken, so plans for a backlog would scan it.
+      settings += "; SET LOCAL enable_seqscan = off; SET LOCAL enable_sort = off";
+      return run(connection, "BEGIN" + settings + "; " + sql + "; COMMIT", parameters, reader, 0);
+    }
+    connection.setAutoCommit(false); // the driver streams only in a transaction that it has begun
+    run(connection, "SET TRANSACTION" + settings);
+    long count = run(connection, sql, parameters, reader, 0);
+    connection.setAutoCommit(true);
+    return count;
+  }
+
+  private static void run(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  /**
+   * Runs statements on any connection, and returns the number of rows that they read or changed.
+   *
+   * @param seconds after which the driver has them canceled; 0 for no limit
+   */
+  static long run(Connection connection, String sql, List<?> parameters, Reader reader, int seconds)
+      throws SQLException {
+    // SQL that lists rows differs each time. Prepared, it would flush the driver's statement cache.
+    try (Statement statement =
+        parameters.isEmpty() ? connection.createStatement() : connection.prepareStatement(sql)) {
+      for (int i = 0; i < parameters.size(); i++) {
+        ((PreparedStatement) statement).setObject(i + 1, parameters.get(i));
+      }
+      String text = parameters.isEmpty() ? sql : null;
+      statement.setFetchSize(FETCH_SIZE);
+      if (seconds == 0) {
+        return readResults(statement, text, reader);
+      }
+      int before = statement.getQueryTimeout(); // on H2, that of the whole session
+      statement.setQueryTimeout(seconds);
+      try (Cleanup restore = () -> statement.setQueryTimeout(before)) {
+        return readResults(statement, text, reader);
+      }
+    }
+  }
+
+  private interface Cleanup extends AutoCloseable {
+    @Override
+    void close() throws SQLException;
+  }
+
+  private static long readResults(Statement statement, @Nullable String sql, Reader reader)
+      throws SQLException {
+    long count = 0;
+    boolean isQuery =
+        sql == null ? ((PreparedStatement) statement).execute() : statement.execute(sql);
+    for (; !isQuery; isQuery = statement.getMoreResults()) {
+      if (statement.getUpdateCount() < 0) {
+        return count;
+      }
+      count += statement.getUpdateCount();
+    }
+    try (ResultSet rows = statement.getResultSet()) {
+      for (boolean goesOn = true; goesOn && rows.next(); count++) {
+        goesOn = reader.read(rows);
+      }
+    }
+    return count;
+  }
+
+  /** Returns the connection to the pool. The next statement borrows one again. */
+  @Override
+  public void close() {
+    giveBack(false);
+  }
+
+  private void giveBack(boolean afterFailure) {
+    Loan held = loan;
+    loan = null;
+    if (held == null) {
+      return;
+    }
+    try (Connection connection = held.connection) {
+      if (afterFailure) {
+        run(connection, "ROLLBACK"); // of a transaction that was begun, or only prepared, in SQL
+      }
+      if (dialect == OutboxDialect.H2 && held.isolation != TRANSACTION_READ_COMMITTED) {
+        connection.setTransactionIsolation(held.isolation);
+      }
+      connection.setAutoCommit(held.autoCommit);
+      connection.setNetworkTimeout(Runnable::run, held.networkTimeout);
+    } catch (SQLException e) {
+      LOG.debug("The connection of the outbox is broken", e);
+    }
+  }
+}

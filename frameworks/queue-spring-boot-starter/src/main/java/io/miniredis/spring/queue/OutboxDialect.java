@@ -1,0 +1,90 @@
+package io.miniredis.spring.queue;
+
+/** What differs between the databases, apart from how {@link OutboxConnection} runs a statement. */
+enum OutboxDialect {
+  POSTGRESQL(
+      "postgresql",
+      "SELECT current_database() || '@' || EXTRACT(EPOCH FROM pg_postmaster_start_time())",
+      "SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = '{table}'::regclass",
+      "queue BETWEEN ? AND ? ORDER BY application, state, queue, id",
+      // One lookup for each value, in the only index that CONCAT leaves to the planner.
+      "SELECT v FROM unnest(ARRAY[{values}]) v, LATERAL (SELECT FROM {table} WHERE {column} = v"
+          + " AND state = 'held' AND CONCAT(queue) = ? AND CONCAT(application) = ? LIMIT 1) held",
+      "DELETE FROM {table} WHERE id = ANY (ARRAY(SELECT id FROM {table} WHERE {rows}))",
+      "UPDATE {table} SET {set} WHERE id = ANY (ARRAY(SELECT id FROM {table} WHERE {rows}))"),
+
+  /** InnoDB locks every row that it scans, so the hints keep it from scanning a small table. */
+  MYSQL(
+      "mysql",
+      "SELECT CONCAT(@@hostname, ':', @@port, ':', @@datadir)",
+      "SELECT CONCAT('`', DATABASE(), '`')",
+      "queue = ? AND queue = ? ORDER BY id",
+      "SELECT DISTINCT {column} FROM {table} WHERE {column} IN ({values})"
+          + " AND state = 'held' AND queue = ? AND application = ?",
+      "DELETE o FROM (SELECT id FROM {table} FORCE INDEX (PRIMARY) WHERE {rows}) locked"
+          + " STRAIGHT_JOIN {table} o FORCE INDEX (PRIMARY) ON o.id = locked.id",
+      "UPDATE (SELECT id FROM {table} FORCE INDEX (PRIMARY) WHERE {rows}) locked"
+          + " STRAIGHT_JOIN {table} o FORCE INDEX (PRIMARY) ON o.id = locked.id SET {set}"),
+
+  H2(
+      "h2",
+      "SELECT CONCAT(DATABASE(), '@', DATABASE_PATH())",
+      "SELECT QUOTE_IDENT(CURRENT_SCHEMA)",
+      "queue BETWEEN ? AND ? ORDER BY application, state, queue, id",
+      "SELECT DISTINCT {column} FROM {table} WHERE {column} IN ({values})"
+          + " AND state = 'held' AND queue = ? AND application = ?",
+      "DELETE FROM {table} WHERE id IN (SELECT id FROM {table} WHERE {rows})",
+      "UPDATE {table} SET {set} WHERE id IN (SELECT id FROM {table} WHERE {rows})");
+
+  /** The class path resource that creates the table. */
+  final String script;
+
+  /** Selects a text that is equal for two connections if a qualified name means the same table. */
+  final String selectIdentity;
+
+  /** Selects the quoted schema in which a connection finds the table. */
+  final String selectSchema;
+
+  /**
+   * Selects the rows of a queue, which is both parameters, in the order of the index. With the
+   * other form, PostgreSQL may walk the primary key past all other queues, and MariaDB sorts.
+   */
+  final String inOrder;
+
+  /** Selects those values of a column that a held row of a queue and application has. */
+  final String selectHeld;
+
+  /** Like {@link #update}, it changes the rows that its subquery has locked. */
+  final String delete;
+
+  final String update;
+
+  OutboxDialect(
+      String platform,
+      String selectIdentity,
+      String selectSchema,
+      String inOrder,
+      String selectHeld,
+      String delete,
+      String update) {
+    this.script = "io/miniredis/spring/queue/schema-" + platform + ".sql";
+    this.selectIdentity = selectIdentity;
+    this.selectSchema = selectSchema;
+    this.inOrder = inOrder;
+    this.selectHeld = selectHeld;
+    this.delete = delete;
+    this.update = update;
+  }
+
+  static OutboxDialect of(String product) {
+    return switch (product) {
+      case "PostgreSQL" -> POSTGRESQL;
+      case "MySQL", "MariaDB" -> MYSQL;
+      case "H2" -> H2;
+      default ->
+          throw new IllegalStateException(
+              "the outbox runs on PostgreSQL, MariaDB, MySQL and H2, but its DataSource is "
+                  + product);
+    };
+  }
+}
