@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** PostgreSQL, a replication group and two instances of the application, each in a process. */
+/** PostgreSQL behind PgBouncer, a replication group and two instances, each in a process. */
 final class Deployment implements AutoCloseable {
   private static final Path SERVER_JAR =
       Path.of("../../distribution/standalone/target/mini-redis.jar");
@@ -33,6 +33,7 @@ final class Deployment implements AutoCloseable {
   private final List<Integer> ports = Stream.generate(FreePorts::next).limit(3).toList();
   private final SingleConnectionDataSource connection;
   private final DatabaseServer postgres = DatabaseServer.postgres();
+  private final DatabaseServer pooler = postgres.pgbouncer(3 * Rush.CONNECTIONS);
 
   /** A process that can be started again. */
   static final class Program {
@@ -59,11 +60,12 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  /** Starts only the database. */
+  /** Starts only the database and its pooler. */
   Deployment(Path directory, List<String> properties) throws IOException {
     connection = new SingleConnectionDataSource(postgres.url(), true);
     database = new JdbcTemplate(connection);
-    database.execute("CREATE TABLE demand AS SELECT 0 AS orders");
+    database.execute("CREATE TABLE demand AS SELECT 0 AS orders, FALSE AS rush");
+    database.execute("CREATE TABLE visits (id BIGSERIAL PRIMARY KEY)");
     database.execute(
         "CREATE TABLE customers AS SELECT id, 0 AS orders FROM generate_series(0, "
             + (OrderService.CUSTOMERS - 1)
@@ -93,7 +95,7 @@ final class Deployment implements AutoCloseable {
               "instance-" + share,
               Launcher.mainClass(OrderApplication.class, "--share=" + share, properties)
                   .arguments(
-                      "--spring.datasource.url=" + postgres.url(),
+                      "--spring.datasource.url=" + pooler.url(),
                       "--spring.data.redis.masterreplica.nodes=" + addresses())));
     }
   }
@@ -151,6 +153,7 @@ final class Deployment implements AutoCloseable {
     List<Program> all = Stream.concat(instances.stream(), nodes.stream()).toList();
     all.forEach(program -> program.runs.forEach(ChildProcess::kill));
     connection.destroy();
+    pooler.close();
     postgres.close();
     if (Files.exists(LOGS)) {
       Directories.delete(LOGS);

@@ -1,5 +1,6 @@
 package io.miniredis.orders;
 
+import java.util.Map;
 import java.util.Objects;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
@@ -12,7 +13,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * An instance of the application. It places the orders of its {@code share}, 0 or 1, as far as the
- * table {@code demand} asks for them.
+ * table {@code demand} asks for them, and starts the {@link Rush} if that table says so.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 class OrderApplication {
@@ -42,9 +43,12 @@ class OrderApplication {
     int last = number(database, "SELECT MAX(id) FROM orders WHERE MOD(id / 10, 2) = " + share);
     for (int id = last + 1; ; id++) {
       if (id / 10 % 2 == share) {
+        Map<String, Object> demand;
         do {
           Thread.sleep(20);
-        } while (id > number(database, "SELECT orders FROM demand"));
+          demand = database.queryForMap("SELECT orders, rush FROM demand");
+          context.getBean(Rush.class).set((Boolean) demand.get("rush"));
+        } while (id > (Integer) demand.get("orders"));
         place(context, id);
       }
     }

@@ -11,9 +11,13 @@ import io.miniredis.client.QueueAdmin;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.QueueInfo;
 import io.miniredis.orders.Deployment.Program;
+import io.miniredis.testkit.ChildProcess;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +70,63 @@ class OrdersTest {
         inject(Fault.values()[i % Fault.values().length], i, ORDERS * (i + 1) / faults);
       }
       check();
+      rush(queues.queue("visits", Codec.string()).admin());
     }
+  }
+
+  /** Overloads the pools, and meanwhile freezes instances, and finally kills one. */
+  private void rush(QueueAdmin<String> visits) throws InterruptedException {
+    int visitsPerRound = ROUNDS == 1 ? 400 : 2000;
+    deployment.leader();
+    deployment.database.update("UPDATE demand SET rush = TRUE");
+    awaitVisits(visitsPerRound);
+    double oldest = 0;
+    for (int round = 0; round < 2 * ROUNDS; round++) {
+      oldest = Math.max(oldest, awaitVisits(visitsPerRound));
+      ChildProcess frozen = deployment.instances.get(round % 2).process();
+      frozen.signal("STOP");
+      if (OUTBOX) {
+        String left =
+            "FROM mini_redis_outbox WHERE id <= " + count("MAX(id) FROM mini_redis_outbox");
+        deployment.await("the other instance takes over", () -> count("COUNT(*) " + left) == 0);
+      }
+      frozen.signal("CONT");
+      awaitVisits(visitsPerRound / 2); // not measured: its open transactions have aged meanwhile
+    }
+    deployment.instances.getFirst().process().kill();
+    deployment.database.update("UPDATE demand SET rush = FALSE");
+    deployment.instances.getLast().process().terminate().awaitExit();
+    deployment.await(
+        "the outbox is empty", () -> !OUTBOX || count("COUNT(*) FROM mini_redis_outbox") == 0);
+
+    List<Integer> jobs = new ArrayList<>();
+    while (jobs.size() < visits.info().ready()) {
+      visits.peek(JobState.READY, jobs.size(), 1000).stream()
+          .map(job -> Integer.valueOf(job.payload()))
+          .forEach(jobs::add);
+    }
+    Set<Integer> lost = new HashSet<>(ids("SELECT id FROM visits"));
+    log(lost.size() + " visits, " + jobs.size() + " jobs, the oldest row waited " + oldest + " s");
+    assertThat(jobs.stream().filter(id -> !lost.remove(id))).as("surplus jobs").isEmpty();
+    // As without the outbox, a thread loses its job if it dies between the commit and its listener.
+    assertThat(lost).hasSizeLessThanOrEqualTo(2 * Rush.CONNECTIONS).allMatch(id -> id % 2 == 1);
+    if (ROUNDS > 1) {
+      assertThat(oldest).as("seconds that a row has waited").isLessThan(1);
+    }
+  }
+
+  /** Waits for further visits, and returns the greatest age of a row meanwhile, in seconds. */
+  private double awaitVisits(int more) throws InterruptedException {
+    int enough = count("MAX(id) FROM visits") + more;
+    String age = "1000 * EXTRACT(EPOCH FROM (now() AT TIME ZONE 'UTC') - MIN(created_at))";
+    int[] millis = {0};
+    deployment.await(
+        "visits are recorded",
+        () -> {
+          millis[0] = OUTBOX ? Math.max(millis[0], count(age + " FROM mini_redis_outbox")) : 0;
+          return count("MAX(id) FROM visits") >= enough;
+        });
+    return millis[0] / 1000.0;
   }
 
   private void killAnInstanceBetweenCommitAndPut() throws Exception {
