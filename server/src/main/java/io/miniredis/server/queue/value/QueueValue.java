@@ -901,11 +901,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * cases:
    *
    * <ul>
-   *   <li>A crash would end the job before it has run: it has no lease, or this is its last
-   *       attempt.
+   *   <li>A crash would cost the job too much before it has run: it has no lease, it would be left
+   *       with at most one attempt, or its TTL would end before its lease expires.
    *   <li>A crash is likely, because it or a leased job is a suspected poison job.
    *   <li>A limit counts deliveries or leases, and is meant for running jobs.
-   *   <li>The wait could outlast its lease or its TTL, or take a tenth of its time limit.
+   *   <li>The wait could outlast its lease, or take a tenth of its time limit.
    * </ul>
    *
    * @param lease in milliseconds
@@ -914,14 +914,14 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     long attempts = maxDeliveries(job);
     long timeLimit = timeLimit(job);
     return lease >= WORKER_WAIT_MILLIS
-        && (attempts == 0 || job.deliveries() + 1 < attempts)
+        && (attempts == 0 || job.deliveries() + 2 < attempts)
         && !job.isSuspect()
         && !jobs.hasLeasedSuspects()
         && options.value(QueueOption.MAXLEASED) == 0
         && options.value(QueueOption.RATE) == 0
         && (job.group() == null || options.value(QueueOption.GROUPRATE) == 0)
         && (timeLimit == 0 || timeLimit >= 10 * WORKER_WAIT_MILLIS)
-        && !job.isStale(now + WORKER_WAIT_MILLIS);
+        && !job.isStale(now + lease);
   }
 
   private long maxDeliveries(QueueJob job) {

@@ -43,6 +43,7 @@ class QueuePrefetchTest extends QueueTestBase {
         "LEASE 0",
         "LEASE 999",
         "MAXDELIVERIES 1",
+        "MAXDELIVERIES 2",
         "MAXLEASED 100",
         "RATE 100",
         "GROUPRATE 100",
@@ -56,7 +57,7 @@ class QueuePrefetchTest extends QueueTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"MAXDELIVERIES 1", "TIMELIMIT 9999", "TTL 900"})
+  @ValueSource(strings = {"MAXDELIVERIES 2", "TIMELIMIT 9999", "TTL 29000"})
   void noJobOvertakesOneThatMustNotWait(String option) {
     send("Q.MPUT q VALUES 2 p p");
     send("Q.PUT q p " + option);
@@ -68,8 +69,16 @@ class QueuePrefetchTest extends QueueTestBase {
   }
 
   @Test
-  void aJobIsPrefetchedUntilItsLastAttempt() {
-    send("Q.CREATE q MAXDELIVERIES 3");
+  void aJobIsPrefetchedOnlyIfItsTtlOutlastsTheLeaseOfThisFetch() {
+    send("Q.PUT q p TTL 10000");
+    assertThat(get("q COUNT 0 PREFETCH 5")).isEmpty();
+    assertThat(get("q COUNT 0 PREFETCH 5 LEASE 11000")).isEmpty();
+    assertThat(get("q COUNT 0 PREFETCH 5 LEASE 9000")).containsExactly("1");
+  }
+
+  @Test
+  void aJobIsPrefetchedWhileACrashWouldLeaveItTwoAttempts() {
+    send("Q.CREATE q MAXDELIVERIES 4");
     send("Q.PUT q p");
     for (int attempt = 1; attempt < 3; attempt++) {
       assertThat(get("q COUNT 0 PREFETCH 5")).containsExactly("1");
