@@ -1,14 +1,14 @@
 """Jobs per second of default workers with an fsync for each write, beside db-scheduler, BullMQ and RabbitMQ.
 
 All jobs are put first. Then one worker runs them, with its defaults except for the concurrency, which is 10 or 1. Its
-handler is empty, or sleeps for 10 ms. Payloads have 100 bytes.
+handler is empty, or sleeps for 2 or 10 ms. Payloads have 100 bytes.
 
 One Mini-Redis server, and the Redis of BullMQ, have `appendfsync always`. A replication group always syncs; its three
 members share one machine and its disk. db-scheduler runs on PostgreSQL. RabbitMQ has a quorum queue, and each of its
 consumers has Spring AMQP's default prefetch of 250. The build of --before runs its own client, and needs
 benchmarks/target/benchmarks.jar.
 
-Needs node and npm, PostgreSQL, and rabbitmq-server with Erlang's epmd on the PATH.
+BullMQ needs node and npm, db-scheduler needs PostgreSQL, and RabbitMQ needs rabbitmq-server with Erlang's epmd on the PATH.
 """
 import contextlib
 
@@ -19,27 +19,39 @@ from harness.load import Driver
 from harness.servers import Server
 from suite.queue import BULLMQ, install_bullmq
 
+PEER_NAMES = ("db-scheduler", "BullMQ", "RabbitMQ")
 OPTIONS = {
     "seconds": (1.0, 0.05, "the approximate length of a round with an empty handler"),
-    "slow-jobs": (2500, 100, "jobs of a round with a handler of 10 ms; fewer leave consumers of RabbitMQ idle"),
+    "slow-jobs": (2500, 100, "jobs of a round with a handler of 10 ms, five times as many with 2 ms; fewer leave consumers of RabbitMQ idle"),
     "rounds": (3, 1, "rounds"),
     "warm-up": (5, 0, "ignored rounds before them, which also find the number of jobs"),
-    "peers": (1, 1, "0 measures only Mini-Redis"),
+    "peers": (",".join(PEER_NAMES), ",".join(PEER_NAMES), "the peers to measure; '' for none"),
+    "group": (1, 1, "0 leaves out the replication group"),
 }
 PAYLOAD_BYTES, FIRST_JOBS = 100, 300
 DEFAULT_PREFETCH = 0  # as QueueWorkers reads it
-CASES = {"empty handler": (10, 0), "handler of 10 ms": (10, 10), "empty handler, concurrency 1": (1, 0)}
+CASES = {"empty handler": (10, 0), "handler of 2 ms": (10, 2), "handler of 10 ms": (10, 10),
+         "empty handler, concurrency 1": (1, 0)}
 FSYNC = ("--appendonly", "yes", "--appendfsync", "always")
 PEERS = ROOT / "benchmarks/peers"
 
 
+def peers(options):
+    names = set(filter(None, options.peers.split(",")))
+    if not names <= set(PEER_NAMES):
+        raise Failure(f"--peers takes some of {','.join(PEER_NAMES)}, not {options.peers}")
+    return names
+
+
 def prepare(options):
     benchmarks_jar()
-    if options.peers:
-        install_bullmq()
+    if "db-scheduler" in peers(options):
         postgres.version()
-        rabbitmq.program()
         peer_class_path("db-scheduler")
+    if "BullMQ" in peers(options):
+        install_bullmq()
+    if "RabbitMQ" in peers(options):
+        rabbitmq.program()
         peer_class_path("rabbitmq")
 
 
@@ -66,7 +78,8 @@ def measure(options, figures):
                     if millis and number < 0:
                         continue
                     for column, driver in drivers.items():
-                        jobs = options.slow_jobs if millis else max(FIRST_JOBS, int(rates.get((case, column), 0) * options.seconds))
+                        jobs = (options.slow_jobs * 10 // millis if millis
+                                else max(FIRST_JOBS, int(rates.get((case, column), 0) * options.seconds)))
                         prefetch = [DEFAULT_PREFETCH] if column in builds(options) else []
                         done, seconds, *_ = driver.round(jobs, concurrency, PAYLOAD_BYTES, *prefetch, millis)
                         rates[case, column] = done / seconds
@@ -74,19 +87,22 @@ def measure(options, figures):
                             figures.add(f"{deployment}, {case}, jobs/s", column, done / seconds)
 
     prepare(options)
-    commands = programs(options, without=[] if options.peers else [REDIS])
+    commands = programs(options, without=[] if "BullMQ" in peers(options) else [REDIS])
     with contextlib.ExitStack() as servers:
         workers = {name: our_worker(build, servers.enter_context(Server(name, commands[name], *FSYNC)).port)
                    for name, build in builds(options).items()}
-        if options.peers:
+        if "db-scheduler" in peers(options):
             database = servers.enter_context(postgres.postgres())
-            redis = servers.enter_context(Server(REDIS, commands[REDIS], *FSYNC))
-            broker = servers.enter_context(rabbitmq.rabbitmq())
             workers["db-scheduler"] = peer_worker("db-scheduler", "DbSchedulerWorker.java", database.url)
+            figures.add_condition(postgres.version())
+        if "BullMQ" in peers(options):
+            redis = servers.enter_context(Server(REDIS, commands[REDIS], *FSYNC))
             workers["BullMQ"] = ["node", BULLMQ / "processed.mjs", redis.port]
+        if "RabbitMQ" in peers(options):
+            broker = servers.enter_context(rabbitmq.rabbitmq())
             workers["RabbitMQ"] = peer_worker("rabbitmq", "RabbitWorker.java", broker.port)
-            figures.add_condition(f"{postgres.version()}, {broker.version}")
+            figures.add_condition(broker.version)
         take_turns("one server", workers)
-    for name, build in builds(options).items():
+    for name, build in builds(options).items() if options.group else ():
         with ReplicationGroup(name, commands[name]) as group:
             take_turns("a group of three", {name: our_worker(build, group.leader().port)})
