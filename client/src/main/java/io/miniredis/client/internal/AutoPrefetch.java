@@ -3,8 +3,10 @@ package io.miniredis.client.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how many jobs a worker without a {@code prefetch} setting fetches ahead: as many as its
- * handlers finish during two fetches. One half keeps them busy while the other is being fetched.
+ * Decides how many jobs a worker without a {@code prefetch} setting fetches ahead: three times
+ * as many as have ended during a recent fetch, and at least one for each slot, since all running
+ * jobs may end together. The next fetch is sent when half of them have started, so the other half
+ * keeps the handlers busy even if that fetch takes somewhat longer.
  *
  * <p>A prefetched job is kept from other workers, and the next jobs may be slower than the last
  * ones. So the number grows gradually, as in TCP's slow start: it is at most a quarter of the quick
@@ -19,20 +21,22 @@ import java.util.concurrent.TimeUnit;
 final class AutoPrefetch {
   static final int MAX_JOBS = 250;
 
-  /** A handler that takes longer than this many fetches is slow: it has little to gain. */
-  private static final int SLOW_FETCHES = 10;
+  private static final int FETCHES_AHEAD = 3;
+
+  /** A job is slow, and has little to gain, if it takes longer than both of these limits. */
+  private static final long MIN_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+  private static final int SLOW_ROUND_TRIPS = 5;
 
   private static final int QUICK_JOBS_PER_PREFETCHED = 4;
 
   /** Handlers do not wait until their results are stored, so prefetching multiplies those too. */
   private static final int MAX_RESULT_BYTES = 2 << 20;
 
-  private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long MIN_FETCH_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
-
   private final int concurrency;
-  private long fetchNanos = MIN_FETCH_NANOS;
-  private long handlerNanos; // a moving average of the quick jobs
+  private long slowNanos = MIN_SLOW_NANOS;
+  private long endedSinceFetch;
+  private long endedPerFetch; // the peak of recent fetches, which decays by an eighth with each
   private long quickJobs;
   private int largestResult; // of those jobs
   private int lastPrefetched;
@@ -43,25 +47,30 @@ final class AutoPrefetch {
 
   /** Records a job that has held its slot for {@code nanos}. */
   void onJobEnded(long nanos, int resultBytes) {
-    if (nanos > SLOW_FETCHES * fetchNanos) {
+    if (nanos > slowNanos) {
       startOver();
     } else {
       quickJobs++;
-      handlerNanos += (nanos - handlerNanos) / Math.min(quickJobs, 16);
+      endedSinceFetch++;
       largestResult = Math.max(largestResult, resultBytes);
     }
   }
 
   /**
-   * Records how long a fetch takes. The estimate at most doubles, so that a cold start or a
-   * failover does not make slow handlers look quick.
+   * Adapts the limit for slow jobs to a distant server. It at most doubles, so that a cold start or
+   * a failover does not make slow handlers look quick.
    */
   void onRoundTrip(long nanos) {
-    fetchNanos = Math.max(MIN_FETCH_NANOS, Math.min(nanos, 2 * fetchNanos));
+    slowNanos = Math.max(MIN_SLOW_NANOS, Math.min(SLOW_ROUND_TRIPS * nanos, 2 * slowNanos));
+  }
+
+  void onFetchSent() {
+    endedSinceFetch = 0;
   }
 
   /** Records how many jobs a fetch has asked to prefetch, and how many of them it has got. */
-  void onPrefetched(int asked, int got) {
+  void onFetchAnswered(int asked, int got) {
+    endedPerFetch = Math.max(endedSinceFetch, endedPerFetch * 7 / 8);
     lastPrefetched = got;
     if (asked > 0 && got == 0) {
       startOver();
@@ -88,12 +97,15 @@ final class AutoPrefetch {
             Math.min(MAX_JOBS, MAX_RESULT_BYTES / Math.max(1, largestResult)),
             Math.min(
                 quickJobs / QUICK_JOBS_PER_PREFETCHED,
-                (long) (2.0 * fetchNanos * concurrency / Math.max(1, handlerNanos))));
+                Math.max(concurrency, FETCHES_AHEAD * endedPerFetch)));
     return waiting > target / 2 ? 0 : (int) target - waiting;
   }
 
-  /** How long a prefetched job may wait for a slot before the handlers count as slow. */
+  /**
+   * How long a prefetched job may wait for a slot before the handlers count as slow: 100 ms near
+   * the server. That outlasts three rounds of the longest quick jobs.
+   */
   long maxWaitNanos() {
-    return Math.max(MIN_WAIT_NANOS, SLOW_FETCHES * fetchNanos);
+    return slowNanos * 10 / 3;
   }
 }

@@ -340,6 +340,7 @@ final class DefaultWorker implements Worker {
       return null;
     }
     prefetchInFlight = room <= 0;
+    autoPrefetch.onFetchSent();
     return new Fetch(
         Math.max(0, Math.min(room, PendingGets.MAX_COUNT)), prefetch, System.nanoTime());
   }
@@ -378,7 +379,7 @@ final class DefaultWorker implements Worker {
       fetcher.free();
       prefetchInFlight = false;
       autoPrefetch.onRoundTrip(roundTrip);
-      autoPrefetch.onPrefetched(fetch.prefetch(), Math.max(0, jobs.size() - fetch.count()));
+      autoPrefetch.onFetchAnswered(fetch.prefetch(), Math.max(0, jobs.size() - fetch.count()));
       tooLate = stopping && taken.stream().allMatch(DefaultWorker::canRelease);
       if (!tooLate) {
         suspects.forEach(fetched::addFirst); // the others of their queues wait for them
