@@ -30,15 +30,16 @@ public interface WorkerBuilder<T> {
    * Sets how many fetched jobs may wait for a free slot; 0 for none. A job that has not begun after
    * a second returns to the queue.
    *
-   * <p>By default, a worker prefetches as many jobs as its handlers finish during two fetches, at
-   * most 250 and 2 MiB, and returns them if they wait for about 100 ms. It then prefetches nothing
-   * for slow handlers or batches, under {@code MAXLEASED} or a rate limit, and no job that a crash
-   * would end: one without a lease, or on its last attempt. A number that you set has none of these
-   * exceptions.
+   * <p>By default, a worker prefetches three times as many jobs as its handlers finish during a
+   * fetch: at least one for each slot, and at most 250 and 2 MiB. It returns them if they wait for
+   * about 100 ms. It then prefetches nothing for handlers of more than about 30 ms, for batches, or
+   * under {@code MAXLEASED} or a rate limit. Nor does it prefetch a job without a lease, on one of
+   * its last two attempts, or whose TTL ends within its lease. A number that you set has none of
+   * these exceptions.
    *
-   * <p>A prefetched job loses an attempt if the worker crashes, and may start after its queue was
-   * paused. For ten seconds after a job was suspended, or refused by a full server, nothing is
-   * prefetched, so that started jobs go first.
+   * <p>A prefetched job loses an attempt if the worker crashes, and may start after anyone but this
+   * worker's handlers has paused its queue. For ten seconds after a job was suspended, or refused
+   * by a full server, nothing is prefetched, so that started jobs go first.
    */
   WorkerBuilder<T> prefetch(int jobs);
 
@@ -91,7 +92,10 @@ public interface WorkerBuilder<T> {
    */
   WorkerBuilder<T> virtualThreads(boolean virtual);
 
-  /** Sets a factory for the handlers' threads, each of which ends when it finds no further job. */
+  /**
+   * Sets a factory for the handlers' threads, each of which ends when it finds no further job. The
+   * factory may block or throw: running jobs keep their leases, and the others go back.
+   */
   WorkerBuilder<T> threads(ThreadFactory factory);
 
   /** Sets the listener for metrics and logs. */

@@ -112,14 +112,16 @@ class PrefetchTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
   void anExplicitPrefetchIsObeyed(int prefetch) throws Exception {
-    queue.putAll(jobs("quick", 500));
+    PutOptions fragile = PutOptions.defaults().withMaxDeliveries(2).withTtl(Duration.ofSeconds(5));
+    queue.putAll(jobs("quick", 500), prefetch == 0 ? PutOptions.defaults() : fragile);
     drain(worker(2).prefetch(prefetch));
     assertThat(mostHeld).hasValue(2 + prefetch);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"LEASE 0", "MAXDELIVERIES 1", "MAXLEASED 50", "RATE 5000"})
-  void nothingIsPrefetchedThatACrashWouldEndOrThatALimitCounts(String option) throws Exception {
+  @ValueSource(strings = {"LEASE 0", "MAXDELIVERIES 2", "MAXLEASED 50", "RATE 5000"})
+  void nothingIsPrefetchedThatACrashWouldEndangerOrThatALimitCounts(String option)
+      throws Exception {
     server.call((Object[]) ("Q.CREATE q " + option).split(" "));
     queue.putAll(jobs("quick", 500));
     drain(worker(2));

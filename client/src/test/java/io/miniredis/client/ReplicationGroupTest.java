@@ -48,6 +48,14 @@ class ReplicationGroupTest {
   }
 
   @Test
+  @Tag("slow")
+  void jobsFlowThroughSentinelsWhileSharedThreadsAreExhausted() throws Exception {
+    try (ExhaustedThreads exhausted = new ExhaustedThreads()) {
+      jobsFlowThroughFailovers(group.sentinelUri().replace("#", "/2#"));
+    }
+  }
+
+  @Test
   void aWrongNameOfTheMasterIsReported() {
     assertThatThrownBy(() -> MiniRedisQueues.connect(group.sentinelUri() + "-typo"))
         .isInstanceOf(QueueConnectionException.class)
@@ -89,11 +97,13 @@ class ReplicationGroupTest {
 
   @Test
   @Tag("slow")
-  void jobsFlowWhenTheLeaderHangsWithOpenConnections() throws Exception {
+  void jobsFlowWhenTheLeaderHangsWithOpenConnectionsAndSharedThreadsAreExhausted()
+      throws Exception {
     MiniRedis replica = group.replicas().get(0);
     String other = ",127.0.0.1:" + replica.port();
     replica.takeDown(); // so that the client reaches the leader through the proxy
-    try (TcpProxy leader = new TcpProxy(group.leader().port());
+    try (ExhaustedThreads exhausted = new ExhaustedThreads();
+        TcpProxy leader = new TcpProxy(group.leader().port());
         MiniRedisQueues queues = MiniRedisQueues.connect(leader.uri() + other + "?timeout=10m");
         JobFlow flow = new JobFlow(queues.queue("emails", Codec.string()))) {
       replica.bringUp();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.client.internal.Background;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TcpProxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -114,6 +116,47 @@ class WorkerTest {
       assertThat(queue.join(LONG)).isTrue();
     }
     assertThat(handled).containsExactlyInAnyOrderElementsOf(jobs(20));
+  }
+
+  @Test
+  @Tag("slow")
+  void aLeaseIsRenewedAfterAReconnectWhileHandlersHoldAllThreads() throws Exception {
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    AtomicInteger asked = new AtomicInteger();
+    ThreadFactory oneAtATime =
+        task -> {
+          if (asked.incrementAndGet() > 1) {
+            Await.latch(mayEnd);
+          }
+          return new Thread(task);
+        };
+    Handler<String> handler =
+        job -> {
+          handled.add(job.payload());
+          mayEnd.await();
+        };
+    queue.put("job 0");
+    try (TcpProxy proxy = new TcpProxy(server.port());
+        MiniRedisQueues proxied = MiniRedisQueues.connect("redis://localhost:" + proxy.port());
+        Worker worker =
+            Worker.builder(proxied.queue("q", Codec.string()), handler)
+                .concurrency(2)
+                .lease(Duration.ofSeconds(1))
+                .threads(oneAtATime)
+                .start();
+        ExhaustedThreads exhausted = new ExhaustedThreads()) {
+      Await.until("the first job", () -> handled.size() == 1);
+      queue.put("job 1");
+      Await.until("the factory to block", () -> asked.get() == 2);
+      proxy.cut();
+      long before = calls("q.extend");
+      Await.until("renewals", () -> calls("q.extend") > before + 2);
+      mayEnd.countDown();
+      Await.until("both jobs", () -> handled.size() == 2);
+    } finally {
+      mayEnd.countDown();
+    }
+    assertThat(handled).containsExactlyElementsOf(jobs(2));
   }
 
   @Test

@@ -3,10 +3,10 @@ package io.miniredis.client.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how many jobs a worker without a {@code prefetch} setting fetches ahead: three times
- * as many as have ended during a recent fetch, and at least one for each slot, since all running
- * jobs may end together. The next fetch is sent when half of them have started, so the other half
- * keeps the handlers busy even if that fetch takes somewhat longer.
+ * Decides how many jobs a worker without a {@code prefetch} setting fetches ahead: three times as
+ * many as have ended during a recent fetch, and at least one for each slot, since all running jobs
+ * may end together. The next fetch is sent when half of them have started, so the other half keeps
+ * the handlers busy even if that fetch takes somewhat longer.
  *
  * <p>A prefetched job is kept from other workers, and the next jobs may be slower than the last
  * ones. So the number grows gradually, as in TCP's slow start: it is at most a quarter of the quick

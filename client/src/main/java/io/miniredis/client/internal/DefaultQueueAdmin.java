@@ -25,11 +25,13 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   private static final int PAGE = 1000;
 
   private final SharedConnection link;
+  private final String queueName;
   private final byte[] key;
   private final Codec<T> codec;
 
   DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
     this.link = queue.pendingCalls().context().link();
+    this.queueName = queue.name();
     this.key = PendingCalls.key(queue.name());
     this.codec = queue.codec();
   }
@@ -45,12 +47,18 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public void pause() {
-    DefaultQueue.await(link.send(QueueCommands.text(Keyword.PAUSE, arguments())));
+    sendPause(null, null);
   }
 
   @Override
   public void pause(Duration duration) {
-    DefaultQueue.await(link.send(QueueCommands.pause(key, null, duration)));
+    sendPause(null, Objects.requireNonNull(duration));
+  }
+
+  private void sendPause(@Nullable String group, @Nullable Duration duration) {
+    Request<String> request = QueueCommands.pause(key, group, duration);
+    DefaultWorker.beforePause(queueName, group, duration, request.result);
+    DefaultQueue.await(link.send(request));
   }
 
   @Override
@@ -213,12 +221,12 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public void pauseGroup(String name) {
-    DefaultQueue.await(link.send(QueueCommands.text(Keyword.PAUSE, ofGroup(name))));
+    sendPause(Objects.requireNonNull(name), null);
   }
 
   @Override
   public void pauseGroup(String name, Duration duration) {
-    DefaultQueue.await(link.send(QueueCommands.pause(key, Objects.requireNonNull(name), duration)));
+    sendPause(Objects.requireNonNull(name), Objects.requireNonNull(duration));
   }
 
   @Override

@@ -56,7 +56,7 @@ final class DefaultWorker implements Worker {
    */
   private static final int MAX_EXTRA_REPEATS = 1000;
 
-  private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
+  private static final ThreadLocal<DefaultWorker> OF_THREAD = new ThreadLocal<>();
 
   private final WorkerOptions options;
   private final DelayedExecutor timer;
@@ -67,6 +67,10 @@ final class DefaultWorker implements Worker {
   /** The jobs that wait for a handler thread. */
   private final ArrayDeque<LeasedJob> fetched = new ArrayDeque<>();
 
+  /** The fetched jobs that a handler has paused, until they go back to the server. */
+  private final List<LeasedJob> withheld = new ArrayList<>();
+
+  private final PendingPauses pauses = new PendingPauses();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final LeasedJobs held;
   private final RetryingSender stores;
@@ -159,6 +163,57 @@ final class DefaultWorker implements Worker {
     return OF_THREAD.get() != null;
   }
 
+  /**
+   * If the calling thread runs a handler, makes its worker start no further job of a queue or job
+   * group that is about to be paused.
+   *
+   * @param group null for the whole queue
+   * @param duration null for a pause without an end
+   * @param answered the reply to Q.PAUSE, which the caller sends next
+   */
+  static void beforePause(
+      String queue,
+      @Nullable String group,
+      @Nullable Duration duration,
+      CompletableFuture<?> answered) {
+    DefaultWorker worker = OF_THREAD.get();
+    if (worker == null || !worker.names.contains(queue)) {
+      return;
+    }
+    long nanos = duration == null ? Request.FOREVER : Request.nanos(duration);
+    worker.changeAndDispatch(
+        () -> {
+          worker.pauses.add(queue, group, nanos, answered);
+          worker.withholdPaused(worker.held.all());
+        });
+    answered.whenComplete((reply, problem) -> worker.releaseSurplus());
+  }
+
+  /**
+   * Keeps those of these jobs from starting whose queue or group is paused, unless they would be
+   * lost. The {@link JobRunner} gives back those that a thread has already taken.
+   */
+  private void withholdPaused(List<LeasedJob> jobs) {
+    if (pauses.isEmpty()) {
+      return;
+    }
+    for (LeasedJob job : jobs) {
+      job.paused = job.paused || (canRelease(job) && pauses.covers(job));
+    }
+    if (!stopping) {
+      fetched.stream().filter(job -> job.paused).forEach(withheld::add);
+      fetched.removeIf(job -> job.paused);
+    }
+  }
+
+  /** Removes and returns the withheld jobs, for the caller to release. */
+  private List<LeasedJob> takeWithheld() {
+    List<LeasedJob> jobs = List.copyOf(withheld);
+    withheld.clear();
+    jobs.forEach(held::remove);
+    return jobs;
+  }
+
   /** Creates the steps of a job when its handler first calls {@link Job#steps}. */
   private Steps steps(LeasedJob leased) {
     if (options.batchSize() > 1) {
@@ -243,22 +298,26 @@ final class DefaultWorker implements Worker {
   }
 
   /**
-   * Gives prefetched jobs back to the server if they are overdue, or prefetching is paused. It
-   * leaves that to the arrival of jobs that are on their way, so that all return in their order.
+   * Gives the withheld jobs back to the server, and all prefetched ones if they are overdue or
+   * prefetching is paused. It leaves that to the arrival of jobs that are on their way, so that all
+   * return in their order.
    */
   private void releaseSurplus() {
     ArrayDeque<LeasedJob> surplus = new ArrayDeque<>();
     CompletableFuture<Void> answered = new CompletableFuture<>();
     lock.lock();
     try {
-      if (prefetchInFlight || !(prefetchPaused || prefetchOverdue)) {
+      if (prefetchInFlight) {
         return;
       }
+      List<LeasedJob> paused = takeWithheld();
+      boolean all = prefetchPaused || prefetchOverdue;
       prefetchOverdue = false;
-      while (freeCapacity() < 0 && !fetched.isEmpty() && canRelease(fetched.getLast())) {
+      while (all && freeCapacity() < 0 && !fetched.isEmpty() && canRelease(fetched.getLast())) {
         surplus.addFirst(fetched.removeLast());
         held.remove(surplus.getFirst());
       }
+      surplus.addAll(paused);
       if (surplus.isEmpty()) {
         return;
       }
@@ -266,7 +325,8 @@ final class DefaultWorker implements Worker {
     } finally {
       lock.unlock();
     }
-    answered.completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS);
+    answered.thenRun(
+        timer.after(TimeUnit.SECONDS.toNanos(RELEASE_SECONDS), () -> answered.complete(null)));
     runner.release(List.copyOf(surplus)).whenComplete((all, problem) -> answered.complete(null));
   }
 
@@ -335,12 +395,14 @@ final class DefaultWorker implements Worker {
       return null;
     }
     int room = freeCapacity();
-    int prefetch = prefetchPaused || prefetchOverdue ? 0 : autoPrefetch.wanted(Math.max(0, -room));
+    boolean givesBack = prefetchPaused || prefetchOverdue || !withheld.isEmpty();
+    int prefetch = givesBack ? 0 : autoPrefetch.wanted(Math.max(0, -room));
     if ((prefetch == 0 && !needsJobs(room)) || !fetcher.reserve()) {
       return null;
     }
     prefetchInFlight = room <= 0;
     autoPrefetch.onFetchSent();
+    pauses.onFetchSent();
     return new Fetch(
         Math.max(0, Math.min(room, PendingGets.MAX_COUNT)), prefetch, System.nanoTime());
   }
@@ -384,6 +446,7 @@ final class DefaultWorker implements Worker {
       if (!tooLate) {
         suspects.forEach(fetched::addFirst); // the others of their queues wait for them
         fetched.addAll(taken);
+        withholdPaused(leased);
         needsThread = claimThread();
         scheduleRelease();
         schedulePrefetchCheck();
@@ -497,6 +560,7 @@ final class DefaultWorker implements Worker {
         }
       }
       handlersAreSlow |= !late.isEmpty();
+      late.addAll(takeWithheld()); // the fetch or the pause that they wait for may hang
       releaseScheduled = false;
       scheduleRelease();
     } finally {
@@ -547,27 +611,34 @@ final class DefaultWorker implements Worker {
    * new thread needs at once.
    */
   private void startThread() {
+    options
+        .threads()
+        .start(this::runJobs)
+        .exceptionally(
+            problem -> {
+              onThreadNotStarted(Connector.cause(problem));
+              return null;
+            });
+  }
+
+  /** The jobs now wait for a running thread, or are released. */
+  private void onThreadNotStarted(Throwable problem) {
+    options.warnings().warn("cannot start a handler thread", problem);
+    lock.lock();
     try {
-      options.threads().execute(this::runJobs);
-    } catch (RuntimeException | OutOfMemoryError e) {
-      // the jobs wait for a running thread, or are released
-      options.warnings().warn("cannot start a handler thread", e);
-      lock.lock();
-      try {
-        threads--;
-        threadStarting = false;
-        threadStartFailed = true;
-        if (!threadRetryScheduled) {
-          threadRetryScheduled = true;
-          timer.after(
-              THREAD_RETRY_NANOS, () -> changeAndDispatch(() -> threadRetryScheduled = false));
-        }
-        resumeParkedHandlers();
-      } finally {
-        lock.unlock();
+      threads--;
+      threadStarting = false;
+      threadStartFailed = true;
+      if (!threadRetryScheduled) {
+        threadRetryScheduled = true;
+        timer.after(
+            THREAD_RETRY_NANOS, () -> changeAndDispatch(() -> threadRetryScheduled = false));
       }
-      endIfNothingLeft();
+      resumeParkedHandlers();
+    } finally {
+      lock.unlock();
     }
+    endIfNothingLeft();
   }
 
   private void runJobs() {
@@ -736,6 +807,7 @@ final class DefaultWorker implements Worker {
         () -> {
           stopping = true;
           holdFetchesUntil(answered);
+          unstarted.addAll(takeWithheld());
           fetched.stream().filter(DefaultWorker::canRelease).forEach(unstarted::add);
           fetched.removeIf(DefaultWorker::canRelease);
         });

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -47,7 +46,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
   private RetryPolicy retry = RetryPolicy.ofQueue();
   private @Nullable Function<Throwable, JobRunner.Body> onDead;
   private Duration grace = Duration.ofSeconds(25);
-  private Executor threads;
+  private Workers.ThreadStarter threads;
   private @Nullable WorkerListener listener;
 
   private DefaultWorkerBuilder(List<Queue<T>> queues, JobRunner.Body body) {
@@ -218,7 +217,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
 
   @Override
   public WorkerBuilder<T> threads(ThreadFactory factory) {
-    this.threads = Workers.threads(factory);
+    this.threads = queue.pendingCalls().workers().threads(factory);
     return this;
   }
 

@@ -2,8 +2,10 @@ package io.miniredis.client.internal;
 
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Runs actions after a delay, on the client's own threads. The actions must not block. */
 final class DelayedExecutor {
@@ -48,6 +50,16 @@ final class DelayedExecutor {
     } catch (RejectedExecutionException closed) {
       ifClosed.run();
     }
+  }
+
+  /**
+   * Like {@link CompletableFuture#orTimeout}, whose one thread serves the whole JVM, and is blocked
+   * by any slow callback of the application.
+   */
+  <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long nanos) {
+    Runnable cancel = after(nanos, () -> future.completeExceptionally(new TimeoutException()));
+    future.whenComplete((value, problem) -> cancel.run());
+    return future;
   }
 
   /** The delay before a retry, in nanoseconds: 1 ms, doubled with each failure, at most 500 ms. */

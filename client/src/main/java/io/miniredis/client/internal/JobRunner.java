@@ -156,13 +156,14 @@ final class JobRunner {
 
   /**
    * Returns the jobs that may still start, and releases the others: those that were cancelled or
-   * timed out while waiting, or whose leases may have expired during a pause of this JVM.
+   * timed out while waiting, those that a handler has paused, and those whose leases may have
+   * expired during a pause of this JVM.
    */
   private List<LeasedJob> stillLeased(List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
     List<LeasedJob> leased = new ArrayList<>(jobs.size());
     List<LeasedJob> others = new ArrayList<>();
     for (LeasedJob job : jobs) {
-      (job.hasEnded() || held.mayHaveExpired(job, now) ? others : leased).add(job);
+      (job.hasEnded() || job.paused || held.mayHaveExpired(job, now) ? others : leased).add(job);
     }
     if (!others.isEmpty()) {
       others.forEach(dropped);
@@ -248,6 +249,9 @@ final class JobRunner {
   }
 
   private void report(LeasedJob job, @Nullable Throwable failure, long start) {
+    if (failure != null && verdict(failure) instanceof RetryLaterException later) {
+      pauseIfAsked(job, later); // first, since other threads are starting jobs
+    }
     notifyListener(job, failure, start);
     if (failure == null ? !succeed(job, job.result) : !fail(job, failure)) {
       LOG.debug("{} had ended before its handler", job);
@@ -331,15 +335,22 @@ final class JobRunner {
       return;
     }
     Function<Throwable, Body> onDead = options.onDead();
-    // The handler's thread has gone on to other jobs.
     track(
         reportFailure(job, failure)
             .thenCompose(
                 died ->
                     died && onDead != null
-                        ? CompletableFuture.runAsync(
-                            () -> runHook(job, onDead.apply(failure)), options.threads())
+                        ? runHookInNewThread(job, onDead.apply(failure))
                         : CompletableFuture.completedFuture(null)));
+  }
+
+  /** For a job whose handler's thread has gone on to other jobs. */
+  private CompletableFuture<Void> runHookInNewThread(LeasedJob job, Body hook) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    return options
+        .threads()
+        .start(() -> Workers.complete(ended, () -> runHook(job, hook)))
+        .thenCompose(started -> ended);
   }
 
   private Runnable startTimeLimit(List<LeasedJob> jobs) {
@@ -454,9 +465,6 @@ final class JobRunner {
 
   /** Sends Q.FAIL for a failed or postponed job. The future says whether the job is now dead. */
   private CompletableFuture<Boolean> reportFailure(LeasedJob job, Throwable failure) {
-    if (verdict(failure) instanceof RetryLaterException later && later.delay().toMillis() > 0) {
-      pauseIfAsked(job, later);
-    }
     if (job.lost) {
       LOG.debug("{} failed after its lease was lost", job, failure);
       return CompletableFuture.completedFuture(false);
@@ -508,6 +516,9 @@ final class JobRunner {
   }
 
   private void pauseIfAsked(LeasedJob job, RetryLaterException later) {
+    if (later.delay().toMillis() == 0) {
+      return;
+    }
     String group = job.raw.group();
     ApiAccess.Scope scope = ApiAccess.get().scope(later);
     if (scope == ApiAccess.Scope.QUEUE) {
@@ -520,15 +531,16 @@ final class JobRunner {
   }
 
   private void pause(LeasedJob job, @Nullable String group, RetryLaterException later) {
-    String paused = group == null ? "its queue" : "job group " + group;
-    options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
     Request<String> request = QueueCommands.pause(job.raw.key(), group, later.delay());
+    DefaultWorker.beforePause(job.queue, group, later.delay(), request.result);
+    String paused = group == null ? "its queue" : "job group " + group;
     track(
         link.send(request),
         problem ->
             options
                 .warnings()
                 .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null));
+    options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
   }
 
   private void warn(String message, @Nullable Throwable failure) {

@@ -31,6 +31,9 @@ final class LeasedJob {
   /** Whether the lease was lost, so that the job may run elsewhere. */
   volatile boolean lost;
 
+  /** Whether a handler has paused the job's queue or group, so that it must not start. */
+  volatile boolean paused;
+
   /** Whether an extension of the lease waits for its reply. */
   volatile boolean extending;
 

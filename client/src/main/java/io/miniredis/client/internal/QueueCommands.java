@@ -83,10 +83,13 @@ final class QueueCommands {
 
   /**
    * Creates the Q.PAUSE request that pauses a job group for {@code duration}, or the whole queue if
-   * {@code group} is null.
+   * {@code group} is null. Without a duration, the pause lasts until Q.RESUME.
    */
-  static Request<String> pause(byte[] key, @Nullable String group, Duration duration) {
-    return text(Keyword.PAUSE, arguments(key, group).add("FOR").add(duration.toMillis()));
+  static Request<String> pause(byte[] key, @Nullable String group, @Nullable Duration duration) {
+    CommandArgs<byte[], byte[]> arguments = arguments(key, group);
+    return text(
+        Keyword.PAUSE,
+        duration == null ? arguments : arguments.add("FOR").add(duration.toMillis()));
   }
 
   /** The key, and the option GROUP unless the group is null. */

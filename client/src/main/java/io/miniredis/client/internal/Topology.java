@@ -146,8 +146,8 @@ final class Topology {
         0,
         () -> {
           CompletableFuture<Void> done = ask().thenAccept(this::adopt);
-          done.copy()
-              .orTimeout(MAX_LOOKUP_NANOS, TimeUnit.NANOSECONDS)
+          timer
+              .orTimeout(done.copy(), MAX_LOOKUP_NANOS)
               .whenComplete(
                   (nothing, problem) -> timer.after(MIN_PAUSE_NANOS, () -> lookingUp.set(false)));
         });
@@ -161,9 +161,9 @@ final class Topology {
     if (owners != null || seeds.masterName() != null) {
       return discovery.ask(candidates());
     }
-    return discovery
-        .ask(Set.of(master))
-        .orTimeout(MASTER_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
+    return connector
+        .delayedExecutor()
+        .orTimeout(discovery.ask(Set.of(master)), MASTER_TIMEOUT_NANOS)
         .handle(
             (answer, problem) ->
                 problem == null && answer.confirmed()

@@ -3,7 +3,6 @@ package io.miniredis.client.internal;
 import io.miniredis.client.RetryPolicy;
 import io.miniredis.client.WorkerBuilder;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ record WorkerOptions(
     RetryPolicy retry,
     @Nullable Function<Throwable, JobRunner.Body> onDead,
     Duration grace,
-    Executor threads,
+    Workers.ThreadStarter threads,
     GuardedListener listener,
     RateLimitedLog warnings) {
 

@@ -36,15 +36,44 @@ final class Workers {
     deathWatches = new RoundRobin(timer, DEATH_WATCH_NANOS);
   }
 
-  /** Returns the executor for handlers, which starts a task at once or throws. */
-  Executor threads(boolean virtual) {
-    return virtual && Threads.hasVirtual()
-        ? threads(Threads.virtual(THREAD_PREFIX))
-        : platformThreads;
+  /** Starts the threads of handlers. It never blocks, since network threads call it. */
+  interface ThreadStarter {
+    /** The future completes when the task has a thread, and fails if it cannot get one. */
+    CompletableFuture<Void> start(Runnable task);
   }
 
-  static Executor threads(ThreadFactory factory) {
-    return task -> factory.newThread(task).start();
+  ThreadStarter threads(boolean virtual) {
+    if (virtual && Threads.hasVirtual()) {
+      ThreadFactory factory = Threads.virtual(THREAD_PREFIX);
+      return task -> startOn(each -> factory.newThread(each).start(), task);
+    }
+    return task -> startOn(platformThreads, task);
+  }
+
+  /** The application's factory may wait for a handler to end, so a pooled thread calls it. */
+  ThreadStarter threads(ThreadFactory factory) {
+    return task -> {
+      CompletableFuture<Void> started = new CompletableFuture<>();
+      Runnable create = () -> factory.newThread(task).start();
+      return startOn(platformThreads, () -> complete(started, create))
+          .thenCompose(pooled -> started);
+    };
+  }
+
+  private static CompletableFuture<Void> startOn(Executor executor, Runnable task) {
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    complete(started, () -> executor.execute(task));
+    return started;
+  }
+
+  /** Runs an action, and completes a future with its outcome. */
+  static void complete(CompletableFuture<Void> outcome, Runnable action) {
+    try {
+      action.run();
+      outcome.complete(null);
+    } catch (RuntimeException | Error e) {
+      outcome.completeExceptionally(e);
+    }
   }
 
   RoundRobin deathWatches() {

@@ -61,7 +61,7 @@ class WorkerLogTest {
               RetryPolicy.after(Duration.ZERO),
               null,
               Duration.ofSeconds(30),
-              Workers.threads(Background.THREADS),
+              DefaultAsyncQueue.of(queue).pendingCalls().workers().threads(Background.THREADS),
               new GuardedListener(null),
               log);
       try (DefaultWorker worker =
