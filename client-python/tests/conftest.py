@@ -2,6 +2,7 @@
 
 import asyncio
 import inspect
+import subprocess
 
 import pytest
 
@@ -57,3 +58,13 @@ class Server:
 @pytest.fixture
 def server(mini_redis):
     return Server(mini_redis)
+
+
+@pytest.fixture(scope="session")
+def certificate(tmp_path_factory):
+    """A file with a key, and its certificate for the name localhost only."""
+    file = tmp_path_factory.mktemp("tls") / "localhost.pem"
+    command = "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=test"
+    names = ["-addext", "subjectAltName=DNS:localhost", "-keyout", "-"]
+    file.write_bytes(subprocess.check_output([*command.split(), *names]))
+    return file

@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import ssl
-import subprocess
 import traceback
 from urllib.parse import quote
 
@@ -129,16 +128,6 @@ def test_no_repr_has_the_password():
         with pytest.raises(TypeError) as raised:
             Queue(name)
         assert "SECRET" not in everything_in(raised.value)
-
-
-@pytest.fixture(scope="module")
-def certificate(tmp_path_factory):
-    """A file with a key, and its certificate for the name localhost only."""
-    file = tmp_path_factory.mktemp("tls") / "localhost.pem"
-    command = "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=test"
-    names = ["-addext", "subjectAltName=DNS:localhost", "-keyout", "-"]
-    file.write_bytes(subprocess.check_output([*command.split(), *names]))
-    return file
 
 
 @pytest.mark.parametrize(

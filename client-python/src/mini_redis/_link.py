@@ -15,11 +15,14 @@ from typing import Any
 
 import redis.asyncio
 
+from ._connection import without_default_pool
 from ._errors import QueueConnectionError
 from ._protocol import POLL, REPLY_TIMEOUT, Command, Retries, millis, with_wait
 from ._url import connection_pool
 
 _MAX_CONCURRENT = 32
+#: These commands have a limit of their own, so that they never wait behind those of handlers.
+_OF_LEASES = ("Q.EXTEND", "Q.CHECK", "Q.DONE", "Q.FAIL")
 
 
 class Request:
@@ -54,11 +57,14 @@ class Link:
         pool = connection_pool(redis.asyncio.ConnectionPool, url)
         self._connection_class = pool.connection_class
         self._settings = pool.connection_kwargs
+        if not issubclass(pool.connection_class, redis.asyncio.UnixDomainSocketConnection):
+            self._connection_class = without_default_pool(pool.connection_class)
         # Before Python 3.12, the timeouts of redis-py can swallow a cancellation.
         self._timeout = self._settings.get("socket_timeout") or REPLY_TIMEOUT
         self._settings["socket_timeout"] = None
         self._idle: list[Any] = []
         self._slots = asyncio.Semaphore(_MAX_CONCURRENT)
+        self._lease_slots = asyncio.Semaphore(_MAX_CONCURRENT)
         self._running: dict[asyncio.Task[Any], Request] = {}
         self.loop = asyncio.get_running_loop()
         self.closed = False
@@ -146,9 +152,10 @@ class Link:
         self.background(run)
 
     async def _repeat(self, request: Request) -> Any:
+        slots = self._lease_slots if request.command[0] in _OF_LEASES else self._slots
         while not request.abandoned:
             try:
-                async with contextlib.nullcontext() if request.blocking else self._slots:
+                async with contextlib.nullcontext() if request.blocking else slots:
                     reply = await self._attempt(request)
             except (redis.RedisError, OSError) as failure:
                 if request.interrupted and isinstance(failure, redis.ConnectionError):
