@@ -4,11 +4,13 @@ import asyncio
 import contextlib
 import gc
 import sys
+import threading
 from pathlib import Path
 from urllib.parse import urlsplit
 
 import django
 import psycopg
+from asgiref.sync import sync_to_async
 from django.conf import settings
 from django.core.management import call_command
 from django.db import connection, transaction
@@ -85,6 +87,58 @@ def check_puts():
     return admin.execute("SELECT id FROM auth_user").fetchone()[0]
 
 
+async def until(condition):
+    while not condition():
+        await asyncio.sleep(0.01)
+
+
+@sync_to_async
+def wait_for_lock():
+    with connection.cursor() as cursor:
+        cursor.execute("SET lock_timeout = '30s'")  # which ends a test whose event loop is blocked
+        cursor.execute("SELECT pg_advisory_xact_lock(1)")
+
+
+async def check_slow_query(ending):
+    """The query waits for a lock that only the event loop releases, after its job has ended."""
+    tasks, strays = [], []
+
+    async def query_twice():
+        await sync_to_async(unaware)(None)
+        await wait_for_lock()
+
+    @block_of_guide(1)["async_database"]()
+    async def handle(job):
+        tasks.append(asyncio.current_task())
+        if ending == "a task outlives it":
+            strays.append(asyncio.create_task(query_twice()))
+            await asyncio.sleep(0)
+        else:
+            query = asyncio.create_task(wait_for_lock())
+            await until(is_waiting)
+            query.cancel()  # as by a timeout
+            strays.append(query)
+
+    def is_waiting():
+        return count("FROM pg_locks WHERE NOT granted") == 1
+
+    admin.execute("SELECT pg_advisory_lock(1)")
+    async with Queue(ending, url=URL, max_deliveries=1) as queue:
+        id = await queue.put(None)
+        async with Worker(queue, handle, grace=0) as worker:
+            await until(lambda: strays and is_waiting())
+            if ending == "it is cancelled":
+                await queue.cancel(id)
+            elif ending == "its worker stops":
+                worker.stop()
+            await until(lambda: tasks[0].done() or tasks[0].cancelling())
+            await queue.qsize()
+            assert is_waiting(), f"the event loop was blocked when {ending}"
+            assert tasks[0].done() == (ending == "a task outlives it")  # else it keeps its slot
+            admin.execute("SELECT pg_advisory_unlock(1)")
+            await asyncio.wait(tasks + strays)
+
+
 gc.disable()  # which would hide connections that nobody closes
 user = check_puts()
 asyncio.run(work(unaware, [user] * 1000))
@@ -95,3 +149,9 @@ for handler in block_of_guide(0)["activate"], block_of_guide(1)["activate"]:
         drop_connections()
         asyncio.run(work(handler, [user] * 30))
         assert count("FROM auth_user WHERE is_active") == 1
+threads = threading.active_count()
+for ending in "it is cancelled", "its worker stops", "a task outlives it":
+    asyncio.run(asyncio.wait_for(check_slow_query(ending), 60))
+    if ending != "a task outlives it":
+        asyncio.run(asyncio.wait_for(until(lambda: count(OTHERS) == 0), 60))
+asyncio.run(asyncio.wait_for(until(lambda: threading.active_count() <= threads), 60))

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The package of {@code client-python} as a user gets it: built as a wheel, and installed.
  *
  * <p>{@code TEST_PYTHONS} lists the interpreters like a {@code PATH}; the default is {@code
- * python3}. Each needs redis-py and pytest, and the last one also mypy, Django and psycopg.
+ * python3}. Each needs redis-py and pytest, and the last one also mypy, Django, SQLAlchemy and
+ * psycopg.
  */
 public final class PythonPackage {
   public static final Path SOURCE = DocPage.ROOT.resolve("client-python");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Python package: its own tests and types, and its worker beside the Java client's. */
 @Timeout(300)
@@ -65,12 +66,13 @@ class PythonClientTest {
         .run();
   }
 
-  @Test
-  void theGuidesHandlersForDjangoKeepFewConnectionsAndReplaceDroppedOnes() throws Exception {
-    PythonPackage.requireModules(PythonPackage.interpreters().getLast(), "django", "psycopg");
+  @ParameterizedTest
+  @ValueSource(strings = {"django", "sqlalchemy"})
+  void theGuidesRecipeForADatabaseLetsNoJobSpoilAnother(String library) throws Exception {
+    PythonPackage.requireModules(PythonPackage.interpreters().getLast(), library, "psycopg");
     try (DatabaseServer database = DatabaseServer.postgres();
         MiniRedis server = MiniRedis.start()) {
-      newestPython(SOURCE.resolve("tests/django_guide.py"), server.uri(), database.url())
+      newestPython(SOURCE.resolve("tests/" + library + "_guide.py"), server.uri(), database.url())
           .timeout(Duration.ofMinutes(4))
           .run();
     }
