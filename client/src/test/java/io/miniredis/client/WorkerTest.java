@@ -123,8 +123,10 @@ class WorkerTest {
   void aLeaseIsRenewedAfterAReconnectWhileHandlersHoldAllThreads() throws Exception {
     CountDownLatch mayEnd = new CountDownLatch(1);
     AtomicInteger asked = new AtomicInteger();
+    Queue<String> callers = new ConcurrentLinkedQueue<>();
     ThreadFactory oneAtATime =
         task -> {
+          callers.add(Thread.currentThread().getName());
           if (asked.incrementAndGet() > 1) {
             Await.latch(mayEnd);
           }
@@ -148,6 +150,7 @@ class WorkerTest {
       Await.until("the first job", () -> handled.size() == 1);
       queue.put("job 1");
       Await.until("the factory to block", () -> asked.get() == 2);
+      assertThat(callers).noneMatch(thread -> thread.startsWith("lettuce"));
       proxy.cut();
       long before = calls("q.extend");
       Await.until("renewals", () -> calls("q.extend") > before + 2);
