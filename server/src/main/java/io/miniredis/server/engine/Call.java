@@ -253,7 +253,8 @@ public final class Call extends Arguments {
   }
 
   /**
-   * The time in microseconds since the epoch; the same for all commands of a script or transaction.
+   * The time in microseconds since the epoch. It is the same for all commands of a script or
+   * transaction, until a script has exceeded {@code busy-reply-threshold}.
    */
   public long micros() {
     return (keys.mode == CallMode.SCRIPT || keys.mode == CallMode.QUEUED) && !isReplayed()

@@ -30,7 +30,7 @@ public final class EventLoopState {
   final Reentry reentry;
   CommandStats stats; // replaced by another thread when statistics are reset
   long millis; // the time that commands use
-  long micros; // the same, more exactly, in a script or transaction
+  long micros; // what TIME shows in a script or transaction
   int unannounced; // see Propagation.requireAnnouncement
   private long millisAt; // the nanos that belong to millis
   private final ReplyMemory replyMemory;
@@ -124,6 +124,11 @@ public final class EventLoopState {
   /** Times the commands. */
   public CommandTimer timer() {
     return timer;
+  }
+
+  /** Reads the clock for {@link Call#micros}, and leaves the time by which keys expire. */
+  void refreshMicros() {
+    micros = clock.micros();
   }
 
   /** Makes the next command read the clock. */

@@ -65,6 +65,11 @@ final class ScriptCommandRunner implements ScriptCommands {
   }
 
   @Override
+  public void refreshTime() {
+    loop.refreshMicros();
+  }
+
+  @Override
   public boolean begin(long length) {
     size = 0;
     count = 0;

@@ -24,6 +24,12 @@ public interface ScriptCommands {
   void serveOtherClients();
 
   /**
+   * Lets TIME show the current time, so that a script that waits for it ends. The time by which
+   * keys expire stays at the start of the script.
+   */
+  void refreshTime();
+
+  /**
    * Starts a new command with an empty argument list.
    *
    * @param length an upper bound for the total bytes of its arguments

@@ -16,12 +16,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Watches a running script. After {@code busy-reply-threshold}, the event loop's other clients are
- * served regularly, and get BUSY. SCRIPT KILL stops the script here.
+ * served regularly, and get BUSY, and the script's TIME advances. SCRIPT KILL stops the script
+ * here.
  */
 final class ScriptWatchdog implements LuaState.Watch {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptWatchdog.class);
   private static final int STEPS = 10_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long DEFAULT_LIMIT_NANOS =
+      Settings.BUSY_REPLY_THRESHOLD.defaultValue() * NANOS_PER_MILLI;
 
   private final Clock clock;
   private final BusyScript busy;
@@ -31,6 +34,7 @@ final class ScriptWatchdog implements LuaState.Watch {
   private boolean began;
   private long limit; // 0: none
   private long begin;
+  private long realBegin;
   // last time that other clients were served; system time, since tests can freeze the clock
   private long served;
 
@@ -60,7 +64,8 @@ final class ScriptWatchdog implements LuaState.Watch {
     began = true;
     limit = config.number(Settings.BUSY_REPLY_THRESHOLD) * NANOS_PER_MILLI;
     begin = clock.nanos();
-    served = System.nanoTime();
+    realBegin = System.nanoTime();
+    served = realBegin;
   }
 
   @Override
@@ -68,14 +73,15 @@ final class ScriptWatchdog implements LuaState.Watch {
     if (!began) {
       takeTime();
     }
-    if (limit > 0
-        && call != null
-        && clock.nanos() - begin > limit
-        && System.nanoTime() - served > NANOS_PER_MILLI) {
+    boolean isSlow = isSlow();
+    if (isSlow && call != null) {
+      call.script().refreshTime();
+    }
+    if (isSlow && limit > 0 && call != null && System.nanoTime() - served > NANOS_PER_MILLI) {
       if (!busy.isOn()) {
         LOG.warn(
             "Slow script detected: still in execution after {} milliseconds",
-            (clock.nanos() - begin) / NANOS_PER_MILLI);
+            Math.max(clock.nanos() - begin, System.nanoTime() - realBegin) / NANOS_PER_MILLI);
         busy.markBusy(function(call));
       }
       call.script().serveOtherClients();
@@ -90,6 +96,16 @@ final class ScriptWatchdog implements LuaState.Watch {
       throw new LuaState.Stopped(BusyScript.OVERDUE);
     }
     return STEPS;
+  }
+
+  /**
+   * Whether the script has exceeded the threshold. The default threshold also applies in real time,
+   * because a test's frozen clock cannot be advanced until the event loop does other work again.
+   * And it applies if there is none, so that a script that waits for TIME still ends.
+   */
+  private boolean isSlow() {
+    return clock.nanos() - begin > (limit > 0 ? limit : DEFAULT_LIMIT_NANOS)
+        || System.nanoTime() - realBegin > Math.max(limit, DEFAULT_LIMIT_NANOS);
   }
 
   /** Returns the exception that stops a killed script. */

@@ -2,18 +2,27 @@ package io.miniredis.server.scripting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An endless script, with one event loop: other clients get BUSY, and can kill it. */
 class BusyScriptTest {
   private static final String BUSY =
       "-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
+  private static final String WAIT_FOR_TIME =
+      "redis.call('SET', 'new', 1, 'PX', 100) local start = redis.call('TIME')[1]"
+          + " while redis.call('TIME')[1] - start < tonumber(ARGV[1]) do end"
+          + " return {redis.call('PTTL', 'old'), redis.call('PTTL', 'new')}";
 
   @RegisterExtension final TestServer server = new TestServer("busy-reply-threshold 100");
   private TestClient client;
@@ -50,6 +59,69 @@ class BusyScriptTest {
     assertThat(client.read()).startsWith("-ERR Script killed by user with SCRIPT KILL... script: ");
     assertThat(other.send("PING")).isEqualTo("+PONG");
     assertThat(client.send("PING")).isEqualTo("+PONG");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"100", "0"})
+  void aScriptThatWaitsForTimeEndsAndNoKeyExpiresInsideIt(String threshold) {
+    client.pipeline("CONFIG SET busy-reply-threshold " + threshold, "SET old 1 PX 50");
+
+    client.write("EVAL", WAIT_FOR_TIME, "0", "6");
+    Await.until("the script has written", () -> server.engine().busy().hasWritten());
+    Await.until(
+        "it has ended",
+        () -> {
+          server.advance(Duration.ofSeconds(1));
+          return client.hasInput();
+        });
+
+    assertThat(client.read()).isEqualTo("[:50 :100]");
+    assertThat(client.send("EXISTS", "old", "new")).isEqualTo(":0");
+  }
+
+  @Test
+  void timeStandsStillUntilTheThreshold() {
+    try (MiniRedis running = MiniRedis.start()) {
+      String script =
+          "local first = table.concat(redis.call('TIME')) for i = 1, 100000 do end"
+              + " return first == table.concat(redis.call('TIME'))";
+      assertThat(running.execute("EVAL", script, "0").number()).isOne();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aFrozenClockCanBeAdvancedWhileAScriptWaitsForIt() {
+    try (MiniRedis frozen = MiniRedis.start();
+        TestClient waiting = new TestClient(frozen.port())) {
+      frozen.clock().freeze();
+      waiting.write("EVAL", WAIT_FOR_TIME, "0", "60");
+      Await.until(
+          "the script has written", () -> EngineAccess.parts(frozen).engine().busy().hasWritten());
+
+      frozen.clock().advance(Duration.ofMinutes(1));
+
+      assertThat(waiting.read()).isEqualTo("[:-2 :100]");
+    }
+  }
+
+  @Test
+  void aReplicaAgreesWithAScriptThatHasWaitedForTime() {
+    try (MiniRedis master = MiniRedis.builder().config("busy-reply-threshold", "1").start();
+        MiniRedis replica = MiniRedis.builder().replicaOf(master).start()) {
+      master.execute(
+          "EVAL",
+          "local function now() return table.concat(redis.call('TIME'), '.') end"
+              + " local first = now() redis.call('SET', 'lease', first, 'EX', 100)"
+              + " while now() == first do end redis.call('SET', 'later', now(), 'EX', 100)",
+          "0");
+      replica.lag().catchUp();
+
+      assertThat(replica.execute("GET", "later").text())
+          .isEqualTo(master.execute("GET", "later").text());
+      assertThat(replica.execute("PEXPIRETIME", "later").number())
+          .isEqualTo(master.execute("PEXPIRETIME", "lease").number());
+    }
   }
 
   /** Clients wait for the end of LOADING, but give up on BUSY. */
