@@ -100,14 +100,6 @@ final class AutoReadControl {
   }
 
   /**
-   * Whether the client has stalled on reading its replies, so that its input is buffered but not
-   * executed.
-   */
-  boolean isStalled() {
-    return stalled;
-  }
-
-  /**
    * Whether reads are neither paused nor ended, and no timer is set. Only then may the connection
    * move to another event loop.
    */

@@ -15,6 +15,8 @@ import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.OutputSource;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -380,6 +382,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   }
 
   private void closeForProtocol(ProtocolException failure) {
+    engine.errors().count("ERR");
     sendLastError("ERR " + failure.getMessage());
     close(Closing.NOW);
   }
@@ -526,6 +529,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   }
 
   private void refuse(ReplyWriter reply, ProtocolException failure) {
+    engine.errors().count("ERR");
     if (session.replyMode() == Session.ReplyMode.ON) {
       reply.protocol(session.protocol());
       reply.error("ERR " + failure.getMessage());
@@ -687,7 +691,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     } else if (event instanceof ChannelInputShutdownEvent) {
       durableReplies.flush();
       autoReadControl.end();
-      if (hasPendingWork() || autoReadControl.isStalled()) {
+      if (hasPendingWork() || autoReadControl.isPeerSlow()) {
         close(Closing.AFTER_COMMANDS);
       } else {
         disconnected();
@@ -709,14 +713,28 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   }
 
   /**
-   * Whether accepted work is unfinished: replies wait for an fsync, a command waits for a script or
-   * a background thread, or the connection is moving to another event loop.
+   * Whether accepted work is unfinished: replies wait for an fsync, a command waits for the server
+   * or a background thread, or the connection is moving to another event loop.
    */
   private boolean hasPendingWork() {
     return binding.isMoving()
         || durableReplies.isHolding()
-        || session.holdReason() == HoldReason.SCRIPT
+        || isHeldByServer()
         || session.slowWork() != null;
+  }
+
+  /**
+   * Whether the next command waits only because the server is not ready for it. As in Redis, a
+   * paused command ends with its client's input. So does a blocking one, which could pop an element
+   * for a client that has left.
+   */
+  private boolean isHeldByServer() {
+    HoldReason reason = session.holdReason();
+    CommandSpec held = session.lastCommand();
+    return reason == HoldReason.SCRIPT
+        || (reason != null
+            && reason != HoldReason.PAUSE
+            && !(held != null && held.is(CommandFlag.BLOCKING) && held.is(CommandFlag.WRITE)));
   }
 
   /**

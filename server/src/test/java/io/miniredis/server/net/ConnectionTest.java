@@ -67,6 +67,30 @@ class ConnectionTest {
   }
 
   @Test
+  void aHalfCloseDropsNoCommandBehindAReplyThatFillsTheSocket() {
+    int length = 8 << 20;
+    client.send("SETRANGE", "large", "" + (length - 1), "x");
+    try (TestClient slow = new TestClient("127.0.0.1", server.port(), 4096)) {
+      slow.writeRaw("GET large\r\nSET behind 1\r\n");
+      slow.endOutput();
+      Await.until("the reply begins", slow::hasInput);
+      server.network().awaitQuiescence();
+
+      assertThat(slow.readToEnd()).hasSizeGreaterThan(length).endsWith("x\r\n+OK\r\n");
+    }
+    assertThat(client.send("GET", "behind")).isEqualTo("1");
+  }
+
+  @Test
+  void aProtocolErrorCountsAsAnErrorReply() {
+    client.writeRaw("*x\r\n");
+    assertThat(client.read()).startsWith("-ERR Protocol error");
+
+    assertThat(server.client().send("INFO", "stats", "errorstats"))
+        .contains("total_error_replies:1", "errorstat_ERR:count=1");
+  }
+
+  @Test
   void emptyLinesBetweenPipelinedCommandsAreSkipped() {
     for (String empty : List.of("\r\n", "*0\r\n", "*-1\r\n", "\n")) {
       client.writeRaw(PING + empty + PING.substring(0, 8));

@@ -193,24 +193,37 @@ class HeldCommandsTest {
 
   @ParameterizedTest
   @EnumSource
-  void theEndOfInputDiscardsAllButAScriptAndOffloadedWork(HoldReason reason) throws IOException {
+  void theEndOfInputDiscardsOnlyAPausedCommand(HoldReason reason) throws IOException {
     hold(reason);
 
     client.endOutput();
 
-    if (reason == HoldReason.SCRIPT || reason == HoldReason.OFFLOADED_WORK) {
-      if (reason == HoldReason.OFFLOADED_WORK) {
+    if (reason == HoldReason.PAUSE) {
+      assertEndsWithoutALeak(reason);
+      assertThat(calls()).isZero();
+    } else {
+      if (reason != HoldReason.SCRIPT) {
         Await.until("the end has come", ((DuplexChannel) connection.channel)::isInputShutdown);
         awaitTasks();
       }
       row.release.run();
       assertAllRanOnce();
-      assertThat(client.read()).isEqualTo("closed");
-    } else {
-      assertEndsWithoutALeak(reason);
-      assertThat(client.read()).isEqualTo("closed");
-      assertThat(calls()).isZero();
     }
+    assertThat(client.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void aHeldBlockingCommandPopsNothingForAClientThatMayHaveLeft() {
+    connect();
+    other.send("RPUSH", "list", "element");
+    row = laggingLog();
+    client.write("BLPOP", "list", "0");
+    Await.until("the command is held", () -> session.holdReason() == HoldReason.CHANGE_LOG);
+
+    client.endOutput();
+
+    assertEndsWithoutALeak(HoldReason.CHANGE_LOG);
+    assertThat(other.send("LLEN", "list")).isEqualTo(":1");
   }
 
   @Test
