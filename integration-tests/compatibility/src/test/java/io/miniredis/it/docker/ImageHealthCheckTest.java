@@ -58,6 +58,10 @@ class ImageHealthCheckTest {
   }
 
   private boolean isHealthy() {
+    return isHealthy(container);
+  }
+
+  private static boolean isHealthy(String container) {
     return Launcher.of("docker", "exec", container, "healthcheck").tryRun().status() == 0;
   }
 
@@ -101,6 +105,33 @@ class ImageHealthCheckTest {
       try (TestClient refused = connect()) {
         assertThat(refused.send("PING")).isEqualTo("closed");
       }
+    }
+  }
+
+  /** As with {@code pid: host}, or in a pod with {@code shareProcessNamespace}. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itAsksItsOwnServerWhenContainersShareTheirProcesses(boolean sharesNetwork) {
+    start();
+    String first = "container:" + container;
+    String second =
+        Launcher.of("docker", "run", "--detach", "--read-only", "--no-healthcheck", "--pid", first)
+            .arguments("--network", sharesNetwork ? first : "none")
+            .arguments(image, "redis-server", "--port", "6380")
+            .run()
+            .strip();
+    try {
+      Await.patiently(
+          "the second server is ready",
+          () -> Launcher.of("docker", "logs", second).run().contains("Ready to accept"));
+      assertThat(isHealthy(second)).isTrue();
+
+      Launcher.of("docker", "kill", "--signal", "STOP", second).run();
+
+      assertThat(isHealthy(second)).isFalse();
+      assertThat(isHealthy()).isTrue();
+    } finally {
+      Launcher.of("docker", "rm", "--force", "--volumes", second).tryRun();
     }
   }
 
