@@ -33,7 +33,10 @@ public final class ReplicationGroupProcesses implements AutoCloseable {
 
   private ReplicationGroupProcesses() {}
 
-  /** Starts the members, and returns when each knows the leader and the other Sentinels. */
+  /**
+   * Starts the members, and returns when each knows the leader, two usable replicas and the other
+   * Sentinels.
+   */
   public static ReplicationGroupProcesses start() {
     ReplicationGroupProcesses group = new ReplicationGroupProcesses();
     try {
@@ -63,7 +66,8 @@ public final class ReplicationGroupProcesses implements AutoCloseable {
 
   private static boolean knowsTheOthers(Node node) {
     try (TestClient sentinel = new TestClient(node.sentinelPort).timeout(Duration.ofMinutes(1))) {
-      return sentinel.send("INFO").matches("(?s).*status=ok.*slaves=2,sentinels=3.*");
+      return sentinel.send("INFO").matches("(?s).*status=ok.*slaves=2,sentinels=3.*")
+          && !sentinel.send("SENTINEL", "REPLICAS", MASTER_NAME).contains("s_down");
     }
   }
 

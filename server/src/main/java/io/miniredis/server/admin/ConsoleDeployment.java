@@ -92,13 +92,14 @@ public record ConsoleDeployment(
     List<ShardRoute> shards = new ArrayList<>();
     for (GroupInfo group : topology.groups()) {
       boolean isOwn = group.equals(topology.own());
-      boolean isLed = isOwn ? node.hasLeader() : !topology.hasFailed(group.leader());
+      NodeAddress other = topology.hasFailed(group.leader()) ? null : group.leader();
+      NodeAddress leader = isOwn ? node.electedLeader() : other;
       if (isOwn || !group.slots().isEmpty()) {
         shards.add(
             new ShardRoute(
                 slots(node, group),
                 group.slots()::contains,
-                isLed ? group.leader().endpoint() : null,
+                leader == null ? null : leader.endpoint(),
                 isOwn));
       }
     }

@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server as a member of a replication group, which may be a shard of a cluster. It passes client
@@ -271,9 +272,14 @@ public final class ClusterNode {
     return member.leader() != null;
   }
 
+  /** Returns the elected leader, even if it is still loading its data; null if none is known. */
+  public @Nullable NodeAddress electedLeader() {
+    return member.status().electedLeader();
+  }
+
   /** Whether {@code cluster_state} is {@code ok}. */
   public boolean isUp() {
-    return parts.routing.router.isUp();
+    return parts.routing.router.isUp() && !parts.peers.role.followsLoadingLeader();
   }
 
   /**
@@ -624,7 +630,7 @@ public final class ClusterNode {
   }
 
   private void updateClients() {
-    if (parts.routing.router.lacksMajority()) {
+    if (parts.routing.router.isLeaderOverdue()) {
       parts.group.formerLeader.electionEnded();
     }
     // Redirect no blocked client while the data is being loaded from the log, because the replay

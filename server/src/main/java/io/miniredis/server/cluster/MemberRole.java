@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.replication.LinkUptime;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,16 +33,45 @@ record MemberRole(
     GroupStatus own = status.member();
     return readIndex.isCaughtUp()
         && status.usersAreKnown()
-        && (own.serving() != null
-            || (own.alarms().allowServing() && !own.is(GroupStatus.Flag.LACKS_TIME)));
+        && (own.serving() != null || isFitFollower(own));
+  }
+
+  private static boolean isFitFollower(GroupStatus own) {
+    return own.alarms().allowServing() && !own.is(GroupStatus.Flag.LACKS_TIME) && !own.isDirty();
+  }
+
+  /**
+   * Whether this node answers reads, so that Sentinel may offer it to clients. Unlike {@link
+   * #isCaughtUp}, it stays true during a short election, which reads only wait for.
+   */
+  boolean servesReads() {
+    NodeStatus status = view.status();
+    GroupStatus own = status.member();
+    return isFitFollower(own)
+        && !own.isStarting()
+        && !member.isRestoring()
+        && status.usersAreKnown()
+        && status.exclusion() == null
+        && !status.isLeaderOverdue()
+        && TimeUnit.MILLISECONDS.toNanos(readIndex.lagMillis()) < ReadIndex.MAX_LAG_NANOS;
+  }
+
+  /** Whether this node follows a leader that has not loaded its data yet. */
+  boolean followsLoadingLeader() {
+    NodeAddress leader = member.status().otherLeader();
+    // A leader that has confirmed a read serves, whatever its last heartbeat said.
+    return leader != null && !readIndex.isCaughtUp() && !heartbeats.hasLoaded(leader);
   }
 
   @Override
   public @Nullable Master master() {
     NodeAddress self = view.self();
     NodeStatus status = view.status();
-    NodeAddress leader = status.topology().own().leader();
-    if (leader.equals(self) && (status.member().isStarting() || status.lacksMajority())) {
+    NodeAddress elected = status.member().electedLeader();
+    NodeAddress leader = elected != null ? elected : status.topology().own().leader();
+    if (elected == null
+        && leader.equals(self)
+        && (status.member().isStarting() || status.lacksMajority())) {
       // This node was the last leader, but cannot serve now. Report another member as the master,
       // so that a proxy's health check does not send clients here.
       leader =
@@ -72,7 +102,11 @@ record MemberRole(
 
   @Override
   public List<Replica> replicas() {
-    return heartbeats.connectedReplicas().stream()
+    // The topology shows the last leader until the elected one serves.
+    boolean isPending = view.self().equals(member.status().pendingLeader());
+    Collection<NodeAddress> followers =
+        isPending ? heartbeats.memberReports().keySet() : heartbeats.connectedReplicas();
+    return followers.stream()
         .map(
             each -> {
               Announcement replica = announced(each);

@@ -169,6 +169,10 @@ final class NodeParts {
     slots = new Slots();
   }
 
+  private boolean servesReads() {
+    return peers.role.servesReads() && health.progress.whyNotReady() == null;
+  }
+
   /** Stops the threads, and closes the log and the bus. */
   void close() {
     group.member.close();
@@ -255,7 +259,8 @@ final class NodeParts {
               config,
               clock,
               memory,
-              group.groupClock);
+              group.groupClock,
+              NodeParts.this::servesReads);
       memoryLimits = new MemoryLimits(view, group.member, heartbeats, memory);
       group.member.transferSnapshotsBy(
           new SnapshotOffers(
@@ -364,9 +369,9 @@ final class NodeParts {
       leaderWatch =
           new LeaderWatch(
               self,
-              () -> health.progress.isFrozen() ? null : group.member.leader(),
+              () -> health.progress.isFrozen() ? null : group.member.status().electedLeader(),
               () -> router.lacksMajority() || health.progress.isFrozen(),
-              router::unknownLeader,
+              router::noLeader,
               bus::locate);
       sentinel =
           new Sentinel(
@@ -377,7 +382,8 @@ final class NodeParts {
               rpc,
               loop,
               engine.users(),
-              config);
+              config,
+              clock);
     }
   }
 

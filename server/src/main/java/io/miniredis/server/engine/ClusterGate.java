@@ -114,7 +114,7 @@ public final class ClusterGate {
   private @Nullable String refuse(Session session, @Nullable String refusal) {
     if (!hasSlots
         && refusal != null
-        && (ClusterRouting.READ_ONLY.equals(refusal) || cluster.noLeader().equals(refusal))) {
+        && (ClusterRouting.READ_ONLY.equals(refusal) || cluster.noMajority().equals(refusal))) {
       session.closeAfterReply();
     }
     return refusal;

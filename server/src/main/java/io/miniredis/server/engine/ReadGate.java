@@ -64,8 +64,8 @@ public final class ReadGate {
     if (refusal != null || group == null || barrier == null) {
       result.complete(refusal);
     } else {
-      String deposed = group.noLeader();
-      barrier.await(Runnable::run, committed -> result.complete(committed ? null : deposed));
+      barrier.await(
+          Runnable::run, committed -> result.complete(committed ? null : group.noLeader()));
     }
     return result;
   }

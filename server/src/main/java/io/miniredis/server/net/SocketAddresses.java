@@ -22,7 +22,7 @@ public final class SocketAddresses {
   }
 
   /** The server's own address of a connection. */
-  static String own(Channel channel) {
+  public static String own(Channel channel) {
     return text(channel.localAddress());
   }
 

@@ -73,7 +73,7 @@ final class Readiness {
     if (stall != null) {
       return stall;
     }
-    if (!node.hasLeader()) {
+    if (node.electedLeader() == null) {
       return "no master";
     }
     return node.isCaughtUp() && node.hasReportedFiles() ? null : "catching up";

@@ -44,12 +44,15 @@ final class FastFailover {
 
   private record Suspicion(PeerId leader, long term, long sinceNanos) {}
 
+  private record Leader(PeerId id, long term) {}
+
   private final NodeImpl node;
   private final MemberOptions options;
   private final Candidacy candidacy;
   private final Supplier<LogId> lastStored;
   private final Executor workers;
   private final AtomicReference<@Nullable Suspicion> suspicion = new AtomicReference<>();
+  private volatile @Nullable Leader lastHeard;
   private volatile long leaderExpiryNanos = System.nanoTime();
   private volatile long grantedNanos = System.nanoTime() - MILLISECONDS.toNanos(TURN_MILLIS);
 
@@ -108,11 +111,24 @@ final class FastFailover {
   }
 
   /**
+   * Returns the leader of the current term if it has sent a message within the election timeout,
+   * else null. It takes no lock.
+   */
+  @Nullable PeerId leaderOfTerm() {
+    Leader last = lastHeard;
+    return last != null && last.term >= options.file.getTerm() && hasHeardLeader() ? last.id : null;
+  }
+
+  /**
    * Records a message from the leader of {@code term}, which clears any suspicion that it has
    * failed.
    */
-  void heardLeader(long term) {
+  void heardLeader(String leader, long term) {
     if (term >= options.file.getTerm()) {
+      Leader last = lastHeard;
+      if (last == null || last.term != term) {
+        lastHeard = new Leader(PeerId.parsePeer(leader), term);
+      }
       leaderExpiryNanos = System.nanoTime() + MILLISECONDS.toNanos(options.getElectionTimeoutMs());
     }
     Suspicion current = suspicion.get();

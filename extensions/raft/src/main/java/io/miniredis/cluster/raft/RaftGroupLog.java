@@ -342,6 +342,18 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   @Override
+  public @Nullable NodeAddress electedLeader() {
+    RaftMember running = member;
+    return running == null ? null : running.electedLeader();
+  }
+
+  @Override
+  public long term() {
+    RaftMember running = member;
+    return running == null ? 0 : running.term();
+  }
+
+  @Override
   public boolean isInstallingSnapshot() {
     RaftMember running = member;
     return running != null && running.isInstallingSnapshot();

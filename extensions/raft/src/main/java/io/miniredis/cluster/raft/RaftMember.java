@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -207,6 +208,16 @@ final class RaftMember {
 
   boolean followsLeader() {
     return fastFailover.hasHeardLeader();
+  }
+
+  /** Avoids {@code getLeaderId}, whose lock SOFAJRaft holds while it writes to the disk. */
+  @Nullable NodeAddress electedLeader() {
+    PeerId leader = isLeader() ? node.getServerId() : fastFailover.leaderOfTerm();
+    return leader == null ? null : Peers.address(leader.getEndpoint());
+  }
+
+  long term() {
+    return options.file.getTerm();
   }
 
   /**

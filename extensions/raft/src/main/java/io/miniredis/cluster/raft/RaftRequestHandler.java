@@ -121,7 +121,7 @@ final class RaftRequestHandler {
   private @Nullable Message dispatch(Message message, Response response) throws IOException {
     if (message instanceof AppendEntriesRequest request) {
       checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
-      fastFailover.heardLeader(request.getTerm());
+      fastFailover.heardLeader(request.getServerId(), request.getTerm());
       checkRoom(request);
       return node.handleAppendEntriesRequest(request, response);
     } else if (message instanceof TimeoutNowRequest request) {

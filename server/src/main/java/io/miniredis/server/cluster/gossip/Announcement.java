@@ -13,10 +13,10 @@ import io.miniredis.server.config.table.Settings;
  * @param sentinelPort 0 if the node has none
  * @param listed whether Sentinel reports the node while it is a replica
  * @param hostname empty if the node has none
- * @param promotable whether the node may become the master without an operator's command
+ * @param priority its {@code replica-priority}, or 0 if any setting forbids an automatic promotion
  */
 public record Announcement(
-    String host, int port, int sentinelPort, boolean listed, String hostname, boolean promotable) {
+    String host, int port, int sentinelPort, boolean listed, String hostname, int priority) {
   /** The announcement of this node according to its current settings. */
   static Announcement of(NodeAddress self, Config config) {
     String host = config.get(Settings.REPLICA_ANNOUNCE_IP);
@@ -32,31 +32,37 @@ public record Announcement(
         sentinelPort == 0 ? config.integer(Settings.SENTINEL_PORT) : sentinelPort,
         config.isOn(Settings.REPLICA_ANNOUNCED),
         hostname,
-        isPromotable(config));
+        priority(config));
   }
 
   /** Returns the defaults that are assumed for a node that has not announced its settings yet. */
   public static Announcement presumed(NodeAddress node) {
-    return new Announcement(node.host(), node.port(), 0, true, "", true);
+    return new Announcement(
+        node.host(), node.port(), 0, true, "", Settings.REPLICA_PRIORITY.defaultValue());
   }
 
-  /**
-   * Whether the settings allow an automatic promotion. {@code replica-priority} is a Sentinel
-   * setting, so a cluster ignores it, as Redis does.
-   */
-  private static boolean isPromotable(Config config) {
-    return !config.isOn(Settings.CLUSTER_REPLICA_NO_FAILOVER)
-        && (config.isOn(Settings.CLUSTER_ENABLED)
-            || config.integer(Settings.REPLICA_PRIORITY) != 0);
+  /** {@code replica-priority} is a Sentinel setting, so a cluster ignores it, as Redis does. */
+  private static int priority(Config config) {
+    if (config.isOn(Settings.CLUSTER_REPLICA_NO_FAILOVER)) {
+      return 0;
+    }
+    return config.isOn(Settings.CLUSTER_ENABLED)
+        ? Settings.REPLICA_PRIORITY.defaultValue()
+        : config.integer(Settings.REPLICA_PRIORITY);
+  }
+
+  /** Whether the node may become the master without an operator's command. */
+  public boolean promotable() {
+    return priority != 0;
   }
 
   void write(WireWriter out) {
-    out.text(host).number(port).number(sentinelPort).flag(listed).text(hostname).flag(promotable);
+    out.text(host).number(port).number(sentinelPort).flag(listed).text(hostname).number(priority);
   }
 
   static Announcement read(WireReader in) {
     return new Announcement(
-        in.text(), (int) in.number(), (int) in.number(), in.flag(), in.text(), in.flag());
+        in.text(), (int) in.number(), (int) in.number(), in.flag(), in.text(), (int) in.number());
   }
 
   /** Returns the announced address as {@code host:port}. */

@@ -29,6 +29,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,15 @@ public final class Heartbeats {
   public record Link(boolean connected, long createdMillis, long answeredMillis, long offset) {}
 
   /**
+   * The timing of the heartbeats to another node.
+   *
+   * @param pending the number of heartbeats that await an answer
+   * @param pendingMillis the time since the latest of them was sent; 0 if there is none
+   * @param silentMillis the time since the last answer, or else since the first heartbeat
+   */
+  public record Timing(int pending, long pendingMillis, long silentMillis) {}
+
+  /**
    * An immutable summary of the last heartbeats to a node, for other threads to read.
    *
    * @param answeredNanos the monotonic time of the last answer, or else of the first heartbeat
@@ -72,9 +83,9 @@ public final class Heartbeats {
 
   private static final class Peer {
     volatile Contact contact;
-    long sentNanos;
+    final AtomicInteger unanswered = new AtomicInteger();
+    volatile long sentNanos;
     long currentUntilNanos;
-    int unanswered;
     // The peer's clock differs from this machine's by at least this many milliseconds.
     volatile long clockDifference;
     boolean isSkewLogged;
@@ -99,6 +110,7 @@ public final class Heartbeats {
   private final Clock clock;
   private final MemoryBudget memory;
   private final GroupClock groupClock;
+  private final BooleanSupplier servesReads;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
   private long removals;
@@ -116,7 +128,8 @@ public final class Heartbeats {
       Config config,
       Clock clock,
       MemoryBudget memory,
-      GroupClock groupClock) {
+      GroupClock groupClock,
+      BooleanSupplier servesReads) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -128,6 +141,7 @@ public final class Heartbeats {
     this.clock = clock;
     this.memory = memory;
     this.groupClock = groupClock;
+    this.servesReads = servesReads;
     removedCaughtUpUntilNanos = loop.nanos();
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
@@ -156,6 +170,23 @@ public final class Heartbeats {
     return peer != null
         ? peer.contact.link
         : new Link(true, 0, 0, other.equals(view.self()) ? member.offset() : 0);
+  }
+
+  /** Returns the timing of the heartbeats to a node. All of it is 0 for this node itself. */
+  public Timing timing(NodeAddress other) {
+    Peer peer = peers.get(other);
+    if (peer == null) {
+      return new Timing(0, 0, 0);
+    }
+    int pending = peer.unanswered.get();
+    return new Timing(
+        pending,
+        pending == 0 ? 0 : millisSince(peer.sentNanos),
+        millisSince(peer.contact.answeredNanos));
+  }
+
+  private long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(loop.nanos() - nanos);
   }
 
   /**
@@ -273,6 +304,7 @@ public final class Heartbeats {
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
         member.isRestoring(),
         member.status().mustLoad(),
+        servesReads.getAsBoolean(),
         unreachable);
   }
 
@@ -343,9 +375,10 @@ public final class Heartbeats {
         (address, peer) -> {
           // Contact a new leader at once: Sentinel cannot report it to clients until its heartbeat
           // response has announced its address.
-          boolean urgent = peer.contact.announcement == null && address.equals(member.leader());
+          boolean urgent =
+              peer.contact.announcement == null && address.equals(member.status().electedLeader());
           boolean due = urgent || loop.nanos() - peer.sentNanos >= interval;
-          if (interval == 0 || (peer.unanswered == 0 && due)) {
+          if (interval == 0 || (peer.unanswered.get() == 0 && due)) {
             var unused = send(address, peer, timeout);
           }
         });
@@ -443,12 +476,12 @@ public final class Heartbeats {
 
   private CompletableFuture<Boolean> send(NodeAddress address, Peer peer, long timeoutMillis) {
     peer.sentNanos = loop.nanos();
-    peer.unanswered++;
+    peer.unanswered.incrementAndGet();
     Sent sent = new Sent(peer.sentNanos, groupClock.machineMillis(), member.offset());
     return rpc.send(address, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)
         .handleAsync(
             (in, failure) -> {
-              peer.unanswered--;
+              peer.unanswered.decrementAndGet();
               boolean understood = failure == null && isUnderstood(address, peer, in, sent);
               if (!understood) {
                 peer.clockDifference = 0;
@@ -540,7 +573,7 @@ public final class Heartbeats {
             last.report,
             last.answeredNanos,
             Math.max(0, ownOffset - link.offset));
-    if (TimeUnit.NANOSECONDS.toMillis(loop.nanos() - last.answeredNanos) >= timeoutMillis) {
+    if (millisSince(last.answeredNanos) >= timeoutMillis) {
       gossip.markFailed(address, true);
     }
   }

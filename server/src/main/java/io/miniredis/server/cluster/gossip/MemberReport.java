@@ -21,6 +21,7 @@ import java.util.List;
  *     not know
  * @param isRestoring whether it receives or loads a snapshot
  * @param mustLoad whether it may have to load its data before it could serve
+ * @param servesReads whether it answers the reads of clients
  * @param unreachable the members whose client port has failed its last probe
  */
 public record MemberReport(
@@ -33,6 +34,7 @@ public record MemberReport(
     List<String> alarms,
     boolean isRestoring,
     boolean mustLoad,
+    boolean servesReads,
     List<NodeAddress> unreachable) {
   /** Whether the node has no alarm that prevents it from serving. */
   public boolean isFit() {
@@ -52,6 +54,7 @@ public record MemberReport(
         .list(alarms, out::text)
         .flag(isRestoring)
         .flag(mustLoad)
+        .flag(servesReads)
         .list(unreachable, out::text);
   }
 
@@ -64,6 +67,7 @@ public record MemberReport(
         in.number(),
         in.number(),
         in.list(in::text),
+        in.flag(),
         in.flag(),
         in.flag(),
         in.list(in::address));

@@ -79,12 +79,20 @@ public record NodeStatus(
   }
 
   /**
-   * Whether there is no leader, and none is to be expected soon, so that commands should fail
+   * Whether no leader serves, and none is expected to do so soon, so that commands should fail
    * instead of waiting.
    */
-  public boolean lacksMajority() {
+  public boolean isLeaderOverdue() {
     return member.leader() == null
         && (isOverdue(Wait.ELECTION) || exclusion != null || topology.isIsolated());
+  }
+
+  /**
+   * Whether no leader is elected, and none is to be expected soon. A group whose leader is still
+   * loading its data has a majority.
+   */
+  public boolean lacksMajority() {
+    return isLeaderOverdue() && (member.pendingLeader() == null || exclusion != null);
   }
 
   public boolean isOverdue(Wait wait) {

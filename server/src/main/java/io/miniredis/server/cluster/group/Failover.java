@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,9 @@ public final class Failover {
   public CompletableFuture<Void> takeOver() {
     NodeAddress leader = member.leader();
     if (leader == null) {
-      throw NO_MAJORITY;
+      throw member.status().electedLeader() == null
+          ? NO_MAJORITY
+          : CommandError.of(LoadingState.REPLY);
     }
     return promote(() -> ask(leader));
   }
@@ -85,7 +88,7 @@ public final class Failover {
     if (!canForce()) {
       return takeOver();
     }
-    if (member.leader() == null
+    if (member.status().electedLeader() == null
         && 2 * (connectedMembers.getAsInt() + 1) <= member.members().size()) {
       throw NO_MAJORITY;
     }

@@ -24,6 +24,7 @@ import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.PausedCommands;
+import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -213,6 +214,19 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   public @Nullable NodeAddress leader() {
     return status().leader();
+  }
+
+  /**
+   * Returns the member that Raft has elected, or null. It may be ahead of the {@link #status},
+   * which follows the events of the log.
+   */
+  public @Nullable NodeAddress electedByLog() {
+    return log.electedLeader();
+  }
+
+  /** Returns the current Raft term. */
+  public long term() {
+    return log.term();
   }
 
   public Alarms alarms() {
@@ -448,7 +462,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     synchronized (data) {
       GroupStatus now = status();
       if (!(now.role() instanceof Following) && !now.is(Flag.DIRTY)) {
-        data.importKeys(files, check);
+        whileLoading(() -> data.importKeys(files, check));
       }
     }
   }
@@ -713,12 +727,22 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   private void load(Shards.Work<IOException> source) throws IOException {
     set(Flag.DIRTY, true);
-    data.reload(
+    Shards.Work<IOException> rebuild =
         () -> {
           source.run();
           set(Flag.DIRTY, false);
-        });
+        };
+    whileLoading(() -> data.reload(rebuild));
     listener.changed();
+  }
+
+  private void whileLoading(Shards.Work<IOException> load) throws IOException {
+    set(Flag.LOADING, true);
+    try {
+      load.run();
+    } finally {
+      set(Flag.LOADING, false);
+    }
   }
 
   @Override
@@ -892,6 +916,9 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Hands the leadership over to another member. Commands wait meanwhile, and no reply is lost. */
   public CompletableFuture<Void> handOver(NodeAddress successor) {
+    if (self.equals(status().pendingLeader()) && serving() == null) {
+      throw CommandError.of(LoadingState.REPLY);
+    }
     Leadership own = requireServing();
     return stopServingAfterDrain(own)
         .thenCompose(

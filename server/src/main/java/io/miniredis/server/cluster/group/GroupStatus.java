@@ -7,10 +7,16 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a node's status that concerns its own group. Immutable. */
-public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
+/**
+ * The part of a node's status that concerns its own group. Immutable.
+ *
+ * @param pendingLeader the member that Raft has elected, if {@code role} does not show it for a
+ *     while, as during a load; else null. It may be this node
+ */
+public record GroupStatus(
+    GroupRole role, @Nullable NodeAddress pendingLeader, Alarms alarms, Set<Flag> flags) {
   public static final GroupStatus INITIAL =
-      new GroupStatus(GroupRole.LEADERLESS, Alarms.NONE, Set.of());
+      new GroupStatus(GroupRole.LEADERLESS, null, Alarms.NONE, Set.of());
 
   static final long NOT_ELECTED = -1;
 
@@ -18,6 +24,8 @@ public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
   public enum Flag {
     /** The data in memory has changes that the log may lack, or is being rebuilt from the log. */
     DIRTY,
+    /** The data is being loaded from a snapshot, the log or a new group's initial files. */
+    LOADING,
     /**
      * This node has not yet learned the group's common time ({@link GroupClock}), on which key
      * expiry depends, so it serves no data.
@@ -62,6 +70,15 @@ public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
     return role instanceof GroupRole.Serving serving ? serving.self() : otherLeader();
   }
 
+  /**
+   * Returns the leader that this node reports to clients and operators, or null if it knows none.
+   * Unlike {@link #leader}, it includes one that is elected but does not serve yet.
+   */
+  public @Nullable NodeAddress electedLeader() {
+    NodeAddress leader = leader();
+    return leader != null ? leader : pendingLeader;
+  }
+
   /** The leader that this node follows, or null. */
   public @Nullable NodeAddress otherLeader() {
     return role instanceof GroupRole.Following following ? following.leader() : null;
@@ -93,16 +110,20 @@ public record GroupStatus(GroupRole role, Alarms alarms, Set<Flag> flags) {
   }
 
   public GroupStatus with(GroupRole next) {
-    return new GroupStatus(next, alarms, flags);
+    return new GroupStatus(next, pendingLeader, alarms, flags);
+  }
+
+  public GroupStatus withPendingLeader(@Nullable NodeAddress next) {
+    return new GroupStatus(role, next, alarms, flags);
   }
 
   public GroupStatus with(Alarms next) {
-    return new GroupStatus(role, next, flags);
+    return new GroupStatus(role, pendingLeader, next, flags);
   }
 
   public GroupStatus with(Flag flag, boolean isOn) {
     Set<Flag> next = EnumSet.allOf(Flag.class);
     next.removeIf(each -> each == flag ? !isOn : !is(each));
-    return new GroupStatus(role, alarms, Collections.unmodifiableSet(next));
+    return new GroupStatus(role, pendingLeader, alarms, Collections.unmodifiableSet(next));
   }
 }

@@ -78,7 +78,7 @@ public final class GroupHealth {
 
   /** The followers that have answered their last heartbeat. There are none without a leader. */
   public long connectedFollowers() {
-    return member.leader() == null
+    return member.status().electedLeader() == null
         ? 0
         : heartbeats.connectedReplicas().stream()
             .filter(follower -> heartbeats.report(follower) != null)
@@ -89,7 +89,7 @@ public final class GroupHealth {
   public void addStatistics(Map<String, Long> fields) {
     List<NodeAddress> members = member.members();
     long healthy = members.stream().filter(this::isHealthy).count();
-    fields.put("cluster_has_leader", member.leader() == null ? 0L : 1L);
+    fields.put("cluster_has_leader", member.status().electedLeader() == null ? 0L : 1L);
     fields.put("cluster_members", (long) members.size());
     fields.put("cluster_members_healthy", healthy);
     fields.put("cluster_failure_tolerance", Math.max(0, healthy - (members.size() / 2 + 1)));

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ final class LocalGroup {
   private SpillBuffer snapshot = new SpillBuffer();
   private Set<NodeAddress> cutOff = Set.of();
   private @Nullable Member leader;
-  private long term;
+  private final AtomicLong term = new AtomicLong();
   private final int quorum;
 
   /**
@@ -124,10 +125,11 @@ final class LocalGroup {
               .filter(member -> isNew || member.machine.mayLead())
               .findFirst()
               .orElse(null);
-      term++;
+      term.incrementAndGet();
     }
     for (Member member : members) {
-      if (member.knownTerm != 0 && (member.knownTerm != term || !candidates.contains(member))) {
+      if (member.knownTerm != 0
+          && (member.knownTerm != term.get() || !candidates.contains(member))) {
         member.knownTerm = 0;
         member.machine.leaderLost();
       }
@@ -138,11 +140,11 @@ final class LocalGroup {
   }
 
   private void announceLeader(Member member) {
-    member.knownTerm = term;
+    member.knownTerm = term.get();
     if (member == leader) {
-      member.machine.leads(term);
+      member.machine.leads(term.get());
     } else {
-      member.machine.follows(requireNonNull(leader).address, term);
+      member.machine.follows(requireNonNull(leader).address, term.get());
     }
   }
 
@@ -248,7 +250,7 @@ final class LocalGroup {
     }
 
     private boolean leads(long inTerm) {
-      return inTerm == term
+      return inTerm == term.get()
           && leader != null
           && leader.address.equals(self)
           && members.contains(leader);
@@ -281,7 +283,7 @@ final class LocalGroup {
                     .findFirst()
                     .orElseThrow(
                         () -> new IllegalStateException(successor.endpoint() + " is unreachable"));
-            term++;
+            term.incrementAndGet();
             elect();
           },
           thread);
@@ -296,6 +298,11 @@ final class LocalGroup {
     public CompletableFuture<Void> changeMembers(List<NodeAddress> next) {
       return CompletableFuture.failedFuture(
           new UnsupportedOperationException("The membership of embedded nodes cannot be changed"));
+    }
+
+    @Override
+    public long term() {
+      return term.get();
     }
 
     @Override

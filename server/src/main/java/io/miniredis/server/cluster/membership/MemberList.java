@@ -183,7 +183,7 @@ public final class MemberList {
     Long committed =
         nodes.stream()
             .map(statuses::get)
-            .filter(status -> status.role == Role.LEADER)
+            .filter(status -> status.role == Role.LEADER && !status.state.equals(CATCHING_UP))
             .map(Status::offset)
             .max(Comparator.naturalOrder())
             .orElse(null);
@@ -260,8 +260,8 @@ public final class MemberList {
 
   private void writeOwnStatus(WireWriter out) {
     MemberReport own = heartbeats.ownReport();
-    boolean hasLeader =
-        member.leader() != null && exclusion.reason() == null && !progress.isFrozen();
+    NodeAddress leader = member.status().electedLeader();
+    boolean hasLeader = leader != null && exclusion.reason() == null && !progress.isFrozen();
     String state;
     if (!own.alarms().isEmpty()) {
       state = String.join(",", own.alarms());
@@ -276,7 +276,7 @@ public final class MemberList {
     } else {
       state = view.state().isDisputed ? DISPUTED : OK;
     }
-    out.flag(hasLeader).flag(member.serving() != null);
+    out.flag(hasLeader).flag(view.self().equals(leader));
     out.text(state).number(member.offset()).text(own.release());
   }
 

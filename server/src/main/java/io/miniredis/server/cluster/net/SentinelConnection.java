@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.sentinel.Sentinel;
 import io.miniredis.server.cluster.sentinel.SentinelSession;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.net.RejectionLog;
+import io.miniredis.server.net.SocketAddresses;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -46,6 +47,7 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter
       Channel channel, Sentinel sentinel, RejectionLog rejections, BooleanSupplier admission) {
     this.admission = admission;
     channel.config().setOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel
         .config()
         .setWriteBufferWaterMark(
@@ -69,8 +71,7 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
-      // The client has ended its input, as with a TLS close_notify.
-      channel.close();
+      session.endInput();
     }
   }
 
@@ -78,6 +79,16 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter
   public boolean admit() {
     admitted = admitted || admission.getAsBoolean();
     return admitted;
+  }
+
+  @Override
+  public String remoteAddress() {
+    return SocketAddresses.peer(channel);
+  }
+
+  @Override
+  public String localAddress() {
+    return SocketAddresses.own(channel);
   }
 
   @Override

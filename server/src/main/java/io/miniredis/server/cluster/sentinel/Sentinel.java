@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.LeaderWatch;
@@ -15,6 +16,7 @@ import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +45,24 @@ public final class Sentinel {
   /**
    * A member of the group.
    *
-   * @param up whether it has answered its last heartbeat
+   * @param connected whether it has answered its last heartbeat
+   * @param servesReads whether it is connected, and has reported that it answers reads
    */
-  record Node(NodeAddress address, Announcement announced, boolean up, long offset) {}
+  record Node(
+      NodeAddress address,
+      Announcement announced,
+      boolean connected,
+      boolean servesReads,
+      long offset) {}
+
+  /**
+   * For how many milliseconds a member has had its role, has served no reads, and has been
+   * disconnected, as far as this node has seen.
+   */
+  record Ages(long role, long withoutReads, long disconnected) {}
+
+  /** The last state of a member that was seen, with the uptimes at which its parts began. */
+  private record Observation(Node node, boolean isMaster, Ages since) {}
 
   private final LeaderWatch watch;
   private final GroupMember member;
@@ -55,13 +72,15 @@ public final class Sentinel {
   private final ControlLoop loop;
   private final Config config;
   private final Set<SentinelSession> sessions = ConcurrentHashMap.newKeySet();
-  private final AtomicLong lastClientId = new AtomicLong();
+  private final Map<NodeAddress, Observation> observations = new ConcurrentHashMap<>();
+  private final SentinelInfo info;
+  private final long startedNanos;
   private volatile @Nullable Node master;
+  private volatile @Nullable Node lastMaster; // as +switch-master has reported it
   private volatile boolean down;
 
-  // The master and the replica states that Sentinel events, such as +switch-master and +sdown, have
-  // reported so far. Only the control loop uses these fields.
-  private @Nullable Announcement reportedMaster;
+  // The states of the replicas that events, such as +sdown, have reported so far. Only the control
+  // loop uses it.
   private final Map<NodeAddress, Boolean> reportedUp = new HashMap<>();
 
   public Sentinel(
@@ -72,7 +91,8 @@ public final class Sentinel {
       ClusterRpc rpc,
       ControlLoop loop,
       Users users,
-      Config config) {
+      Config config,
+      Clock clock) {
     this.watch = watch;
     this.member = member;
     this.heartbeats = heartbeats;
@@ -80,6 +100,8 @@ public final class Sentinel {
     this.rpc = rpc;
     this.loop = loop;
     this.config = config;
+    info = new SentinelInfo(clock);
+    startedNanos = loop.nanos();
     rpc.handleAsync(
         ClusterRpc.Request.RESIGN,
         (in, out) -> {
@@ -117,13 +139,47 @@ public final class Sentinel {
 
   /** Opens a session for a client. Only the connection's thread may use and close it. */
   public SentinelSession open(SentinelSession.Transport connection) {
-    SentinelSession session = new SentinelSession(this, connection, lastClientId.incrementAndGet());
+    SentinelSession session =
+        new SentinelSession(this, connection, info.connections.incrementAndGet());
     sessions.add(session);
     return session;
   }
 
   void closed(SentinelSession session) {
     sessions.remove(session);
+  }
+
+  Set<SentinelSession> sessions() {
+    return sessions;
+  }
+
+  SentinelInfo info() {
+    return info;
+  }
+
+  long uptimeMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(loop.nanos() - startedNanos);
+  }
+
+  long term() {
+    return member.term();
+  }
+
+  Heartbeats.Timing timing(Node node) {
+    return heartbeats.timing(node.address);
+  }
+
+  /** A state that has begun since the last {@link #update} has the age 0. */
+  Ages ages(Node node) {
+    Observation seen = observations.get(node.address);
+    if (seen == null) {
+      return new Ages(0, 0, 0);
+    }
+    long now = uptimeMillis();
+    return new Ages(
+        now - seen.since.role,
+        node.servesReads || seen.node.servesReads ? 0 : now - seen.since.withoutReads,
+        node.connected || seen.node.connected ? 0 : now - seen.since.disconnected);
   }
 
   Config config() {
@@ -141,6 +197,11 @@ public final class Sentinel {
   /** The leader; null during an election. */
   @Nullable Node master() {
     return master;
+  }
+
+  /** The latest leader, also during an election; null if there has been none since the start. */
+  @Nullable Node lastMaster() {
+    return lastMaster;
   }
 
   /** Whether there is no leader, and none is to be expected soon. */
@@ -163,17 +224,7 @@ public final class Sentinel {
   List<Node> replicasOf(Node leader) {
     return nodes().stream()
         .filter(node -> !node.address.equals(leader.address) && node.announced.listed())
-        .map(this::asReplica)
         .toList();
-  }
-
-  /**
-   * Returns a node as SENTINEL REPLICAS lists it. A node with an alarm, such as a full disk, serves
-   * no reads, so it is listed as down, although its Sentinel port still answers.
-   */
-  private Node asReplica(Node node) {
-    return new Node(
-        node.address, node.announced, node.up && !heartbeats.hasAlarm(node.address), node.offset);
   }
 
   List<Node> otherSentinels() {
@@ -194,7 +245,7 @@ public final class Sentinel {
       if (node != null) {
         nodes.add(node);
       } else if (!heartbeats.link(address).connected()) {
-        nodes.add(new Node(address, Announcement.presumed(address), false, 0));
+        nodes.add(new Node(address, Announcement.presumed(address), false, false, 0));
       }
     }
     return nodes;
@@ -203,7 +254,11 @@ public final class Sentinel {
   private @Nullable Node node(NodeAddress address) {
     Announcement announced = heartbeats.announcement(address);
     Heartbeats.Link link = heartbeats.link(address);
-    return announced == null ? null : new Node(address, announced, link.connected(), link.offset());
+    MemberReport report = heartbeats.currentReport(address);
+    boolean servesReads = report != null && report.servesReads();
+    return announced == null
+        ? null
+        : new Node(address, announced, link.connected(), servesReads, link.offset());
   }
 
   /**
@@ -251,10 +306,12 @@ public final class Sentinel {
     NodeAddress leader = watch.leader();
     Node next = leader == null ? null : node(leader);
     boolean changed = (next == null) != (master == null) || watch.isDown() != down;
+    nodes().forEach(this::observe);
+    observations.keySet().retainAll(member.members());
     master = next;
     down = watch.isDown();
     if (next != null) {
-      publishSwitch(next.announced);
+      publishSwitch(next);
       replicasOf(next).forEach(replica -> publishHealth(replica, next));
     }
     if (changed) {
@@ -262,11 +319,28 @@ public final class Sentinel {
     }
   }
 
-  private void publishSwitch(Announcement next) {
-    Announcement last = reportedMaster;
-    reportedMaster = next;
-    if (last != null && !last.endpoint().equals(next.endpoint())) {
-      publish("+switch-master", masterName() + " " + words(last) + " " + words(next));
+  private void observe(Node node) {
+    long now = uptimeMillis();
+    Observation last = observations.get(node.address);
+    NodeAddress leader = watch.leader();
+    boolean isMaster = leader == null ? last != null && last.isMaster : leader.equals(node.address);
+    Ages since =
+        last == null
+            ? new Ages(now, now, now)
+            : new Ages(
+                last.isMaster == isMaster ? last.since.role : now,
+                last.node.servesReads ? now : last.since.withoutReads,
+                last.node.connected ? now : last.since.disconnected);
+    observations.put(node.address, new Observation(node, isMaster, since));
+  }
+
+  private void publishSwitch(Node next) {
+    Node last = lastMaster;
+    lastMaster = next;
+    if (last != null && !last.announced.endpoint().equals(next.announced.endpoint())) {
+      publish(
+          "+switch-master",
+          masterName() + " " + words(last.announced) + " " + words(next.announced));
     }
   }
 
@@ -276,18 +350,25 @@ public final class Sentinel {
       // +slave.
       return;
     }
-    Boolean wasUp = reportedUp.put(replica.address, replica.up);
-    if (wasUp == null || wasUp != replica.up) {
-      String alive = wasUp == null ? "+slave" : "-sdown";
-      publish(
-          replica.up ? alive : "+sdown",
-          String.format(
-              Locale.ROOT,
-              "slave %s %s @ %s %s",
-              replica.announced.endpoint(),
-              words(replica.announced),
-              masterName(),
-              words(leader.announced)));
+    Boolean wasUp = reportedUp.put(replica.address, replica.servesReads);
+    if (wasUp != null && wasUp == replica.servesReads) {
+      return;
+    }
+    String message =
+        String.format(
+            Locale.ROOT,
+            "slave %s %s @ %s %s",
+            replica.announced.endpoint(),
+            words(replica.announced),
+            masterName(),
+            words(leader.announced));
+    if (wasUp == null) {
+      publish("+slave", message);
+    }
+    if (!replica.servesReads) {
+      publish("+sdown", message);
+    } else if (wasUp != null) {
+      publish("-sdown", message);
     }
   }
 

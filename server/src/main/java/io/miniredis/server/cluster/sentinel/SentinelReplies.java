@@ -1,17 +1,18 @@
 package io.miniredis.server.cluster.sentinel;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.cluster.gossip.Announcement;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.sentinel.Sentinel.Node;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.stats.RedisVersion;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the group in the formats of <a
@@ -33,12 +34,16 @@ final class SentinelReplies {
   }
 
   void master(Node master) {
+    int replicas = sentinel.replicasOf(master).size();
     Map<String, Object> fields =
-        instance(sentinel.masterName(), master, master.announced().port(), "master");
-    fields.put("role-reported", "master");
-    fields.put("num-slaves", sentinel.replicasOf(master).size());
+        instance(sentinel.masterName(), master, master.announced().port(), "master", null);
+    addRole(fields, master, "master");
+    fields.put("config-epoch", sentinel.term());
+    fields.put("num-slaves", replicas);
     fields.put("num-other-sentinels", sentinel.otherSentinels().size());
     fields.put("quorum", sentinel.quorum());
+    fields.put("failover-timeout", Failover.TIMEOUT_MILLIS);
+    fields.put("parallel-syncs", replicas); // all of them follow a new leader at once
     write(fields);
   }
 
@@ -48,35 +53,50 @@ final class SentinelReplies {
   }
 
   void replicas(Node master) {
-    writeAll(
-        sentinel.replicasOf(master),
-        replica -> {
-          Map<String, Object> fields =
-              instance(
-                  replica.announced().endpoint(),
-                  replica,
-                  replica.announced().port(),
-                  flags(replica, "slave"));
-          fields.put("role-reported", "slave");
-          fields.put("master-link-status", replica.up() ? "ok" : "err");
-          fields.put("master-host", master.announced().host());
-          fields.put("master-port", master.announced().port());
-          fields.put("slave-priority", 100);
-          fields.put("slave-repl-offset", replica.offset());
-          fields.put("replica-announced", 1);
-          return fields;
-        });
+    writeAll(sentinel.replicasOf(master), replica -> replica(replica, master));
+  }
+
+  /**
+   * A replica that serves no reads is {@code s_down}, even if it answers heartbeats. Not all
+   * clients look at {@code master-link-status}, but all avoid a replica with that flag.
+   */
+  private Map<String, Object> replica(Node replica, Node master) {
+    Announcement announced = replica.announced();
+    long downMillis = sentinel.ages(replica).withoutReads();
+    Map<String, Object> fields =
+        instance(
+            announced.endpoint(),
+            replica,
+            announced.port(),
+            "slave",
+            replica.servesReads() ? null : Long.valueOf(downMillis));
+    addRole(fields, replica, "slave");
+    fields.put("master-link-down-time", downMillis);
+    fields.put("master-link-status", replica.servesReads() ? "ok" : "err");
+    fields.put("master-host", master.announced().host());
+    fields.put("master-port", master.announced().port());
+    fields.put("slave-priority", announced.priority());
+    fields.put("slave-repl-offset", replica.offset());
+    fields.put("replica-announced", 1);
+    return fields;
   }
 
   void sentinels() {
-    writeAll(
-        sentinel.otherSentinels(),
-        other ->
-            instance(
-                other.address().id(),
-                other,
-                other.announced().sentinelPort(),
-                flags(other, "sentinel")));
+    writeAll(sentinel.otherSentinels(), this::otherSentinel);
+  }
+
+  private Map<String, Object> otherSentinel(Node other) {
+    Map<String, Object> fields =
+        instance(
+            other.address().id(),
+            other,
+            other.announced().sentinelPort(),
+            "sentinel",
+            other.connected() ? null : Long.valueOf(sentinel.ages(other).disconnected()));
+    fields.put("last-hello-message", sentinel.timing(other).silentMillis());
+    fields.put("voted-leader", "?"); // Sentinels never vote
+    fields.put("voted-leader-epoch", 0);
+    return fields;
   }
 
   /**
@@ -85,9 +105,12 @@ final class SentinelReplies {
    */
   void quorum() {
     List<Node> nodes = sentinel.nodes();
-    long usable = nodes.stream().filter(Node::up).count();
+    long usable = nodes.stream().filter(Node::connected).count();
     List<String> down =
-        nodes.stream().filter(node -> !node.up()).map(node -> node.address().endpoint()).toList();
+        nodes.stream()
+            .filter(node -> !node.connected())
+            .map(node -> node.address().endpoint())
+            .toList();
     String silent = down.isEmpty() ? "" : ". Down: " + String.join(", ", down);
     if (usable - 1 < sentinel.quorum()) {
       throw CommandError.of(
@@ -118,53 +141,44 @@ final class SentinelReplies {
     out.array(0);
   }
 
-  void info() {
-    Node master = sentinel.master();
-    String state =
-        master == null
-            ? "status=odown"
-            : String.format(
-                Locale.ROOT,
-                "status=ok,address=%s,slaves=%s",
-                master.announced().endpoint(),
-                sentinel.replicasOf(master).size());
-    byte[] text =
-        String.join(
-                "\r\n",
-                "# Server",
-                "redis_version:" + RedisVersion.TEXT,
-                "redis_mode:sentinel",
-                "run_id:" + sentinel.self().id(),
-                "tcp_port:" + sentinel.config().integer(Settings.SENTINEL_PORT),
-                "",
-                "# Sentinel",
-                "sentinel_masters:1",
-                "sentinel_tilt:0",
-                String.format(
-                    Locale.ROOT,
-                    "master0:name=%s,%s,sentinels=%s",
-                    sentinel.masterName(),
-                    state,
-                    sentinel.otherSentinels().size() + 1),
-                "")
-            .getBytes(UTF_8);
-    out.verbatim("txt", text, 0, text.length);
+  void info(List<String> sections) {
+    out.bulk(sentinel.info().text(sentinel, sections)); // not verbatim, unlike on the data port
   }
 
-  private static String flags(Node node, String kind) {
-    return node.up() ? kind : "s_down," + kind + ",disconnected";
-  }
-
-  private Map<String, Object> instance(String name, Node node, int port, String flags) {
+  /**
+   * Returns the fields that masters, replicas and Sentinels have in common. A heartbeat between the
+   * members takes the place of Redis Sentinel's PING and INFO.
+   *
+   * @param downMillis for how long the node has been down in this role; null if it is up
+   */
+  private Map<String, Object> instance(
+      String name, Node node, int port, String role, @Nullable Long downMillis) {
+    Heartbeats.Timing timing = sentinel.timing(node);
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("name", name);
     fields.put("ip", node.announced().host());
     fields.put("port", port);
     fields.put("runid", node.address().id());
-    fields.put("flags", flags);
+    fields.put(
+        "flags",
+        downMillis == null ? role : "s_down," + role + (node.connected() ? "" : ",disconnected"));
+    fields.put("link-pending-commands", timing.pending());
+    fields.put("link-refcount", 1);
+    fields.put("last-ping-sent", timing.pendingMillis());
+    fields.put("last-ok-ping-reply", timing.silentMillis());
+    fields.put("last-ping-reply", timing.silentMillis());
+    if (downMillis != null) {
+      fields.put("s-down-time", downMillis);
+    }
     fields.put(
         "down-after-milliseconds", sentinel.config().integer(Settings.CLUSTER_ELECTION_TIMEOUT));
     return fields;
+  }
+
+  private void addRole(Map<String, Object> fields, Node node, String role) {
+    fields.put("info-refresh", sentinel.timing(node).silentMillis());
+    fields.put("role-reported", role);
+    fields.put("role-reported-time", sentinel.ages(node).role());
   }
 
   private void writeAll(List<Node> nodes, Function<Node, Map<String, Object>> fields) {

@@ -15,7 +15,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,6 @@ public final class SentinelSession {
 
   private static final int MAX_INPUT_BYTES = 32 * 1024;
   private static final int MAX_ARGUMENTS = 128;
-  private static final int MAX_ECHO_LENGTH = 64;
   private static final CommandError NO_AUTH = CommandError.of("NOAUTH Authentication required.");
   private static final CommandError WRONG_PASSWORD =
       CommandError.of("WRONGPASS invalid username-password pair or user is disabled.");
@@ -55,6 +54,12 @@ public final class SentinelSession {
     /** Admits the client to run commands. Returns false if {@code maxclients} is reached. */
     boolean admit();
 
+    /** Returns the client's address, as {@code ip:port}. */
+    String remoteAddress();
+
+    /** Returns the address to which the client has connected, as {@code ip:port}. */
+    String localAddress();
+
     /** Sends bytes, and then closes the connection if {@code last} is true. */
     void send(byte[] bytes, boolean last);
   }
@@ -67,18 +72,23 @@ public final class SentinelSession {
   private final ReplyWriter out = new ReplyWriter();
   private final SentinelReplies replies;
   private final SentinelSubscriptions subscriptions = new SentinelSubscriptions(out);
+  private final SentinelClient client = new SentinelClient(out);
+  private final long openedMillis;
   private byte[] input = {};
   // The name and the arguments of the current command.
   private List<String> words = List.of();
-  private boolean waitsForElection;
-  private boolean waitsForFailover;
+  private volatile boolean waitsForElection;
+  private volatile boolean waitsForFailover;
+  private volatile boolean isSubscriber;
   private boolean authenticated;
+  private boolean inputEnded;
   private boolean closing;
 
   SentinelSession(Sentinel sentinel, Transport connection, long id) {
     this.sentinel = sentinel;
     this.connection = connection;
     this.id = id;
+    openedMillis = sentinel.uptimeMillis();
     password = sentinel.config().get(Settings.SENTINEL_PASSWORD);
     replies = new SentinelReplies(sentinel, out);
     decoder.limits(MAX_ARGUMENTS, MAX_INPUT_BYTES, true);
@@ -89,9 +99,26 @@ public final class SentinelSession {
     if (closing) {
       return;
     }
+    sentinel.info().inputBytes.addAndGet(bytes.length);
     input = Arrays.copyOf(input, input.length + bytes.length);
     System.arraycopy(bytes, 0, input, input.length - bytes.length, bytes.length);
     runInput();
+  }
+
+  /** Handles the client's half-close: the connection closes once its commands are answered. */
+  public void endInput() {
+    inputEnded = true;
+    runInput();
+  }
+
+  /** Whether a command waits for an election or a failover. Any thread may call it. */
+  boolean waits() {
+    return waitsForElection || waitsForFailover;
+  }
+
+  /** Whether the client has subscriptions. Any thread may call it. */
+  boolean isSubscriber() {
+    return isSubscriber;
   }
 
   /** Ends this session, after its connection has closed. */
@@ -133,11 +160,7 @@ public final class SentinelSession {
   private void runInput() {
     int at = 0;
     try {
-      while (!closing
-          && !waitsForElection
-          && !waitsForFailover
-          && at < input.length
-          && decoder.decode(input, at, input.length)) {
+      while (!closing && !waits() && at < input.length && decoder.decode(input, at, input.length)) {
         at = decoder.end();
         runDecoded();
         if (out.size() > MAX_UNSENT_BYTES && !closing) {
@@ -152,6 +175,7 @@ public final class SentinelSession {
     if (input.length > MAX_INPUT_BYTES && !closing) {
       fail("ERR Protocol error: too much input for a Sentinel");
     }
+    closing |= inputEnded && !waits();
     flush();
   }
 
@@ -170,81 +194,98 @@ public final class SentinelSession {
     for (int i = 0; i < decoder.argc(); i++) {
       words.add(new String(buffer, decoder.offset(i), decoder.length(i), UTF_8));
     }
+    sentinel.info().commands.incrementAndGet();
     run();
   }
 
   private void run() {
     if (sentinel.isDown()) {
       if (keyword(0).equals("PING") || keyword(0).equals("INFO")) {
-        out.error(sentinel.refusal());
+        error(sentinel.refusal());
       }
       closing = true;
       return;
     }
     try {
-      switch (keyword(0)) {
-        case "AUTH" -> auth();
-        case "HELLO" -> hello();
-        case "QUIT" -> {
-          out.simple(SharedReplies.OK);
-          closing = true;
-        }
-        default -> runAuthenticated();
+      SentinelCommand command = SentinelCommand.of(words);
+      if (command.needsAuthentication()) {
+        requireAuthentication();
       }
+      if (isListening() && !command.isAllowedToSubscribers()) {
+        throw CommandError.of(
+            "ERR Can't execute '"
+                + command.fullName()
+                + "': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT are allowed in this context");
+      }
+      execute(command);
     } catch (CommandError e) {
-      out.error(e.line());
+      error(e.line());
     }
   }
 
-  private void runAuthenticated() {
-    requireAuthentication();
-    switch (keyword(0)) {
-      case "SENTINEL" -> runSubcommand();
-      case "PING" -> ping();
-      case "ROLE" -> replies.role();
-      case "INFO" -> replies.info();
-      case "CLIENT" -> client();
-      case "SUBSCRIBE", "PSUBSCRIBE" -> {
-        requireWords(2, MAX_ARGUMENTS);
-        subscriptions.subscribe(keyword(0).startsWith("P"), words.subList(1, words.size()));
+  private void execute(SentinelCommand command) {
+    switch (command) {
+      case ACL, CLIENT, SENTINEL -> throw command.wrongArity();
+      case ACL_HELP, CLIENT_HELP, COMMAND_HELP, SENTINEL_HELP -> command.help(out);
+      case ACL_WHOAMI -> out.bulk("default");
+      case AUTH -> auth();
+      case CLIENT_CACHING -> confirm(() -> client.caching(words.get(2)));
+      case CLIENT_GETNAME -> client.getName();
+      case CLIENT_GETREDIR -> client.getRedirect();
+      case CLIENT_ID -> out.integer(id);
+      case CLIENT_INFO -> client.info(id, connection, ageSeconds(), subscriptions);
+      case CLIENT_NO_EVICT -> confirm(() -> client.noEvict(words.get(2)));
+      case CLIENT_SETINFO -> confirm(() -> client.setInfo(words.get(2), words.get(3)));
+      case CLIENT_SETNAME -> confirm(() -> client.setName(words.get(2)));
+      case CLIENT_TRACKING -> confirm(() -> client.track(wordsFrom(2)));
+      case CLIENT_TRACKINGINFO -> client.trackingInfo();
+      case COMMAND -> SentinelCommand.info(out, List.of());
+      case COMMAND_COUNT -> SentinelCommand.count(out);
+      case COMMAND_INFO -> SentinelCommand.info(out, wordsFrom(2));
+      case COMMAND_LIST -> SentinelCommand.list(out);
+      case HELLO -> hello();
+      case INFO -> replies.info(wordsFrom(1));
+      case PING -> ping();
+      case QUIT -> {
+        out.simple(SharedReplies.OK);
+        closing = true;
       }
-      case "UNSUBSCRIBE", "PUNSUBSCRIBE" ->
-          subscriptions.unsubscribe(keyword(0).startsWith("P"), words.subList(1, words.size()));
-      default ->
-          throw CommandError.of(
-              "ERR unknown command '"
-                  + echo(0)
-                  + "': this is the Sentinel port, which has no data");
+      case ROLE -> replies.role();
+      case SENTINEL_CKQUORUM -> withNamedMaster(master -> replies.quorum());
+      case SENTINEL_FAILOVER -> withNamedMaster(this::failover);
+      case SENTINEL_GET_MASTER_ADDR_BY_NAME -> masterAddress();
+      case SENTINEL_MASTER -> withNamedMaster(replies::master);
+      case SENTINEL_MASTERS -> withMaster(replies::masters);
+      case SENTINEL_MYID -> out.bulk(sentinel.self().id());
+      case SENTINEL_PENDING_SCRIPTS -> out.array(0);
+      case SENTINEL_REPLICAS, SENTINEL_SLAVES -> withNamedMaster(replies::replicas);
+      case SENTINEL_SENTINELS -> withNamedMaster(master -> replies.sentinels());
+      case SUBSCRIBE, PSUBSCRIBE ->
+          subscriptions.subscribe(command == SentinelCommand.PSUBSCRIBE, wordsFrom(1));
+      case UNSUBSCRIBE, PUNSUBSCRIBE ->
+          subscriptions.unsubscribe(command == SentinelCommand.PUNSUBSCRIBE, wordsFrom(1));
     }
+    isSubscriber = subscriptions.count() > 0;
   }
 
-  private void runSubcommand() {
-    requireWords(2, MAX_ARGUMENTS);
-    switch (keyword(1)) {
-      case "GET-MASTER-ADDR-BY-NAME" -> {
-        if (namesTheGroup()) {
-          withMaster(replies::address);
-        } else {
-          out.nilArray();
-        }
-      }
-      case "MASTERS" -> withMaster(replies::masters);
-      case "MASTER" -> withNamedMaster(replies::master);
-      case "REPLICAS", "SLAVES" -> withNamedMaster(replies::replicas);
-      case "SENTINELS" -> withNamedMaster(master -> replies.sentinels());
-      case "CKQUORUM" -> withNamedMaster(master -> replies.quorum());
-      case "FAILOVER" -> withNamedMaster(this::failover);
-      case "MYID" -> out.bulk(sentinel.self().id());
-      default ->
-          throw CommandError.of(
-              "ERR unknown subcommand '"
-                  + echo(1)
-                  + "': a replication group elects its own master");
+  private void confirm(Runnable change) {
+    change.run();
+    out.simple(SharedReplies.OK);
+  }
+
+  private long ageSeconds() {
+    return TimeUnit.MILLISECONDS.toSeconds(sentinel.uptimeMillis() - openedMillis);
+  }
+
+  private void masterAddress() {
+    if (namesTheGroup()) {
+      withMaster(replies::address);
+    } else {
+      out.nilArray();
     }
   }
 
   private boolean namesTheGroup() {
-    requireWords(3, 3);
     return words.get(2).equals(sentinel.masterName());
   }
 
@@ -276,17 +317,19 @@ public final class SentinelSession {
   private void failoverEnded(@Nullable Throwable failure) {
     if (failure == null) {
       out.simple(SharedReplies.OK);
-    } else if (Futures.causeOf(failure) instanceof CommandError error) {
-      out.error(error.line());
+    } else if (Futures.causeOf(failure) instanceof CommandError refusal) {
+      error(refusal.line());
     } else {
-      out.error("ERR The master is unreachable");
+      error("ERR The master is unreachable");
     }
     waitsForFailover = false;
     runInput();
   }
 
   private void auth() {
-    requireWords(2, 3);
+    if (words.size() > 3) {
+      throw CommandError.SYNTAX;
+    }
     if (words.size() == 2 && password.isEmpty()) {
       throw NO_PASSWORD;
     }
@@ -322,35 +365,32 @@ public final class SentinelSession {
     if (!version.equals("2") && !version.equals("3")) {
       throw CommandError.of("NOPROTO unsupported protocol version");
     }
+    String name = null;
     int at = 2;
     while (at < words.size()) {
       if (keyword(at).equals("AUTH") && at + 2 < words.size()) {
         authenticate(words.get(at + 1), words.get(at + 2));
         at += 3;
       } else if (keyword(at).equals("SETNAME") && at + 1 < words.size()) {
+        name = words.get(at + 1);
         at += 2;
       } else {
         throw CommandError.SYNTAX;
       }
     }
     requireAuthentication();
+    if (name != null) {
+      client.setName(name);
+    }
     out.protocol(Integer.parseInt(version));
     replies.hello(id);
   }
 
-  /** Runs CLIENT. Names are accepted and discarded, because no command lists the clients. */
-  private void client() {
-    requireWords(2, MAX_ARGUMENTS);
-    switch (keyword(1)) {
-      case "SETNAME", "SETINFO" -> out.simple(SharedReplies.OK);
-      case "ID" -> out.integer(id);
-      default -> throw CommandError.of("ERR unknown subcommand '" + echo(1) + "'");
-    }
-  }
-
   private void ping() {
-    requireWords(1, 2);
-    if (subscriptions.count() > 0 && out.protocol() == 2) {
+    if (words.size() > 2) {
+      throw SentinelCommand.PING.wrongArity();
+    }
+    if (isListening()) {
       out.array(2);
       out.bulk("pong");
       out.bulk(words.size() == 1 ? "" : words.get(1));
@@ -361,25 +401,26 @@ public final class SentinelSession {
     }
   }
 
-  private void requireWords(int min, int max) {
-    if (words.size() < min || words.size() > max) {
-      throw CommandError.of(
-          "ERR wrong number of arguments for '" + echo(0).toLowerCase(Locale.ROOT) + "' command");
-    }
+  /** Whether the client could not tell an ordinary reply from an event. */
+  private boolean isListening() {
+    return isSubscriber && out.protocol() == 2;
+  }
+
+  private List<String> wordsFrom(int index) {
+    return words.subList(index, words.size());
   }
 
   private String keyword(int index) {
     return Case.upper(words.get(index));
   }
 
-  /** Returns an argument, shortened and sanitized for an error message. */
-  private String echo(int index) {
-    String word = words.get(index);
-    return word.substring(0, Math.min(word.length(), MAX_ECHO_LENGTH)).replaceAll("[^ -~]", "?");
+  private void error(String line) {
+    sentinel.info().errors.incrementAndGet();
+    out.error(line);
   }
 
   private void fail(String line) {
-    out.error(line);
+    error(line);
     closing = true;
   }
 
@@ -387,6 +428,7 @@ public final class SentinelSession {
     if (out.size() > 0 || closing) {
       byte[] bytes = out.toBytes();
       out.trim();
+      sentinel.info().outputBytes.addAndGet(bytes.length);
       connection.send(bytes, closing);
     }
   }

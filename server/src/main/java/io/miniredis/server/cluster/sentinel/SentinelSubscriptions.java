@@ -39,6 +39,10 @@ final class SentinelSubscriptions {
     return channels.size() + patterns.size();
   }
 
+  int patterns() {
+    return patterns.size();
+  }
+
   void subscribe(boolean byPattern, List<String> names) {
     if (count() + names.size() > MAX_NAMES
         || names.stream().anyMatch(name -> name.length() > MAX_NAME_LENGTH)) {

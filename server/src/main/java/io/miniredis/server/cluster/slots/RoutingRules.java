@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
   private static final String DOWN = "CLUSTERDOWN The cluster is down";
   private static final String READS_ONLY = DOWN + " and only accepts read commands";
+  private static final String ELECTING = "MASTERDOWN The replication group is electing a master";
   private static final String UNASSIGNED = "CLUSTERDOWN Hash slot not served";
 
   /** Decides whether this node serves a command on a slot; see {@link ClusterRouting#refusal}. */
@@ -124,7 +125,7 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
     if (access == Access.WRITE) {
       return null;
     }
-    return member.otherLeader() == null && !status.lacksMajority() ? WAIT : alarms.refusal();
+    return member.otherLeader() == null && !status.isLeaderOverdue() ? WAIT : alarms.refusal();
   }
 
   private boolean allowsStaleReads(GroupStatus member) {
@@ -183,7 +184,7 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
   private static boolean mayWaitForUsers(NodeStatus status) {
     return !status.member().is(Flag.READS_OVERDUE)
         && !status.isOverdue(Wait.USERS)
-        && !status.lacksMajority();
+        && !status.isLeaderOverdue();
   }
 
   /**
@@ -202,7 +203,11 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
 
   /** Whether {@code cluster_state} is {@code ok}. */
   boolean isUp(NodeStatus status) {
-    return status.member().leader() != null
+    GroupStatus member = status.member();
+    return member.leader() != null
+        && !member.is(Flag.LOADING)
+        // In a cluster, a follower with an alarm still redirects its clients.
+        && (status.hasSlots() || member.serving() != null || member.alarms().allowServing())
         && status.exclusion() == null
         && status.state().isBootstrapped()
         && !status.topology().assigned().isEmpty()
@@ -214,7 +219,29 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
     return status.member().leader() == null ? noLeader(status) : LoadingState.REPLY;
   }
 
+  /**
+   * Returns the error for a command that finds no serving leader, and does not wait any longer. It
+   * names the cause, because an operator's recovery from a lost quorum can lose writes.
+   */
   static String noLeader(NodeStatus status) {
+    GroupStatus member = status.member();
+    if (status.exclusion() != null) {
+      return noMajority(status);
+    }
+    if (member.is(Flag.LOADING)) {
+      return LoadingState.REPLY;
+    }
+    if (status.lacksMajority()) {
+      return noMajority(status);
+    }
+    if (member.leader() == null && member.pendingLeader() != null) {
+      return requireNonNullElse(member.alarms().refusal(), LoadingState.REPLY);
+    }
+    return status.hasSlots() ? DOWN : requireNonNullElse(member.alarms().refusal(), ELECTING);
+  }
+
+  /** Returns the error of a node that cannot reach a majority, or is not a member. */
+  static String noMajority(NodeStatus status) {
     if (status.exclusion() != null) {
       return (status.hasSlots() ? "CLUSTERDOWN " : "MASTERDOWN ") + status.exclusion();
     }
@@ -226,7 +253,7 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
   }
 
   private static String waitForLeader(NodeStatus status) {
-    return status.lacksMajority() ? noLeader(status) : WAIT;
+    return status.isLeaderOverdue() ? noLeader(status) : WAIT;
   }
 
   private static String waitForHandoff(NodeStatus status) {

@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.config.Config;
@@ -21,6 +22,7 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.HashSlot;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -52,9 +54,9 @@ public final class SlotRouter implements ClusterRouting {
   private final Supplier<ClusterGate> gates;
   private final Runnable onChange;
   private long leaderSeenNanos;
-  // When a leader was last known, or this node was last loading a new group's initial data files. A
-  // starting node warns about a missing leader only some time after this.
-  private long startProgressNanos;
+  // When a leader was last known, even one that did not serve yet. A starting node warns about a
+  // missing leader only some time after this.
+  private long electedSeenNanos;
   private long handoffSeenNanos;
   private boolean hadLeader;
   private boolean warned;
@@ -93,7 +95,7 @@ public final class SlotRouter implements ClusterRouting {
     this.gates = gates;
     this.onChange = onChange;
     leaderSeenNanos = loop.nanos();
-    startProgressNanos = leaderSeenNanos;
+    electedSeenNanos = leaderSeenNanos;
   }
 
   @Override
@@ -136,7 +138,7 @@ public final class SlotRouter implements ClusterRouting {
     NodeStatus status = current.get();
     String refusal = rules.refusal(status, HashSlot.NONE, Access.STALE_READ, false);
     return WAIT.equals(refusal)
-        ? requireNonNullElse(status.member().alarms().refusal(), RoutingRules.noLeader(status))
+        ? requireNonNullElse(status.member().alarms().refusal(), RoutingRules.notCurrent(status))
         : refusal;
   }
 
@@ -169,7 +171,7 @@ public final class SlotRouter implements ClusterRouting {
    * if that takes too long.
    */
   public CompletableFuture<Void> requireCurrent() {
-    return (lacksMajority() ? CompletableFuture.completedFuture(false) : readIndex.whenCurrent())
+    return (isLeaderOverdue() ? CompletableFuture.completedFuture(false) : readIndex.whenCurrent())
         .thenAccept(
             isCurrent -> {
               if (!isCurrent) {
@@ -210,18 +212,17 @@ public final class SlotRouter implements ClusterRouting {
     return RoutingRules.noLeader(current.get());
   }
 
-  /**
-   * Returns the error for a command while no leader is known: LOADING if this node is loading its
-   * data, and otherwise CLUSTERDOWN or MASTERDOWN.
-   */
-  public String unknownLeader() {
-    return member.isLoading() ? LoadingState.REPLY : noLeader();
+  @Override
+  public String noMajority() {
+    return RoutingRules.noMajority(current.get());
   }
 
-  /**
-   * Whether there is no leader, and none is to be expected soon; see {@link
-   * NodeStatus#lacksMajority}.
-   */
+  /** See {@link NodeStatus#isLeaderOverdue}. */
+  public boolean isLeaderOverdue() {
+    return current.get().isLeaderOverdue();
+  }
+
+  /** See {@link NodeStatus#lacksMajority}. */
   public boolean lacksMajority() {
     return current.get().lacksMajority();
   }
@@ -238,6 +239,12 @@ public final class SlotRouter implements ClusterRouting {
   @Override
   public boolean isImporting(int slot) {
     return view.state().isImporting(slot);
+  }
+
+  @Override
+  public boolean hides(byte[] key, int offset, int length) {
+    SlotSet hidden = view.state().garbage;
+    return !hidden.isEmpty() && hidden.contains(HashSlot.of(key, offset, length));
   }
 
   @Override
@@ -276,10 +283,17 @@ public final class SlotRouter implements ClusterRouting {
     NodeStatus status = current.get();
     GroupState.Handoff handoff = status.state().handoff;
     boolean hasLeader = status.member().leader() != null;
+    NodeAddress elected = hasLeader ? null : member.electedByLog();
     // Restarts the timeout at the first tick without a leader, because the time since the last tick
-    // may have been a pause of this node.
-    leaderSeenNanos = hasLeader || hadLeader ? now : leaderSeenNanos;
-    startProgressNanos = leaderSeenNanos == now || member.isImporting() ? now : startProgressNanos;
+    // may have been a pause of this node. It also restarts when a lost majority is back, so that
+    // commands wait for the new leader's first entry.
+    boolean hasRecovered =
+        elected != null
+            && status.isOverdue(Wait.ELECTION)
+            && status.member().pendingLeader() == null;
+    leaderSeenNanos = hasLeader || hadLeader || hasRecovered ? now : leaderSeenNanos;
+    electedSeenNanos =
+        leaderSeenNanos == now || elected != null || member.isImporting() ? now : electedSeenNanos;
     hadLeader = hasLeader;
     handoffSeenNanos = handoff != null && handoff.equals(lastHandoff) ? handoffSeenNanos : now;
     lastHandoff = handoff;
@@ -292,9 +306,10 @@ public final class SlotRouter implements ClusterRouting {
     // A starting node waits longer before it warns, because the others may still be starting too.
     boolean warns =
         election
+            && elected == null
             && status.exclusion() == null
             && (!status.member().isStarting()
-                || TimeUnit.NANOSECONDS.toMillis(now - startProgressNanos) > MAX_START_MILLIS);
+                || TimeUnit.NANOSECONDS.toMillis(now - electedSeenNanos) > MAX_START_MILLIS);
     if (warns && !warned) {
       LOG.warn(
           "The {} is down as seen from this node: no majority of {} has elected a master",
@@ -309,11 +324,30 @@ public final class SlotRouter implements ClusterRouting {
           handoff.target());
     }
     warnOfContestedSlots(status);
-    boolean electionChanged = current.setOverdue(Wait.ELECTION, election);
+    boolean electionChanged = recordElection(status, elected, election);
     boolean handoffChanged = current.setOverdue(Wait.HANDOFF, stuck);
     if (electionChanged || handoffChanged) {
       onChange.run();
     }
+  }
+
+  /**
+   * Records in one step whether the wait for a serving leader is overdue, and which leader is
+   * pending. An elected member normally serves within milliseconds, so it is reported ahead of that
+   * only during a load or after the wait. Returns whether anything has changed.
+   */
+  private boolean recordElection(
+      NodeStatus status, @Nullable NodeAddress elected, boolean isOverdue) {
+    NodeAddress before = status.member().pendingLeader();
+    NodeAddress pending = isOverdue || before != null || member.isLoading() ? elected : null;
+    if (Objects.equals(pending, before) && status.isOverdue(Wait.ELECTION) == isOverdue) {
+      return false;
+    }
+    current.change(
+        last ->
+            last.with(last.member().withPendingLeader(pending))
+                .withOverdue(Wait.ELECTION, isOverdue));
+    return true;
   }
 
   private void warnOfContestedSlots(NodeStatus status) {

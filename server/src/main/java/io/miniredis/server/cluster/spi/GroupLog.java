@@ -65,6 +65,20 @@ public interface GroupLog extends AutoCloseable {
   }
 
   /**
+   * Returns the member that Raft has elected, which may be this one, or null if none is known.
+   * Unlike the events of the state machine, the answer is not delayed by a load. A log that is not
+   * {@linkplain #isOnDisk on disk} has no elections, and always returns null.
+   */
+  default @Nullable NodeAddress electedLeader() {
+    return null;
+  }
+
+  /** Returns the current term, which increases with each election. */
+  default long term() {
+    return 0;
+  }
+
+  /**
    * Gives up the leadership, so that the others elect a successor. It needs neither the state
    * machine, nor the disk, nor another member. For a log that {@link #isOnDisk}.
    */

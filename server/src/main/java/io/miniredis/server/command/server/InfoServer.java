@@ -38,7 +38,7 @@ final class InfoServer {
             "redis_mode",
             engine.conditions().has(ServerConditions.SLOTS) ? "cluster" : "standalone")
         .put("mini_redis_version", MiniRedisVersion.own())
-        .put("os", os())
+        .put("os", ServerIdentity.os())
         .put("arch_bits", 64)
         .put("monotonic_clock", "JVM System.nanoTime")
         .put("multiplexing_api", engine.serverControl().transport())
@@ -88,15 +88,6 @@ final class InfoServer {
     for (int i = 0; i < lines.size(); i++) {
       text.put("listener" + i, lines.get(i));
     }
-  }
-
-  private static String os() {
-    String arch = System.getProperty("os.arch");
-    return System.getProperty("os.name")
-        + " "
-        + System.getProperty("os.version")
-        + " "
-        + ("amd64".equals(arch) ? "x86_64" : arch);
   }
 
   private static String listener(String name, Config config, int port) {

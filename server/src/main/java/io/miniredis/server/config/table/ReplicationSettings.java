@@ -64,7 +64,7 @@ public interface ReplicationSettings {
           .ignoredSilently(
               "a replica always keeps running, and reports the error to PING, INFO and WAITAOF");
 
-  /** Priority for promotion by Sentinel; 0 is never. */
+  /** Rank for Sentinel; 0 is never. A group knows only 0 and not 0: choose by CLUSTER FAILOVER. */
   Setting<Integer> REPLICA_PRIORITY =
       REPLICATION.count("replica-priority", 100).alias("slave-priority").with(EFFECTIVE);
 

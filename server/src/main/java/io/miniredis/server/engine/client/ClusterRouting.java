@@ -80,8 +80,11 @@ public interface ClusterRouting {
    */
   @Nullable String awaitRead();
 
-  /** The error line of a group without a leader. */
+  /** The error line that says why no leader serves at the moment. */
   String noLeader();
+
+  /** The error line of a node that cannot reach a majority of its group, or is not a member. */
+  String noMajority();
 
   /**
    * Holds back administrative commands on a node that has just started, and whose ACL users may be
@@ -112,6 +115,12 @@ public interface ClusterRouting {
 
   /** Whether a slot is in state IMPORTING. */
   boolean isImporting(int slot);
+
+  /**
+   * Whether a key on this node is only a copy of another shard's key, because its slot is being
+   * imported or has moved away.
+   */
+  boolean hides(byte[] key, int offset, int length);
 
   /**
    * Returns the barrier that delays replies until the preceding writes are committed, or null if

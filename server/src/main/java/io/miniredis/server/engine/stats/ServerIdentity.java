@@ -36,6 +36,16 @@ public final class ServerIdentity {
     supervisor = name;
   }
 
+  /** The operating system, with its version and architecture, as INFO shows it. */
+  public static String os() {
+    String arch = System.getProperty("os.arch");
+    return System.getProperty("os.name")
+        + " "
+        + System.getProperty("os.version")
+        + " "
+        + ("amd64".equals(arch) ? "x86_64" : arch);
+  }
+
   /** A new id of 40 hexadecimal digits. */
   public static String randomId(RandomGenerator entropy) {
     byte[] bytes = new byte[ID_BYTES];

@@ -74,6 +74,73 @@ class SentinelTest {
   }
 
   @Test
+  void reportsThePriorityOfEachReplica() {
+    group = fixture.start();
+    group.node(1).execute("CONFIG", "SET", "replica-priority", "7");
+    group.node(2).execute("CONFIG", "SET", "cluster-replica-no-failover", "yes");
+    group.heal(); // exchanges heartbeats
+
+    assertThat((List<?>) ask(0, "SENTINEL REPLICAS mymaster"))
+        .map(Object::toString)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("slave-priority, 7,"),
+            second -> assertThat(second).contains("slave-priority, 0,"));
+  }
+
+  @Test
+  void theConfigEpochGrowsWithAFailover() {
+    group = fixture.start();
+    long before = configEpoch();
+
+    group.leader().takeDown();
+
+    assertThat(configEpoch()).isGreaterThan(before);
+  }
+
+  private long configEpoch() {
+    List<?> fields = (List<?>) ask(1, "SENTINEL MASTER mymaster");
+    return Long.parseLong("" + fields.get(fields.indexOf("config-epoch") + 1));
+  }
+
+  @Test
+  void infoCountsTheClientsOfThisPortOnly() {
+    group = fixture.start();
+    fixture.client(group.node(0)).send("NO-SUCH-COMMAND");
+    sentinel(0).send("SUBSCRIBE", "+switch-master");
+    TestClient client = sentinel(0);
+    client.pipeline("HELLO 2 SETNAME app", "CLIENT TRACKING ON OPTIN", "GET k");
+
+    assertThat((String) client.call("INFO"))
+        .contains("uptime_in_seconds:", "connected_clients:2\r", "pubsub_clients:1\r")
+        .contains("total_commands_processed:5\r", "total_error_replies:1\r");
+    assertThat((String) client.call("CLIENT", "INFO"))
+        .contains(":" + client.localPort() + " laddr=", " name=app ", " flags=t ");
+  }
+
+  @Test
+  void aHalfClosedClientGetsTheRepliesOfCommandsThatWait() {
+    group = fixture.start();
+    TestClient client = sentinel(2);
+
+    client.writeRaw("SENTINEL FAILOVER mymaster\r\nPING\r\n");
+    client.endOutput();
+
+    assertThat(client.readToEnd()).isEqualTo("+OK\r\n+PONG\r\n");
+  }
+
+  @Test
+  void aHalfClosedClientCanReadFromAFollower() {
+    group = fixture.start();
+    group.leader().execute("SET", "k", "v");
+    TestClient client = fixture.client(group.node(1));
+
+    client.writeRaw("GET k\r\n");
+    client.endOutput();
+
+    assertThat(client.readToEnd()).isEqualTo("$1\r\nv\r\n");
+  }
+
+  @Test
   void failoverHandsOverAndRepliesAfterwards() {
     group = fixture.start();
 
@@ -139,6 +206,8 @@ class SentinelTest {
                     ADDRESS, "HELLO 3", "AUTH data", "AUTH watch", "SENTINEL FAILOVER mymaster"))
         .map(reply -> reply.split(" ", -1)[0])
         .containsExactly("-NOAUTH", "-NOAUTH", "-WRONGPASS", "+OK", "+OK");
+    assertThat(sentinel(1).pipeline("INFO", "COMMAND", "CLIENT TRACKING ON", "SENTINEL HELP"))
+        .allMatch(reply -> reply.startsWith("-NOAUTH"));
     assertThat(sentinel(1).send("HELLO", "3", "AUTH", "default", "watch")).contains("sentinel");
   }
 

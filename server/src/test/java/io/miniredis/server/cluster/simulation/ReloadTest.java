@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,24 @@ class ReloadTest {
 
           assertThat(simulation.leader().server().cluster().heartbeats().mostCurrentReplica())
               .contains(followers.getLast().address);
+        });
+  }
+
+  @Test
+  void aRestartedGroupNeverClaimsToLackAQuorumWhileItsLeaderReplaysItsLog() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> all = new ArrayList<>(begin(simulation));
+          all.add(simulation.leader());
+          all.forEach(SimulatedNode::crash);
+          all.forEach(SimulatedNode::start);
+          all.forEach(node -> node.server().log().applier.hold(true));
+          simulation.runFor(6000);
+
+          assertThat(all).allSatisfy(node -> assertThat(node.call("GET key")).contains("LOADING"));
+          all.forEach(node -> node.server().log().applier.hold(false));
+          millisUntilOneLeads(simulation, all);
+          assertThat(simulation.leader().call("GET key")).isEqualTo("old");
         });
   }
 

@@ -230,6 +230,14 @@ final class SimulatedLog implements GroupLog {
   }
 
   @Override
+  public @Nullable NodeAddress electedLeader() {
+    if (isLeader()) {
+      return self;
+    }
+    return followsLeader() ? leader : null;
+  }
+
+  @Override
   public void resign() {
     simulation.trace.add(self, "resigns");
     simulation.count("resignations");

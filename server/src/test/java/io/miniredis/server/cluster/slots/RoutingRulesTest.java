@@ -144,6 +144,12 @@ class RoutingRulesTest {
           election-overdue                    | true  | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN | true
           election-overdue stale-reads        | false | MASTERDOWN  | MASTERDOWN  | ok          | false
           election-overdue stale-reads dirty  | false | MASTERDOWN  | MASTERDOWN  | MASTERDOWN  | false
+          election-overdue pending            | false | LOADING     | LOADING     | LOADING     | true
+          election-overdue pending starting   | true  | LOADING     | LOADING     | LOADING     | true
+          election-overdue pending diverged   | false | MASTERDOWN  | MASTERDOWN  | MASTERDOWN  | true
+          election-overdue pending excluded   | false | MASTERDOWN  | MASTERDOWN  | MASTERDOWN  | true
+          election-overdue loading            | false | LOADING     | LOADING     | LOADING     | true
+          pending                             | false | wait        | wait        | wait        | true
           following excluded                  | false | MASTERDOWN  | MASTERDOWN  | MASTERDOWN  | true
           """)
   void routesACommandWithoutASlot(
@@ -176,6 +182,20 @@ class RoutingRulesTest {
     assertThat(brief(RoutingRules.refusalWithoutUsers(status))).isEqualTo(data);
     assertThat(brief(RoutingRules.refusalOfPrivileged(status, false))).isEqualTo(admin);
     assertThat(brief(RoutingRules.refusalOfPrivileged(status, true))).isEqualTo(adminInLoad);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "leaderless, is electing a master",
+    "handing-over, is electing a master",
+    "election-overdue, has no quorum",
+    "election-overdue stalled, has no quorum",
+    "election-overdue pending, LOADING",
+    "election-overdue pending diverged, the alarm diverged",
+    "serving stalled, the alarm stalled"
+  })
+  void onlyALostQuorumIsReportedAsOne(String facts, String error) {
+    assertThat(RoutingRules.noLeader(status(false, facts))).contains(error);
   }
 
   private List<String> answers(NodeStatus status, int slot, boolean asking) {
@@ -252,6 +272,7 @@ class RoutingRulesTest {
       case "preparing" -> member.with(new GroupRole.Preparing(leadership));
       case "serving" -> member.with(new GroupRole.Serving(leadership, SELF));
       case "handing-over" -> member.with(new GroupRole.HandingOver(leadership));
+      case "pending" -> member.withPendingLeader(SELF);
       case "never-current" -> member.with(Flag.WAS_CURRENT, false);
       case "stalled", "diverged", "disk-full" ->
           member.with(member.alarms().with(Alarm.valueOf(constant), "a test"));
