@@ -102,7 +102,7 @@ final class BaseParts {
     config.afterChange(conditions::revokeAdmissions);
     outputBufferLimiter = new OutputBufferLimiter(config);
     pubsub = new PubSub(eventLoops);
-    notifications = new KeyspaceNotifications(config, pubsub, conditions);
+    notifications = new KeyspaceNotifications(config, pubsub, conditions, cluster);
     pubsub.onChange(this::pubsubChanged);
     slowCommandRecorder = new SlowCommandRecorder(config, clock);
     commandListener = serverControl.commandListener(identity.runId(), commands);

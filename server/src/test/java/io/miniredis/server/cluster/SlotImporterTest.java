@@ -17,6 +17,7 @@ import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,69 @@ class SlotImporterTest {
   private static final SlotSet SLOT_OF_B = SlotSet.range(3300, 3300);
 
   @RegisterExtension final ClusterFixture nodes = new ClusterFixture();
+
+  @Test
+  void aMoveAnnouncesOnlyTheChangesOfClientsAndInvalidatesCaches() {
+    EmbeddedCluster cluster = nodes.start(2, 1, "notify-keyspace-events EAnocT");
+    TestClient writer = nodes.client(0);
+    IntStream.range(0, 3000).forEach(i -> writer.write("HSET", "{b}" + i, "field", "value"));
+    writer.readMany(3000);
+    TestClient cache = nodes.client(0).resp3();
+    cache.pipeline("CLIENT TRACKING ON", "HGET {b}0 field");
+    List<TestClient> listeners = IntStream.range(0, 4).mapToObj(nodes::client).toList();
+    nodes.awaitReply(2, "DBSIZE", ":3000");
+    listeners.forEach(listener -> listener.send("PSUBSCRIBE", "__*"));
+
+    nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
+    int changes = 0;
+    while (writer.send("HINCRBY", "{b}1", "count", "1").startsWith(":")) {
+      changes++;
+    }
+    nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ALL", "state completed");
+    nodes.awaitReply(0, "DBSIZE", ":0");
+    nodes.awaitReply(2, "DBSIZE", ":0");
+    assertThat(nodes.send(1, "DEL {b}2")).isEqualTo(":1");
+    nodes.awaitReply(3, "DBSIZE", ":2999");
+
+    for (int node = 0; node < cluster.nodes().size(); node++) {
+      List<String> expected = new ArrayList<>();
+      if (node % 2 == 0) {
+        expected.addAll(Collections.nCopies(changes, "__keyevent@0__:hincrby"));
+        expected.addAll(Collections.nCopies(changes, "__subkeyevent@0__:hincrby"));
+      } else {
+        expected.add("__keyevent@0__:del");
+      }
+      assertThat(channelsOfEvents(node, listeners.get(node)))
+          .as("node %d", node)
+          .isEqualTo(expected);
+    }
+    assertThat(cache.read()).contains("invalidate");
+  }
+
+  /** Returns the sorted channels of the events that a listener has got so far. */
+  private List<String> channelsOfEvents(int node, TestClient listener) {
+    nodes.send(node, "PUBLISH __end" + node + " x");
+    return Stream.generate(() -> "" + ((List<?>) listener.readValue()).get(2))
+        .takeWhile(channel -> !channel.equals("__end" + node))
+        .filter(channel -> !channel.startsWith("__end"))
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void migrateAndRestoreKeepTheirEvents() {
+    nodes.start(2, 0, "notify-keyspace-events Eg");
+    nodes.send(0, "SET b value");
+    List<TestClient> listeners = List.of(nodes.client(0), nodes.client(1));
+    listeners.forEach(listener -> listener.send("PSUBSCRIBE", "__*"));
+    nodes.send(1, "CLUSTER SETSLOT 3300 IMPORTING " + nodes.id(0));
+    nodes.send(0, "CLUSTER SETSLOT 3300 MIGRATING " + nodes.id(1));
+
+    assertThat(nodes.send(0, "MIGRATE 127.0.0.1 " + nodes.port(1) + " b 0 60000")).isEqualTo("+OK");
+
+    assertThat(channelsOfEvents(0, listeners.get(0))).containsExactly("__keyevent@0__:del");
+    assertThat(channelsOfEvents(1, listeners.get(1))).containsExactly("__keyevent@0__:restore");
+  }
 
   @Test
   void valuesMoveWithTheirExpiriesProtectionAndFunctions() {

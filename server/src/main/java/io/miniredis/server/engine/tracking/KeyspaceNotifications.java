@@ -6,25 +6,37 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.KeyspaceEventMask;
+import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes keyspace notifications ({@code notify-keyspace-events}): the event's name to the
  * channel of the key, and the key to the channel of the event. The key's shard is locked, so that
  * every subscriber gets a key's events in their order.
+ *
+ * <p>In a cluster, only the shard that serves a key announces its changes. A slot migration creates
+ * and deletes copies of keys on other shards, which changes no data.
  */
 public final class KeyspaceNotifications {
   private final PubSub pubsub;
+  private final Supplier<@Nullable ClusterRouting> cluster;
   private volatile int wanted; // bits of KeyspaceEventMask; 0 if notifications are off
 
-  public KeyspaceNotifications(Config config, PubSub pubsub, ServerConditions conditions) {
+  public KeyspaceNotifications(
+      Config config,
+      PubSub pubsub,
+      ServerConditions conditions,
+      Supplier<@Nullable ClusterRouting> cluster) {
     this.pubsub = pubsub;
+    this.cluster = cluster;
     config.follow(
         Settings.NOTIFY_KEYSPACE_EVENTS,
         events -> {
@@ -46,9 +58,17 @@ public final class KeyspaceNotifications {
   /** Publishes an event, if its class is enabled. */
   public void notifyKeyspaceEvent(
       byte[] a, int offset, int length, int database, KeyspaceEvent event) {
-    if (isEnabled(event.type()) && !event.name().isEmpty() && pubsub.isListenedTo()) {
+    if (isEnabled(event.type())
+        && !event.name().isEmpty()
+        && pubsub.isListenedTo()
+        && !isCopy(a, offset, length)) {
       publish(new Slice().wrap(a, offset, length), database, event);
     }
+  }
+
+  private boolean isCopy(byte[] key, int offset, int length) {
+    ClusterRouting routing = cluster.get();
+    return routing != null && routing.hides(key, offset, length);
   }
 
   private void publish(Slice key, int database, KeyspaceEvent event) {
@@ -75,7 +95,8 @@ public final class KeyspaceNotifications {
   public void notifySubkeyEvent(Slice key, int database, KeyspaceEvent event, Subkeys subkeys) {
     if (event.type() != KeyspaceEvent.Type.HASH
         || !isEnabled(event.type())
-        || subkeys.names().isEmpty()) {
+        || subkeys.names().isEmpty()
+        || isCopy(key.array(), key.offset(), key.length())) {
       return;
     }
     // Latin-1 keeps every byte, and lengths in bytes.
