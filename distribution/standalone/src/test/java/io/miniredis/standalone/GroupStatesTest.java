@@ -115,9 +115,9 @@ class GroupStatesTest {
     members.subList(1, 3).forEach(Member::restart);
     Member leader = awaitLeader();
     Member follower = othersThan(leader).get(0);
-    fillSnapshots(leader);
     assertState(leader, State.LEADING);
     assertState(follower, State.FOLLOWING);
+    fillSnapshots(leader);
 
     follower.stop();
     Directories.delete(follower.directory());
@@ -130,8 +130,8 @@ class GroupStatesTest {
 
     follower.restart(0, HeapLimits.MIN_BYTES);
     assertState(follower, State.WITH_ALARM);
-    assertThat(TestLogs.takeErrors()).isNotEmpty().allMatch(line -> line.contains("Alarm"));
     follower.restart();
+    assertThat(TestLogs.takeErrors()).isNotEmpty().allMatch(line -> line.contains("Alarm"));
     assertState(follower, State.FOLLOWING);
     assertThat(TestLogs.takeWarnings()).noneMatch(line -> line.contains("is down"));
 

@@ -67,6 +67,7 @@ class ConnectionTest {
   }
 
   @Test
+  @Tag("slow")
   void aHalfCloseDropsNoCommandBehindAReplyThatFillsTheSocket() {
     int length = 8 << 20;
     client.send("SETRANGE", "large", "" + (length - 1), "x");
