@@ -187,7 +187,8 @@ final class DefaultPut implements Put {
   /** Returns the check that the server would accept this put. */
   PutProbes.Check check() {
     long bytes = call.payloads.stream().mapToLong(payload -> payload.length).sum();
-    return client().probes().ofPut(queue(), call.batch, call.followUp, bytes);
+    boolean hasPriority = options().priority() != null;
+    return client().probes().ofPut(queue(), call.batch, call.followUp, hasPriority, bytes);
   }
 
   /** Returns the command of this put, to be sent later and by any client. */

@@ -39,7 +39,7 @@ final class PendingCalls {
     this.context = clientContext;
     this.declarations = new Declarations(clientContext.timer());
     this.workers = new Workers(clientContext.timer());
-    this.probes = new PutProbes(clientContext);
+    this.probes = new PutProbes(clientContext, declarations);
     this.puts =
         new SharedByKey<>(
             (queue, mayBeIdle) -> new PendingPuts(clientContext, mayBeIdle), PendingPuts::isIdle);

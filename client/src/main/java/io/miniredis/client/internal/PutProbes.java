@@ -32,6 +32,7 @@ public final class PutProbes {
   private static final int LARGE_BYTES = 64 << 10;
 
   private final ClientContext context;
+  private final Declarations declarations;
   private final Map<Kind, Probe> probes = new ConcurrentHashMap<>();
 
   /**
@@ -39,20 +40,23 @@ public final class PutProbes {
    *
    * @param sizeClass the size of the payloads rounded down to a power of two; 0 if they are small
    */
-  private record Kind(String queue, boolean isBatch, boolean isFollowUp, int sizeClass) {}
+  private record Kind(
+      String queue, boolean isBatch, boolean isFollowUp, boolean hasPriority, int sizeClass) {}
 
-  PutProbes(ClientContext context) {
+  PutProbes(ClientContext context, Declarations declarations) {
     this.context = context;
+    this.declarations = declarations;
   }
 
-  Check ofPut(String queue, boolean isBatch, boolean isFollowUp, long payloadBytes) {
+  Check ofPut(
+      String queue, boolean isBatch, boolean isFollowUp, boolean hasPriority, long payloadBytes) {
     int bytes = payloadBytes < LARGE_BYTES ? 0 : Math.toIntExact(payloadBytes);
-    Kind kind = new Kind(queue, isBatch, isFollowUp, Integer.highestOneBit(bytes));
+    Kind kind = new Kind(queue, isBatch, isFollowUp, hasPriority, Integer.highestOneBit(bytes));
     return new Check(this, kind, bytes, true);
   }
 
   Check ofWrites(String queue) {
-    return new Check(this, new Kind(queue, false, true, 0), 0, false);
+    return new Check(this, new Kind(queue, false, true, false, 0), 0, false);
   }
 
   /**
@@ -72,10 +76,20 @@ public final class PutProbes {
      * @throws QueueConnectionException if the server has been silent, or unable to write, for
      *     {@code tolerance}, which counts from the first caller that noticed it
      * @throws QueueException as the put would, if waiting cannot help: for a missing permission, a
-     *     key of another type, or a queue that is shut down
+     *     key of another type, a priority in a queue without priorities, or a queue that is shut
+     *     down
      */
     public void require(Duration tolerance) {
-      QueueException refusal = owner.await(owner.probe(this), kind.queue, Request.nanos(tolerance));
+      long limit = Request.nanos(tolerance);
+      QueueException refusal = owner.await(owner.probe(this), kind.queue, limit);
+      if (kind.hasPriority
+          && refusal != null
+          && Replies.hasCode(refusal, "ERR")
+          && owner.declarations.has(kind.queue)) {
+        // A queue that the server has lost takes no priority until it is declared again.
+        owner.declarations.restore(kind.queue).completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+        refusal = owner.await(owner.probe(this), kind.queue, limit);
+      }
       if (refusal instanceof QueueConnectionException || (refusal != null && isForPut)) {
         throw Replies.copyOf(refusal);
       }
@@ -151,6 +165,9 @@ public final class PutProbes {
     }
     if (kind.isFollowUp) {
       all.add("FOLLOWUP");
+    }
+    if (kind.hasPriority) {
+      all.add("PRIORITY").add(1);
     }
     all.add("FORCE").add("DRYRUN");
     if (kind.isBatch) {

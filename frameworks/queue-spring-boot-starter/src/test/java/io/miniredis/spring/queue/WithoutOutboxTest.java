@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.QueueOrder;
 import io.miniredis.client.Worker;
 import io.miniredis.server.Deployment;
 import io.miniredis.server.EmbeddedReplicationGroup;
@@ -200,6 +202,29 @@ class WithoutOutboxTest {
       server.execute("SET", "q", "no queue");
       assertThatThrownBy(() -> order(shop)).hasMessageContaining("WRONGTYPE");
       assertThat(shop.count("orders")).isZero();
+    }
+  }
+
+  @Test
+  void aPriorityRollsBackUnlessTheQueueHasPriorities() {
+    try (MiniRedis server = MiniRedis.builder().start();
+        Shop shop = shop(server).start()) {
+      Runnable urgentOrder =
+          () -> {
+            shop.database.update("INSERT INTO orders VALUES (1)");
+            shop.jobs.put("q", "a", PutOptions.defaults().withPriority(5));
+          };
+      assertThatThrownBy(() -> shop.commit(urgentOrder)).hasMessageContaining("ORDER PRIORITY");
+      assertThat(shop.count("orders")).isZero();
+
+      QueueOptions priorities = QueueOptions.defaults().withOrder(QueueOrder.PRIORITY);
+      try (var declared =
+          shop.jobs.queue("q", String.class).declare(it -> it.options(priorities))) {
+        shop.commit(urgentOrder);
+        server.execute("DEL", "q"); // as after a restart without persistence
+        shop.commit(urgentOrder);
+        assertThat(size(server)).isOne();
+      }
     }
   }
 
