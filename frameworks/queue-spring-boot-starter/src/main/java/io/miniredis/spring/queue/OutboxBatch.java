@@ -58,8 +58,8 @@ final class OutboxBatch {
   record Outcome(OutboxRow row, Result result, @Nullable String error) {}
 
   private final MiniRedisQueues client;
-  private final Page page;
-  private final long bytes;
+  private Page page;
+  private long bytes;
 
   /**
    * From then on, rows are read again instead of being sent. If this instance was frozen, another
@@ -108,6 +108,16 @@ final class OutboxBatch {
   /** The outcomes in the order of the rows, once {@link #send} has completed. */
   List<Outcome> outcomes() {
     return outcomes.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** Frees the payloads once {@link #send} has completed, and keeps the outcomes. */
+  void dropPayloads() {
+    outcomes.replaceAll(
+        outcome ->
+            outcome.thenApply(done -> new Outcome(done.row.with(null), done.result, done.error)));
+    requests.clear();
+    page = new Page(List.of(), page.heldKeys(), page.isCut());
+    bytes = 0;
   }
 
   /** Ends its requests, and sends no further ones. */

@@ -80,7 +80,7 @@ final class OutboxLane {
     return policy.isQueueFull();
   }
 
-  /** The size of the rows that it keeps in memory; 0 unless it has a batch under way. */
+  /** The size of the rows that it keeps in memory; 0 unless it is sending a batch. */
   long bytes() {
     return batch == null ? 0 : batch.bytes();
   }
@@ -177,6 +177,7 @@ final class OutboxLane {
    * succeeded, this step is repeated, so that the server does not get an accepted row again.
    */
   private long record(OutboxBatch answered) throws SQLException {
+    answered.dropPayloads(); // or a locked row would keep the memory that other lanes need
     List<Outcome> outcomes = answered.outcomes();
     Outcome first = outcomes.get(0);
     if (first.result() == Result.UNANSWERED && policy.blamesRowForSilence()) {

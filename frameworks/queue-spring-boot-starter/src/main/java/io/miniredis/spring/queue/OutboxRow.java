@@ -121,7 +121,7 @@ record OutboxRow(
     return command.equals(StoredCommand.SEND);
   }
 
-  OutboxRow with(Content read) {
+  OutboxRow with(@Nullable Content read) {
     return new OutboxRow(id, createdAt, queue, group, jobId, error, command, bytes, read);
   }
 

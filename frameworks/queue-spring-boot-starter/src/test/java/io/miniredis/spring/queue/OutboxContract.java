@@ -572,7 +572,7 @@ abstract class OutboxContract {
     }
   }
 
-  private Connection lock(long id) throws SQLException {
+  Connection lock(long id) throws SQLException {
     Connection operator = DriverManager.getConnection(url());
     operator.setAutoCommit(false);
     try (Statement edit = operator.createStatement()) {

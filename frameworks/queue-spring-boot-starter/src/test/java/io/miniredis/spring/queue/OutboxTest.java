@@ -516,6 +516,22 @@ class OutboxTest extends OutboxContract {
 
   @Test
   @Tag("slow")
+  void aLockedRowThatFillsTheMemoryOfTheRelayHoldsUpNoOtherQueue() throws SQLException {
+    Shop shop = shop().start();
+    shop.context.stop();
+    shop.commit(() -> shop.jobs.put("q", new byte[32 << 20]));
+    try (Connection operator = lock(shop.database.queryForObject(ALL_ROWS, Long.class))) {
+      shop.context.start();
+      Await.patiently("the row is sent", () -> queue("q").size() == 1);
+
+      shop.commit(() -> shop.jobs.put("other", "passes"));
+      Await.until("the other queue goes on", () -> shop.rows() == 1);
+      operator.rollback();
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void aShardThatIsDownPausesOnlyItsQueues() {
     try (EmbeddedCluster cluster =
             MiniRedis.cluster(3).config("cluster-require-full-coverage no").start();
