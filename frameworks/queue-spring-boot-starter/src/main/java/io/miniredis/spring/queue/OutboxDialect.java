@@ -16,7 +16,9 @@ enum OutboxDialect {
   /** InnoDB locks every row that it scans, so the hints keep it from scanning a small table. */
   MYSQL(
       "mysql",
-      "SELECT CONCAT(@@hostname, ':', @@port, ':', @@datadir)",
+      // Two containers may have the same host name, port and directory, but not the same MAC
+      // address, which is the end of a UUID.
+      "SELECT CONCAT(@@hostname, ':', @@port, ':', @@datadir, ':', RIGHT(UUID(), 12))",
       "SELECT CONCAT('`', DATABASE(), '`')",
       "queue = ? AND queue = ? ORDER BY id",
       "SELECT DISTINCT {column} FROM {table} WHERE {column} IN ({values})"
