@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
 final class OutboxConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxConnection.class);
 
-  static final int TIMEOUT_SECONDS = 5;
-
+  private static final int TIMEOUT_SECONDS = 5;
   private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
   private static final int NETWORK_SLACK_SECONDS = 10;
   private static final int FETCH_SIZE = 1000;
@@ -65,6 +64,21 @@ final class OutboxConnection implements AutoCloseable {
   OutboxConnection(DataSource dataSource, OutboxDialect dialect) {
     this.dataSource = dataSource;
     this.dialect = dialect;
+  }
+
+  /** The time limit of a statement that handles payloads of this size. */
+  static int timeoutSeconds(long bytes) {
+    return TIMEOUT_SECONDS + (int) (bytes / BYTES_PER_EXTRA_SECOND);
+  }
+
+  /**
+   * Makes the calls on any connection fail if the database is silent for longer than a statement
+   * with payloads of this size may take. Closing the result restores the connection's own limit.
+   */
+  static Cleanup limitSilence(Connection connection, long bytes) throws SQLException {
+    int before = connection.getNetworkTimeout();
+    connection.setNetworkTimeout(Runnable::run, (timeoutSeconds(bytes) + 1) * 1000);
+    return () -> connection.setNetworkTimeout(Runnable::run, before);
   }
 
   /** Null unless a connection is borrowed. */
@@ -121,7 +135,7 @@ final class OutboxConnection implements AutoCloseable {
       throws SQLException {
     Loan held = borrow();
     Connection connection = held.connection;
-    int seconds = TIMEOUT_SECONDS + (int) (bytes / BYTES_PER_EXTRA_SECOND);
+    int seconds = timeoutSeconds(bytes);
     boolean succeeded = false;
     try {
       connection.setNetworkTimeout(Runnable::run, (seconds + NETWORK_SLACK_SECONDS) * 1000);
@@ -202,7 +216,7 @@ final class OutboxConnection implements AutoCloseable {
     }
   }
 
-  private interface Cleanup extends AutoCloseable {
+  interface Cleanup extends AutoCloseable {
     @Override
     void close() throws SQLException;
   }

@@ -1,6 +1,7 @@
 package io.miniredis.spring.queue;
 
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.spring.queue.OutboxConnection.Cleanup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,7 +16,10 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -26,10 +30,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * leaves the fate of the callbacks' other statements as it is without the outbox:
  *
  * <ul>
- *   <li>A pool with auto-commit commits those anyway, so the row is committed at once.
- *   <li>A pool without it rolls them back, so the row can be committed only after the last callback
+ *   <li>A pool with auto-commit, or one that does not roll back a returned connection, commits
+ *       those anyway, so the row is committed at once.
+ *   <li>Any other pool rolls them back, so the row can be committed only after the last callback
  *       and that rollback. A put that has no order to keep does not wait for this: it is sent
  *       directly, if the server takes it promptly.
+ *   <li>The same goes for a put inside a query, as from a {@code RowCallbackHandler}, since a
+ *       commit would close the query's cursor.
  * </ul>
  *
  * <p>After a transaction in another database, a put is also sent directly. If that fails, it is
@@ -42,9 +49,10 @@ final class OutboxLatePuts {
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_PENDING_ROWS = 1000;
   private static final long MAX_PENDING_BYTES = 4 << 20;
+  private static final String ROLLBACK_ON_RETURN = "rollbackOnReturn";
 
   private final DataSource dataSource;
-  private final boolean poolAutoCommits;
+  private final boolean poolCommits;
   private final OutboxTable table;
   private final OutboxLocation location;
   private final OutboxRelay relay;
@@ -54,17 +62,31 @@ final class OutboxLatePuts {
 
   OutboxLatePuts(
       DataSource dataSource,
-      boolean poolAutoCommits,
+      boolean autoCommits,
       OutboxTable table,
       OutboxLocation location,
       OutboxRelay relay,
       MiniRedisQueues client) {
     this.dataSource = dataSource;
-    this.poolAutoCommits = poolAutoCommits;
+    this.poolCommits = autoCommits || !rollsBackOnReturn(dataSource);
     this.table = table;
     this.location = location;
     this.relay = relay;
     this.client = client;
+  }
+
+  /**
+   * Whether a pool rolls back what is uncommitted on a returned connection. Tomcat's pool and DBCP
+   * have a property for that, which is off by default in Tomcat's. Other pools always do.
+   */
+  private static boolean rollsBackOnReturn(DataSource pool) {
+    BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(pool);
+    if (properties.isReadableProperty(ROLLBACK_ON_RETURN)) {
+      return !Boolean.FALSE.equals(properties.getPropertyValue(ROLLBACK_ON_RETURN));
+    }
+    DataSource target =
+        pool instanceof DelegatingDataSource wrapper ? wrapper.getTargetDataSource() : null;
+    return target == null || rollsBackOnReturn(target);
   }
 
   /** The number of rows that wait in memory for the end of their transaction's callbacks. */
@@ -87,7 +109,8 @@ final class OutboxLatePuts {
         return sendPromptly(row) || storeWithOtherConnection(row);
       }
       Pending waiting = state.attachment(this, Pending.class, () -> new Pending(state, holder));
-      if (poolAutoCommits && !state.hasLateTransaction() && waiting.rows.isEmpty()) {
+      boolean isInUse = holder.isOpen() || state.hasLateTransaction();
+      if (poolCommits && !isInUse && waiting.rows.isEmpty()) {
         store(holder, List.of(row), false);
       } else if (isOrdered || !sendPromptly(row)) {
         waiting.add(row, limit);
@@ -101,7 +124,7 @@ final class OutboxLatePuts {
 
   private boolean isInOutboxDatabase(ConnectionHolder holder) throws SQLException {
     holder.requested();
-    try {
+    try (Cleanup restore = OutboxConnection.limitSilence(holder.getConnection(), 0)) {
       return location.isReachedBy(holder.getConnection());
     } finally {
       holder.released();
@@ -133,7 +156,7 @@ final class OutboxLatePuts {
       if (!location.isReachedBy(db.jdbc())) {
         return false;
       }
-      table.insert(db.jdbc(), row, OutboxConnection.TIMEOUT_SECONDS);
+      table.insert(db.jdbc(), row, OutboxConnection.timeoutSeconds(row.bytes()));
     }
     relay.wake(row.queue());
     return true;
@@ -146,13 +169,14 @@ final class OutboxLatePuts {
    */
   private void store(ConnectionHolder holder, List<OutboxRow> rows, boolean rollsBack)
       throws SQLException {
+    long bytes = rows.stream().mapToLong(OutboxRow::bytes).sum();
     holder.requested();
-    try {
+    try (Cleanup restore = OutboxConnection.limitSilence(holder.getConnection(), bytes)) {
       Connection connection = holder.getConnection();
       end(connection, rollsBack);
       try {
         for (OutboxRow row : rows) {
-          table.insert(connection, row, OutboxConnection.TIMEOUT_SECONDS);
+          table.insert(connection, row, OutboxConnection.timeoutSeconds(row.bytes()));
         }
         end(connection, false);
       } catch (SQLException e) {
@@ -190,15 +214,20 @@ final class OutboxLatePuts {
 
     void add(OutboxRow row, Duration limit) {
       if (rows.isEmpty()) {
-        // Of another pool, it is not known whether it would roll back.
+        // Only the outbox's own pool is known to roll back the callbacks' statements.
         boolean isOwnPool = TransactionSynchronizationManager.getResource(dataSource) == holder;
-        state.afterCallbacks(() -> storeOrSend(isOwnPool && !poolAutoCommits, limit));
+        state.afterCallbacks(() -> storeOrSend(isOwnPool && !poolCommits, limit));
       }
       rows.add(row);
       bytes += row.bytes();
       pending.incrementAndGet();
       if (rows.size() >= MAX_PENDING_ROWS || bytes >= MAX_PENDING_BYTES) {
-        storeOrSend(false, limit);
+        if (holder.isOpen()) {
+          send(limit); // a commit would close the cursor of the query that makes these puts
+          clear();
+        } else {
+          storeOrSend(false, limit);
+        }
       }
     }
 
@@ -209,13 +238,21 @@ final class OutboxLatePuts {
         }
       } catch (SQLException | RuntimeException e) {
         LOG.warn("Cannot store the puts made after a commit: they are sent without the outbox", e);
-        long deadline = System.nanoTime() + limit.toNanos();
-        rows.forEach(row -> sendOrLog(row, deadline));
+        send(limit);
       } finally {
-        pending.addAndGet(-rows.size());
-        rows.clear();
-        bytes = 0;
+        clear();
       }
+    }
+
+    private void send(Duration limit) {
+      long deadline = System.nanoTime() + limit.toNanos();
+      rows.forEach(row -> sendOrLog(row, deadline));
+    }
+
+    private void clear() {
+      pending.addAndGet(-rows.size());
+      rows.clear();
+      bytes = 0;
     }
 
     private void sendOrLog(OutboxRow row, long deadline) {

@@ -2,23 +2,29 @@ package io.miniredis.spring.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.DatabaseServer;
+import io.miniredis.testkit.TcpProxy;
 import java.io.IOException;
+import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.event.TransactionPhase;
 
 @Tag("external")
 class OutboxOnPostgresTest extends OutboxContract {
@@ -50,6 +56,43 @@ class OutboxOnPostgresTest extends OutboxContract {
     assertThat(sent()).containsExactly("a");
     assertThat(shop.count("acme.mini_redis_outbox")).isZero();
     assertThat(shop.database.queryForObject("SHOW search_path", String.class)).isEqualTo("acme");
+  }
+
+  @Test
+  void aListenerMayPutForEachRowOfACursor() {
+    Shop shop = poolOfOne(true).start();
+    shop.database.setFetchSize(10);
+    RowCallbackHandler put = row -> shop.jobs.put("q", "a", GROUPED);
+    Runnable listener = () -> shop.database.query("SELECT generate_series(1, 1020)", put);
+
+    shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    awaitRelay();
+    assertThat(queue("q").size()).isEqualTo(1020);
+  }
+
+  @Test
+  void aLatePutIsSentIfTheDatabaseFreezesAfterTheCommit() {
+    int port = URI.create(url().substring("jdbc:".length())).getPort();
+    try (TcpProxy network = new TcpProxy(port);
+        Shop shop = shop()) {
+      // The driver waits this long for its attempt to cancel the statement.
+      String viaProxy = url().replace(":" + port, ":" + network.port()) + "&cancelSignalTimeout=1";
+      shop.pool.setJdbcUrl(viaProxy);
+      Runnable listener =
+          () -> {
+            network.hold();
+            shop.jobs.put("q", "a");
+            network.resume();
+          };
+      shop.start();
+
+      assertTimeoutPreemptively(
+          Duration.ofSeconds(30),
+          () -> shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener)));
+
+      assertThat(sent()).containsExactly("a");
+    }
   }
 
   @Test

@@ -33,9 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -236,6 +238,38 @@ class OutboxTest extends OutboxContract {
 
     assertThat(pending).hasSize(1200).startsWith(1.0, 2.0).allMatch(count -> count < 1000);
     assertThat(shop.rows()).isEqualTo(1200);
+  }
+
+  /** Has no auto-commit and no rollback of a returned connection, as Tomcat's pool may. */
+  public static final class PoolWithoutRollback extends SingleConnectionDataSource {
+    PoolWithoutRollback(String url) {
+      super(url, true);
+      setAutoCommit(false);
+    }
+
+    public boolean getRollbackOnReturn() {
+      return false;
+    }
+  }
+
+  @Test
+  void aLatePutUndoesNoWriteThatThePoolWouldKeep() {
+    try (PoolWithoutRollback pool = new PoolWithoutRollback(url())) {
+      DataSource wrapper = new DelegatingDataSource(pool);
+      Shop shop = shop().with(wrapper).start();
+      shop.context.stop(); // the relay would share the only connection
+      Runnable listener =
+          () -> {
+            new JdbcTemplate(wrapper).update("INSERT INTO orders VALUES (1)");
+            shop.jobs.put("q", "a", GROUPED);
+          };
+
+      shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+
+      assertThat(shop.count("orders")).isOne();
+      assertThat(shop.rows()).isOne();
+      shop.close();
+    }
   }
 
   @ParameterizedTest
@@ -489,6 +523,22 @@ class OutboxTest extends OutboxContract {
   }
 
   @Test
+  @Tag("slow")
+  void aLockedRowThatFillsTheMemoryOfTheRelayHoldsUpNoOtherQueue() throws SQLException {
+    Shop shop = shop().start();
+    shop.context.stop();
+    shop.commit(() -> shop.jobs.put("q", new byte[32 << 20]));
+    try (Connection operator = lock(shop.database.queryForObject(ALL_ROWS, Long.class))) {
+      shop.context.start();
+      Await.patiently("the row is sent", () -> queue("q").size() == 1);
+
+      shop.commit(() -> shop.jobs.put("other", "passes"));
+      Await.until("the other queue goes on", () -> shop.rows() == 1);
+      operator.rollback();
+    }
+  }
+
+  @Test
   void aPutAfterTheCommitIsSentDirectlyIfItsBeanOutlivesTheOutbox() {
     Shop shop = shop();
     DisposableBean flushesAtShutdown =
@@ -512,22 +562,6 @@ class OutboxTest extends OutboxContract {
     assertThat(shop.gauge("rows")).isNaN();
     shop.database.execute("ALTER TABLE away RENAME TO mini_redis_outbox");
     Await.until("it recovers", () -> shop.health().getStatus().equals(Status.UP));
-  }
-
-  @Test
-  @Tag("slow")
-  void aLockedRowThatFillsTheMemoryOfTheRelayHoldsUpNoOtherQueue() throws SQLException {
-    Shop shop = shop().start();
-    shop.context.stop();
-    shop.commit(() -> shop.jobs.put("q", new byte[32 << 20]));
-    try (Connection operator = lock(shop.database.queryForObject(ALL_ROWS, Long.class))) {
-      shop.context.start();
-      Await.patiently("the row is sent", () -> queue("q").size() == 1);
-
-      shop.commit(() -> shop.jobs.put("other", "passes"));
-      Await.until("the other queue goes on", () -> shop.rows() == 1);
-      operator.rollback();
-    }
   }
 
   @Test
