@@ -1,5 +1,9 @@
 package io.miniredis.spring.queue;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
 /** What differs between the databases, apart from how {@link OutboxConnection} runs a statement. */
 enum OutboxDialect {
   POSTGRESQL(
@@ -37,6 +41,8 @@ enum OutboxDialect {
           + " AND state = 'held' AND queue = ? AND application = ?",
       "DELETE FROM {table} WHERE id IN (SELECT id FROM {table} WHERE {rows})",
       "UPDATE {table} SET {set} WHERE id IN (SELECT id FROM {table} WHERE {rows})");
+
+  private static final String ACTIVE_TRANSACTION = "25001"; // an SQLSTATE
 
   /** The class path resource that creates the table. */
   final String script;
@@ -76,6 +82,29 @@ enum OutboxDialect {
     this.selectHeld = selectHeld;
     this.delete = delete;
     this.update = update;
+  }
+
+  /** Whether a connection has run statements since its last commit or rollback. */
+  boolean isInTransaction(Connection connection) throws SQLException {
+    if (connection.getAutoCommit()) {
+      return false;
+    }
+    // JDBC has no method for this. But it, and SQL, forbid a change of the access mode meanwhile.
+    try (Statement statement = connection.createStatement()) {
+      switch (this) {
+        case POSTGRESQL -> connection.setReadOnly(connection.isReadOnly());
+        case MYSQL -> statement.execute("SET TRANSACTION READ WRITE");
+        case H2 -> {
+          return statement.executeQuery("SELECT 1 WHERE TRANSACTION_ID() IS NOT NULL").next();
+        }
+      }
+      return false;
+    } catch (SQLException e) {
+      if (ACTIVE_TRANSACTION.equals(e.getSQLState())) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   static OutboxDialect of(String product) {

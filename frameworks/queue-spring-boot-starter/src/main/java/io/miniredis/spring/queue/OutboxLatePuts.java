@@ -30,13 +30,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * leaves the fate of the callbacks' other statements as it is without the outbox:
  *
  * <ul>
- *   <li>A pool with auto-commit, or one that does not roll back a returned connection, commits
- *       those anyway, so the row is committed at once.
- *   <li>Any other pool rolls them back, so the row can be committed only after the last callback
- *       and that rollback. A put that has no order to keep does not wait for this: it is sent
- *       directly, if the server takes it promptly.
- *   <li>The same goes for a put inside a query, as from a {@code RowCallbackHandler}, since a
- *       commit would close the query's cursor.
+ *   <li>If the callbacks have begun no work on the connection, the row is committed at once.
+ *   <li>Otherwise that would commit their work halfway, and release their locks. So the row waits
+ *       for the last callback, after which their work is committed or rolled back, as the pool
+ *       would do. A put that has no order to keep does not wait for this: it is sent directly, if
+ *       the server takes it promptly.
  * </ul>
  *
  * <p>After a transaction in another database, a put is also sent directly. If that fails, it is
@@ -105,12 +103,12 @@ final class OutboxLatePuts {
     ConnectionHolder holder = state == null ? null : Outbox.connectionOf(state);
     try {
       OutboxRow row = encoder.get();
-      if (state == null || holder == null || !isInOutboxDatabase(holder)) {
+      Use use = state == null || holder == null ? Use.ELSEWHERE : useOf(holder, state);
+      if (state == null || holder == null || use == Use.ELSEWHERE) {
         return sendPromptly(row) || storeWithOtherConnection(row);
       }
       Pending waiting = state.attachment(this, Pending.class, () -> new Pending(state, holder));
-      boolean isInUse = holder.isOpen() || state.hasLateTransaction();
-      if (poolCommits && !isInUse && waiting.rows.isEmpty()) {
+      if (use == Use.IDLE && waiting.rows.isEmpty()) {
         store(holder, List.of(row), false);
       } else if (isOrdered || !sendPromptly(row)) {
         waiting.add(row, limit);
@@ -122,10 +120,25 @@ final class OutboxLatePuts {
     }
   }
 
-  private boolean isInOutboxDatabase(ConnectionHolder holder) throws SQLException {
+  /** The state of the connection of a transaction that has ended. */
+  private enum Use {
+    IDLE,
+    BUSY,
+    /** It leads to another database than the outbox's. */
+    ELSEWHERE
+  }
+
+  private Use useOf(ConnectionHolder holder, TransactionState state) throws SQLException {
+    boolean isKnownBusy = holder.isOpen() || state.hasLateTransaction();
     holder.requested();
     try (Cleanup restore = OutboxConnection.limitSilence(holder.getConnection(), 0)) {
-      return location.isReachedBy(holder.getConnection());
+      Connection connection = holder.getConnection();
+      // Asked first, since the check of the location may itself begin a transaction.
+      boolean isBusy =
+          isKnownBusy
+              || (location.isSameProduct(connection)
+                  && table.dialect().isInTransaction(connection));
+      return !location.isReachedBy(connection) ? Use.ELSEWHERE : isBusy ? Use.BUSY : Use.IDLE;
     } finally {
       holder.released();
     }

@@ -1,6 +1,7 @@
 package io.miniredis.spring.queue;
 
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,11 +56,16 @@ final class OutboxLocation {
       return true;
     }
     List<String> identity = new ArrayList<>();
-    if (product(connection).equals(known.product)) {
+    if (isSameProduct(connection)) {
       OutboxConnection.run(
           connection, dialect.selectIdentity, List.of(), row -> identity.add(row.getString(1)), 0);
     }
     return identity.contains(known.identity);
+  }
+
+  /** Whether a connection of the application understands the relay's SQL. */
+  boolean isSameProduct(Connection connection) throws SQLException {
+    return product(connection).equals(place.product);
   }
 
   /**
@@ -97,8 +103,11 @@ final class OutboxLocation {
     return connection.getMetaData().getDatabaseProductName();
   }
 
-  private static String address(Connection connection) throws SQLException {
+  private String address(Connection connection) throws SQLException {
 
-    return connection.getMetaData().getURL() + " " + connection.getCatalog();
+    DatabaseMetaData database = connection.getMetaData();
+    // Some poolers for PostgreSQL choose the database by the user's name.
+    String user = dialect == OutboxDialect.POSTGRESQL ? database.getUserName() : "";
+    return database.getURL() + " " + connection.getCatalog() + " " + user;
   }
 }

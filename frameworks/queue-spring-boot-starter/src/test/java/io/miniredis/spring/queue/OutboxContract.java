@@ -261,22 +261,40 @@ abstract class OutboxContract {
   @ValueSource(booleans = {true, false})
   void aListenerThatGoesOnAfterItsPutKeepsNoJobInMemory(boolean autoCommit) {
     Shop shop = poolOfOne(autoCommit).start();
-    shop.jobs.put("other", "opens the connection");
     shop.context.stop();
     JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url()));
     List<Integer> stored = new ArrayList<>();
     Runnable listener =
         () -> {
-          shop.jobs.put("q", "a");
-          Await.until(
-              "it is durable",
-              () -> queue("q").size() + outside.queryForList(ALL_ROWS).size() == 1);
-          stored.add(1);
+          shop.jobs.put("q", "a", GROUPED);
+          shop.jobs.put("q", "b");
+          stored.add(outside.queryForList(ALL_ROWS).size());
         };
 
     shop.commit(() -> listen(TransactionPhase.AFTER_COMMIT, listener));
 
-    assertThat(stored).hasSize(1);
+    assertThat(stored).containsExactly(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLatePutCommitsNoPartOfItsListenersWork(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit).start();
+    JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url()));
+    List<Integer> committed = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          shop.database.update("INSERT INTO orders VALUES (1)");
+          shop.jobs.put("q", "a", GROUPED);
+          shop.jobs.put("q", "b");
+          committed.add(outside.queryForList("SELECT id FROM orders").size());
+        };
+
+    shop.commit(() -> listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(committed).containsExactly(0);
+    assertThat(shop.count("orders")).isEqualTo(autoCommit ? 1 : 0);
+    assertThat(sent()).containsExactlyInAnyOrder("a", "b");
   }
 
   Shop poolOfOne(boolean autoCommit) {

@@ -228,6 +228,7 @@ class OutboxTest extends OutboxContract {
     List<Double> pending = new ArrayList<>();
     Runnable listener =
         () -> {
+          shop.database.update("INSERT INTO orders VALUES (1)");
           for (int i = 0; i < 1200; i++) {
             shop.jobs.put("q", "a", GROUPED);
             pending.add(shop.gauge("pending"));
