@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * whose age is the length of the outage so far.
  */
 public final class PutProbes {
-  /** How long a new probe gets although its node has failed others. */
+  /** The least wait for a new probe, even if older ones show that its node has long been down. */
   private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** A probe is not repeated any more once no caller has asked for it for this long. */
@@ -62,7 +62,8 @@ public final class PutProbes {
   /**
    * A question to the server of a queue. Equal checks get the same answer.
    *
-   * @param isForPut false if a final refusal, such as NOPERM, says nothing about the real command
+   * @param isForPut false if the probe stands in for another command, such as Q.SEND. A refusal
+   *     that concerns only puts, such as NOPERM for Q.PUT, is then ignored
    */
   public record Check(PutProbes owner, Kind kind, int bytes, boolean isForPut) {
     /** Completes when the probe has ended, usually because the server accepts writes again. */

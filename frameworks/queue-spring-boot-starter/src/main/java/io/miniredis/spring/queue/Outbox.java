@@ -177,7 +177,8 @@ final class Outbox implements SmartLifecycle, DisposableBean {
       }
       table.insert(connection, row, holder.hasTimeout() ? holder.getTimeToLiveInSeconds() : 0);
       rows.queues.add(row.queue());
-      TransactionSynchronizationManager.registerSynchronization(rows); // they are a set
+      // Spring ignores a synchronization that is registered already.
+      TransactionSynchronizationManager.registerSynchronization(rows);
       return true;
     } catch (SQLException e) {
       String task = "writing " + row + " to the outbox";

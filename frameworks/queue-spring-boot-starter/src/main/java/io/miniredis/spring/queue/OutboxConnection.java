@@ -144,7 +144,8 @@ final class OutboxConnection implements AutoCloseable {
         count = executeOnPostgres(connection, sql, parameters, reader, seconds, isScan);
       } else {
         if (dialect == OutboxDialect.MYSQL && held.isolation == TRANSACTION_READ_UNCOMMITTED) {
-          run(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED"); // for the next one
+          // Without SESSION, this holds only for the statement that follows.
+          run(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
         }
         // MariaDB's driver has the server enforce the limit. MySQL can do so only for a query.
         String hint = "SELECT /*+ MAX_EXECUTION_TIME(" + seconds * 1000 + ") */";
@@ -254,7 +255,8 @@ final class OutboxConnection implements AutoCloseable {
     }
     try (Connection connection = held.connection) {
       if (afterFailure) {
-        run(connection, "ROLLBACK"); // of a transaction that was begun, or only prepared, in SQL
+        // Ends a failed BEGIN block on PostgreSQL, and an unused SET TRANSACTION on MySQL.
+        run(connection, "ROLLBACK");
       }
       if (dialect == OutboxDialect.H2 && held.isolation != TRANSACTION_READ_COMMITTED) {
         connection.setTransactionIsolation(held.isolation);

@@ -11,7 +11,8 @@ enum OutboxDialect {
       "SELECT current_database() || '@' || EXTRACT(EPOCH FROM pg_postmaster_start_time())",
       "SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = '{table}'::regclass",
       "queue BETWEEN ? AND ? ORDER BY application, state, queue, id",
-      // One lookup for each value, in the only index that CONCAT leaves to the planner.
+      // LATERAL makes one lookup for each value. CONCAT hides the other columns from the planner,
+      // which might otherwise choose the index by queue, and visit all held rows.
       "SELECT v FROM unnest(ARRAY[{values}]) v, LATERAL (SELECT FROM {table} WHERE {column} = v"
           + " AND state = 'held' AND CONCAT(queue) = ? AND CONCAT(application) = ? LIMIT 1) held",
       "DELETE FROM {table} WHERE id = ANY (ARRAY(SELECT id FROM {table} WHERE {rows}))",
@@ -54,17 +55,19 @@ enum OutboxDialect {
   final String selectSchema;
 
   /**
-   * Selects the rows of a queue, which is both parameters, in the order of the index. With the
-   * other form, PostgreSQL may walk the primary key past all other queues, and MariaDB sorts.
+   * The condition and the order that read a queue's rows from its index without sorting. Both
+   * parameters are the name of the queue. PostgreSQL needs the BETWEEN, or it may walk the primary
+   * key past the rows of all other queues. MariaDB needs the equality, or it sorts.
    */
   final String inOrder;
 
   /** Selects those values of a column that a held row of a queue and application has. */
   final String selectHeld;
 
-  /** Like {@link #update}, it changes the rows that its subquery has locked. */
+  /** Deletes rows, which a subquery locks first: only a query can skip the rows that are locked. */
   final String delete;
 
+  /** Updates rows, which a subquery locks first: only a query can fail instead of waiting. */
   final String update;
 
   OutboxDialect(

@@ -161,7 +161,7 @@ final class OutboxRelay {
         while (loop == this) {
           boolean mayEnd = endsWhenIdle;
           long idleNanos = turnOrRecover();
-          if (mayEnd && idleNanos > 0 && lanes.values().stream().noneMatch(this::isWaiting)) {
+          if (mayEnd && idleNanos > 0 && lanes.values().stream().noneMatch(this::isBusy)) {
             survey();
             break;
           }
@@ -173,8 +173,8 @@ final class OutboxRelay {
       }
     }
 
-    /** Whether the lane's server has not replied yet, or has just done so. */
-    private boolean isWaiting(OutboxLane lane) {
+    /** Whether a lane still has work for this loop: a reply to wait for, or a step that is due. */
+    private boolean isBusy(OutboxLane lane) {
       return lane.awaitsServer() || lane.nanosUntilDue() == 0;
     }
 
@@ -239,9 +239,10 @@ final class OutboxRelay {
 
     /**
      * In a busy pool, each request for a connection queues behind those of the application, and the
-     * relay would fall behind. So it keeps a connection while commits and rows keep coming. It
-     * returns it once either has ceased for as long as the pool made it wait: at once in an idle
-     * pool, and in a pool of one, so that the application gets at least half of the time.
+     * relay would fall behind. So it keeps its connection, unless there has been no commit, or no
+     * row to handle, for as long as it had to wait for that connection. An idle pool thus gets it
+     * back at once. In a pool of one, nobody can commit meanwhile, so the application gets at least
+     * half of the time.
      *
      * @return the nanoseconds until the connection is to be returned
      */

@@ -179,7 +179,8 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   }
 
   /**
-   * Returns the first rows that are wanted, and follow no unwanted row of their job group or job.
+   * Returns the first rows that match {@code wanted}. To keep the order, it leaves out a row if it
+   * has left out an earlier one of the same job group or job.
    */
   Page scan(OutboxConnection db, String queue, State state, Predicate<OutboxRow> wanted, int max)
       throws SQLException {
@@ -277,7 +278,8 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
         rows.add(row.with(content));
       }
     }
-    // These queries follow the selection, so they find every held predecessor of its rows.
+    // Held rows are looked up after the page was read. Before, one could have become held
+    // meanwhile.
     Set<String> heldKeys = new HashSet<>();
     if (found.anyHeld) {
       heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId, OutboxRow::jobKey));

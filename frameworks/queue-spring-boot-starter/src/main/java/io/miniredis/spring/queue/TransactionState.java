@@ -147,7 +147,7 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
     return isWatched() && !committed && !(ending && isJpa && !Jpa.isInTransaction(resource));
   }
 
-  /** Whether a callback has begun work on the connection that a commit would cut in two. */
+  /** Whether a callback has set a savepoint or begun a JPA transaction, after this one ended. */
   boolean hasLateTransaction() {
     return hasLateSavepoint || (HAS_JPA && Jpa.isInTransaction(resource));
   }
@@ -157,8 +157,9 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
   }
 
   /**
-   * Whether the first put was made in {@code afterCommit}, of a transaction or of a method that has
-   * joined too late. Spring reports an unknown outcome for the latter, even if it has not thrown.
+   * Whether the transaction has committed, although this object got no {@code afterCommit}. That
+   * happens if it was registered during that phase, by a first put. In a method that has joined too
+   * late, Spring then reports an unknown outcome, even if nothing has failed.
    *
    * @param outcome the status that {@code afterCompletion} has received
    */
