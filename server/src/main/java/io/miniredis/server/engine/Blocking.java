@@ -50,10 +50,15 @@ public final class Blocking {
     if (request.asked) {
       request.clear();
     }
+    forget();
+    lost = false;
+  }
+
+  /** Drops the undo of the last command, which refers to the elements that it has removed. */
+  void forget() {
     if (undo != DeliveryUndo.NOTHING) {
       undo = DeliveryUndo.NOTHING;
     }
-    lost = false;
   }
 
   /**

@@ -147,6 +147,7 @@ public final class Call extends Arguments {
   public void forget() {
     super.forget();
     keys.forget();
+    block.forget();
     for (Slice view : valueViews) {
       view.clear();
     }

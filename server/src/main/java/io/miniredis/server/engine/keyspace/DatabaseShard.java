@@ -29,6 +29,9 @@ public final class DatabaseShard {
 
   private static final int DEFRAGMENTED_PER_STEP = 1024;
 
+  /** The longest buffer for the names of removed keys that is kept for reuse. */
+  private static final int MAX_KEPT_NAME = 1024;
+
   public final KeyRecords records;
   public final KeyTable table;
   private final KeyExpiryHeap expiries;
@@ -596,7 +599,8 @@ public final class DatabaseShard {
 
   /** Deletes a key, and returns its name, which is valid until the next change. */
   private Slice removeAndName(int address) {
-    removedKey = records.key(address, view).moveTo(removedKey);
+    byte[] copy = records.key(address, view).moveTo(removedKey);
+    removedKey = copy.length <= MAX_KEPT_NAME ? copy : removedKey;
     remove(address);
     return view;
   }

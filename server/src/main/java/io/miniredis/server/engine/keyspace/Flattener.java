@@ -115,6 +115,7 @@ public final class Flattener {
     if (entry != null && readElements(entry.value)) {
       convert(address, null, elements, KeyRecords.flatFlags(entry.value));
     }
+    elements.clear();
   }
 
   /**
@@ -129,6 +130,7 @@ public final class Flattener {
       keys.putValue(KeyTable.ABSENT, name, hash, value, expiry, access);
       flattenOldest(); // the caller may keep the shard locked for the whole load
     }
+    elements.clear();
   }
 
   /**

@@ -66,7 +66,7 @@ final class PutToken {
     givenId = put.id;
     int fingerprint = fingerprint(call, put, payloads, jobs);
     receipt.clear().putInt(fingerprint);
-    Slice kept = queue == null ? null : queue.history().receipt(call.arg(arg), now, text);
+    Slice kept = queue == null ? null : queue.history().receipt(call.arg(arg), now, call.scratch());
     if (kept == null) {
       return null;
     }

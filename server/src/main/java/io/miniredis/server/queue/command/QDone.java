@@ -87,22 +87,25 @@ final class QDone implements Command {
       named.parseDeliveries(call, delivery, end - FIRST);
     }
     QueueValue queue = QueueArguments.existing(call);
-    find(call, queue, end, delivery == 0 ? null : named.deliveries, repeatable, named.jobs);
-    if (result > 0 && named.jobs.size() > 1) {
-      call.memory().reserveWorking((named.jobs.size() - 1L) * call.length(result)); // a copy each
-    }
-    if (result > 0) {
-      Flows.admitResult(call, queue, named.jobs, call.length(result));
-    }
-    call.reply().integer(end - FIRST);
-    if (!named.jobs.isEmpty()) {
-      complete(call, queue, named.jobs, result);
+    try {
+      find(call, queue, end, delivery == 0 ? null : named.deliveries, repeatable, named.jobs);
+      if (result > 0 && named.jobs.size() > 1) {
+        call.memory().reserveWorking((named.jobs.size() - 1L) * call.length(result)); // a copy each
+      }
+      if (result > 0) {
+        Flows.admitResult(call, queue, named.jobs, call.length(result));
+      }
+      call.reply().integer(end - FIRST);
+      if (!named.jobs.isEmpty()) {
+        complete(call, queue, named.jobs, result);
+      }
+    } finally {
+      named.jobs.clear(); // the list lives as long as the event loop
     }
   }
 
   /**
    * Marks the jobs as done, stores their result, and notifies their parents and waiting clients.
-   * Clears {@code jobs} afterwards.
    *
    * @param result the index of the command argument with the result; 0 if there is none
    */
@@ -124,7 +127,6 @@ final class QDone implements Command {
       QueueOperations.RESULT.apply(call, queue, call.arg(result), resultUntil(call, queue), jobs);
       History.evictResults(call, queue, (long) jobs.size() * call.length(result));
     }
-    jobs.clear();
     call.changed(1, QueueEvents.DONE);
   }
 
@@ -168,7 +170,6 @@ final class QDone implements Command {
       long @Nullable [] deliveries,
       boolean repeatable,
       List<QueueJob> jobs) {
-    jobs.clear();
     StringBuilder wrong = null;
     Slice id = call.scratch();
     for (int i = FIRST; i < end; i++) {

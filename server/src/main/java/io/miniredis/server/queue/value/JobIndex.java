@@ -55,7 +55,7 @@ final class JobIndex {
 
   private final RecordTable named = new RecordTable();
   private final RecordTable pages = new RecordTable();
-  private final Slice text = new Slice();
+  private final Slice pageKey = new Slice(); // never points at a job, which it would keep alive
   private @Nullable Page newest; // stays while it is empty, since the next put needs it
   private @Nullable Page recent;
 
@@ -101,7 +101,7 @@ final class JobIndex {
   void insert(QueueJob job) {
     long number = number(job);
     if (number < 0) {
-      named.insert(job, Hashing.hash(job.id(text)));
+      named.insert(job, RecordTable.hashOf(job));
     } else {
       Page found = page(number / PAGE);
       Page page = found == null ? addPage(number / PAGE) : found;
@@ -115,18 +115,13 @@ final class JobIndex {
     long number = number(job);
     Page page = number < 0 ? null : page(number / PAGE);
     if (page == null) {
-      remove(named, job);
+      named.remove(job);
     } else {
       pages.beforeChange(page);
       page.jobs[slot(number)] = null;
       page.size--;
       dropIfUnused(page);
     }
-  }
-
-  private void remove(RecordTable table, RecordTable.Holder element) {
-    Slice key = PackedRecord.key(element.record, text);
-    table.removeAt(table.locate(key.array(), key.offset(), key.length(), Hashing.hash(key)));
   }
 
   /** Visits all jobs, in no order. */
@@ -202,7 +197,7 @@ final class JobIndex {
     }
     page = recent;
     if (page == null || page.number != number) {
-      page = (Page) pages.find(text.packed(number, Long.BYTES));
+      page = (Page) pages.find(pageKey.packed(number, Long.BYTES));
       recent = page;
     }
     return page;
@@ -211,19 +206,19 @@ final class JobIndex {
   private Page addPage(long number) {
     Page page = newest;
     if (page != null && page.size == 0) {
-      remove(pages, page); // reused: a queue whose workers keep up allocates no pages
+      pages.remove(page); // reused: a queue whose workers keep up allocates no pages
     } else {
       page = new Page();
       newest = page;
     }
     page.number(number);
-    pages.insert(page, Hashing.hash(text.packed(number, Long.BYTES)));
+    pages.insert(page, Hashing.hash(pageKey.packed(number, Long.BYTES)));
     return page;
   }
 
   private void dropIfUnused(Page page) {
     if (page.size == 0 && page != newest) {
-      remove(pages, page);
+      pages.remove(page);
       recent = null;
     }
   }

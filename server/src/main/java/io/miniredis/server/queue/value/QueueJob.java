@@ -88,8 +88,8 @@ public class QueueJob extends QueueNode {
     return record;
   }
 
-  final void payload(Slice payload, Slice id) {
-    record = record(id(id), payload, putAt());
+  final void replacePayload(Slice payload) {
+    record = record(id(new Slice()), payload, putAt());
   }
 
   /** Points {@code into} at the id. */

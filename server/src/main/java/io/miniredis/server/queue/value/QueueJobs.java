@@ -43,7 +43,6 @@ final class QueueJobs {
   private @Nullable LetterIndex letters; // null without dead letters
   private long bytes;
   long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
-  private final Slice text = new Slice();
 
   QueueJobs(QueueOptions options) {
     this.options = options;
@@ -540,7 +539,7 @@ final class QueueJobs {
       throw new IllegalArgumentException("a job that is neither ready nor delayed is reset");
     }
     beforeChange(job);
-    if (find(job.id(text)) != job) {
+    if (!isIndexed(job)) {
       job.resets = true;
       return;
     }
@@ -571,7 +570,7 @@ final class QueueJobs {
   void payload(QueueJob job, Slice payload) {
     beforeChange(job);
     bytes -= job.bytes();
-    job.payload(payload, text);
+    job.replacePayload(payload);
     job.delivery = 0;
     bytes += job.bytes();
   }
@@ -714,7 +713,7 @@ final class QueueJobs {
         headers(job, JobHeaders.unpack(packed).isEmpty() ? null : packed);
       }
       case THROTTLED -> {
-        if (job.state != JobState.DELAYED || find(job.id(text)) != job) {
+        if (job.state != JobState.DELAYED || !isIndexed(job)) {
           throw new IllegalArgumentException("a job that is not delayed is throttled");
         }
         beforeChange(job);
@@ -738,8 +737,15 @@ final class QueueJobs {
     }
   }
 
+  /**
+   * Whether the job's id leads to it. That of a successor leads to the job that it will replace.
+   */
+  private boolean isIndexed(QueueJob job) {
+    return find(job.id(new Slice())) == job;
+  }
+
   private QueueJob inQueue(QueueJob job) {
-    if (find(job.id(text)) != job) {
+    if (!isIndexed(job)) {
       throw new IllegalArgumentException("a successor has a step or a parent");
     }
     return job;
@@ -755,7 +761,7 @@ final class QueueJobs {
   private void restoreIsolation(QueueJob job, Slice name) {
     JobIsolation isolation = name.oneOf(JobIsolation.values());
     if (isolation == null
-        || find(job.id(text)) != job
+        || !isIndexed(job)
         || (job.state == JobState.READY && job.member() != null)) {
       throw new IllegalArgumentException("a job has the isolation " + name);
     }
@@ -856,7 +862,7 @@ final class QueueJobs {
     if (isInGroup(job, name)) {
       return; // keeps its place
     }
-    boolean hasPlace = find(job.id(text)) == job; // unlike a successor
+    boolean hasPlace = isIndexed(job);
     boolean moves = hasPlace && job.state == JobState.READY && job.member() != null;
     if (moves) {
       unlink(job);
@@ -874,7 +880,7 @@ final class QueueJobs {
   }
 
   private boolean isInGroup(QueueJob job, Slice name) {
-    Slice group = job.group(text);
+    Slice group = job.group(new Slice());
     return group != null && group.contentEquals(name);
   }
 

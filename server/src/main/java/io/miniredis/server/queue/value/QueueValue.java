@@ -75,7 +75,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   private long activity; // at the last one
   private long letterCheck; // the tick at which retention next looks at dead letters
   private boolean emptied; // shut down immediately: returning jobs are dropped
-  private final Slice text = new Slice();
+  private final Slice newId = new Slice(); // never points at a job, which it would keep alive
 
   /** Creates a queue that exists even while it is empty. */
   QueueValue(QueueOptions options) {
@@ -297,7 +297,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** The tick from which GROUPRATE allows the delivery of a job; 0 if it does now. */
   public long groupFreeAt(QueueJob job, long now) {
-    Slice group = rates == null ? null : job.group(text);
+    Slice group = rates == null ? null : job.group(new Slice());
     return group == null ? 0 : rates().groupFreeAt(options, group, now);
   }
 
@@ -740,7 +740,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       QueueJob former = old.successor();
       totals.put += former == null ? 1 : 0;
       long putAt = former == null ? millis : former.putAt();
-      return jobs.succeed(old, QueueJob.record(old.id(text), payload, putAt), priority, due);
+      return jobs.succeed(old, QueueJob.record(old.id(new Slice()), payload, putAt), priority, due);
     }
     if (old != null && old.state != JobState.DEAD) {
       jobs.clearPutOptions(old);
@@ -808,7 +808,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   private Slice nextId() {
     lastId(jobs.nextFreeId(lastId()));
-    return text.number(lastId);
+    return newId.number(lastId);
   }
 
   // ---- changing the state of jobs
@@ -1199,7 +1199,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /** Removes a job's id from deduplication, unless a successor still uses it. */
   private void forgetId(QueueJob job) {
     if (job.successor() == null) {
-      history.forgetId(job.id(text));
+      history.forgetId(job.id(new Slice()));
     }
   }
 
@@ -1208,7 +1208,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void dropStale(QueueJob job) {
     totals.stale++;
-    QueueJob leased = jobs.find(job.id(text));
+    QueueJob leased = jobs.find(job.id(new Slice()));
     if (leased == null || leased == job) {
       cancel(job);
     } else {

@@ -34,7 +34,6 @@ final class RecentIds {
 
   private final RecordTable byId = new RecordTable();
   private final QueueNode inOrder = QueueNode.end();
-  private final Slice text = new Slice();
   private final ToIntFunction<byte[]> kindOf;
   private final int[] byKind;
   private long bytes = BYTES;
@@ -107,8 +106,9 @@ final class RecentIds {
 
   /** Adds a packed record that already has its sequence number. */
   void remember(byte[] record, long until) {
-    long hash = Hashing.hash(PackedRecord.key(record, text));
-    forget(text, hash);
+    Slice id = PackedRecord.key(record, new Slice());
+    long hash = Hashing.hash(id);
+    forget(id, hash);
     Remembered entry = new Remembered(record, until);
     byId.insert(entry, hash);
     inOrder.precededBy(entry);
@@ -207,7 +207,7 @@ final class RecentIds {
   }
 
   void forgetFirst() {
-    forget(PackedRecord.key(inOrder.after.record, text));
+    forget(PackedRecord.key(inOrder.after.record, new Slice()));
   }
 
   interface Visitor {

@@ -218,6 +218,12 @@ public sealed class RecordTable permits ExpiringRecordTable {
     holding(token).slots[(int) token] = element;
   }
 
+  /** Removes an element of this table. */
+  public void remove(Holder element) {
+    byte[] r = element.record;
+    removeAt(locate(r, PackedRecord.keyOffset(r), PackedRecord.keyLength(r), hashOf(element)));
+  }
+
   /** Removes the element of a token, and returns it. */
   public Object removeAt(long token) {
     Object o = at(token);
