@@ -113,6 +113,15 @@ public final class IndexedDocument {
     return (Geometry) value(field);
   }
 
+  /** The approximate size of the payload, sort values and shapes, which Lucene does not store. */
+  long valueBytes() {
+    long bytes = shapeBytes() + (payload == null ? 0 : payload.length);
+    for (Object value : values) {
+      bytes += value instanceof String text ? text.length() : 0;
+    }
+    return bytes;
+  }
+
   long shapeBytes() {
     long bytes = 0;
     for (Object value : values) {

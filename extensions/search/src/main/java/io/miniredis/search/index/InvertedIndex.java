@@ -69,6 +69,12 @@ public final class InvertedIndex {
   private static final int FLUSHES_PER_EMPTYING = 16;
 
   /**
+   * A deleted document keeps its values until its segment is merged. From this size, and half of
+   * the index, they force that merge, however few the documents are.
+   */
+  private static final long PURGE_BYTES = 256 << 10;
+
+  /**
    * After this many queries without a write, the buffer is flushed early, because segments are
    * faster to search.
    */
@@ -100,6 +106,7 @@ public final class InvertedIndex {
   private BufferedDocument[] buffer = {};
   private int buffered;
   private List<IndexedDocument> deletions = new ArrayList<>();
+  private long deletedValueBytes; // since the last purge
   private Segments segments = Segments.NONE;
   private int viewsSinceWrite;
   private boolean isLoading;
@@ -148,12 +155,19 @@ public final class InvertedIndex {
 
   synchronized void delete(IndexedDocument document) {
     deletions.add(document);
+    deletedValueBytes += document.valueBytes();
     // A flush searches every segment for the deleted documents, so a large index batches more
     // deletions.
-    if (deletions.size() % FLUSH_DELETIONS == 0
-        && deletions.size() >= segments.size() / FLUSHES_PER_EMPTYING) {
+    if (needsPurge()
+        || document.heapBytes >= PURGE_BYTES // it may still be in the buffer
+        || (deletions.size() % FLUSH_DELETIONS == 0
+            && deletions.size() >= segments.size() / FLUSHES_PER_EMPTYING)) {
       flusher.request();
     }
+  }
+
+  private synchronized boolean needsPurge() {
+    return deletedValueBytes >= Math.max(PURGE_BYTES, segments.estimatedBytes / 2);
   }
 
   private synchronized boolean isFull() {
@@ -244,6 +258,7 @@ public final class InvertedIndex {
     long batchBytes = 0;
     List<IndexedDocument> deleted;
     Segments old;
+    boolean purges;
     synchronized (this) {
       while (batch.size() < buffered && batchBytes < FLUSH_BYTES) {
         batchBytes += buffer[batch.size()].heapBytes;
@@ -252,8 +267,10 @@ public final class InvertedIndex {
       deleted = deletions;
       deletions = new ArrayList<>();
       old = segments;
+      purges = needsPurge();
+      deletedValueBytes = purges ? 0 : deletedValueBytes;
     }
-    Segments next = write(batch, deleted, old);
+    Segments next = write(batch, deleted, old, purges);
     synchronized (this) {
       buffer = Arrays.copyOfRange(buffer, batch.size(), buffered);
       buffered = buffer.length;
@@ -265,7 +282,8 @@ public final class InvertedIndex {
     }
   }
 
-  private Segments write(List<BufferedDocument> batch, List<IndexedDocument> deleted, Segments old)
+  private Segments write(
+      List<BufferedDocument> batch, List<IndexedDocument> deleted, Segments old, boolean purges)
       throws IOException {
     if (writer == null) {
       writer = newWriter();
@@ -285,13 +303,12 @@ public final class InvertedIndex {
         old.reader == null
             ? DirectoryReader.open(writer)
             : DirectoryReader.openIfChanged(old.reader, writer);
-    if (newer == null) {
-      return old;
-    }
-    if (newer.numDeletedDocs() > Math.max(FLUSH_DELETIONS, 2L * newer.numDocs())) {
+    if (purges
+        || (newer != null
+            && newer.numDeletedDocs() > Math.max(FLUSH_DELETIONS, 2L * newer.numDocs()))) {
       writer.forceMergeDeletes(false);
     }
-    return old.next(newer, added);
+    return newer == null ? old : old.next(newer, added);
   }
 
   /**

@@ -33,9 +33,11 @@ final class Segments {
 
   final TermSketch terms;
 
+  /** The sum of the documents' memory estimates, including deleted documents. */
+  final long estimatedBytes;
+
   private final Map<String, Segment> byName;
   private final long bytes;
-  private final long estimatedBytes;
 
   private Segments(@Nullable DirectoryReader reader, Map<String, Segment> byName) {
     this.reader = reader;
