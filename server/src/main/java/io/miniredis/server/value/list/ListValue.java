@@ -222,6 +222,7 @@ public final class ListValue extends Value {
     boolean left = end == ListEnd.LEFT;
     QuicklistNode node = left ? head : tail;
     if (!fits(node, element.length())) {
+      trim(node);
       QuicklistNode fresh = freshNode(element);
       if (left) {
         link(fresh, node.prev, node);
@@ -435,7 +436,7 @@ public final class ListValue extends Value {
     // the element may still be in the spare node, which must not be overwritten before it is copied
     if (node == null || node.bytes.length < need || node.bytes == element.array()) {
       node = new QuicklistNode();
-      node.reserve(Math.max(need, capacityOfNext()));
+      node.reserve(capacityOfNext(need));
       heapBytes += heapBytes(node);
     } else {
       spare = null;
@@ -450,9 +451,16 @@ public final class ListValue extends Value {
     }
   }
 
-  /** The initial capacity of a new node: a full node's in a large list, less in a small one. */
-  private int capacityOfNext() {
-    return (int) Math.min(roomyCapacity(), heapBytes >> 3);
+  /**
+   * The initial capacity of a new node for elements of {@code need} bytes: a full node's in a large
+   * list, and less in a small one, or if such elements would leave much of it unused.
+   */
+  private int capacityOfNext(int need) {
+    int limit = limits.listMaxListpackSize;
+    int full = (int) Math.min(roomyCapacity(), heapBytes >> 4);
+    int elements = Math.min(countLimit(limit), (full - 2 * ENTRY_ESTIMATE) / need);
+    int filled = Math.max(1, elements) * need;
+    return filled < full - (full >> 4) ? filled : Math.max(need, full);
   }
 
   private int roomyCapacity() {
@@ -570,6 +578,12 @@ public final class ListValue extends Value {
   private void shrink(QuicklistNode node) {
     long before = node.contentBytes();
     node.shrink();
+    heapBytes += node.contentBytes() - before;
+  }
+
+  private void trim(QuicklistNode node) {
+    long before = node.contentBytes();
+    node.trim();
     heapBytes += node.contentBytes() - before;
   }
 

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The elements are those of a {@link Listpack}. A position is the index of an element's first
  * byte; {@link #to} is the position after the last element.
  *
- * <p>When the space on one side is used up, the elements move to the middle if a quarter of the
- * array is free, or else to a larger array with the new space on that side. Both have a constant
- * amortized cost per byte.
+ * <p>When the space on one side is used up, the elements move to the middle if a sixteenth of the
+ * array is free, or else to an array that is an eighth larger, with the new space on that side.
+ * Both have a constant amortized cost per byte.
  */
 final class QuicklistNode {
   /** This object and its array's header. */
@@ -23,6 +23,7 @@ final class QuicklistNode {
 
   private static final byte[] NOTHING = {};
   private static final int WORTH_SHRINKING = 128;
+  private static final int SMALL_SURPLUS = 64; // tolerated in a node of any size
 
   byte[] bytes = NOTHING;
   int from;
@@ -267,14 +268,27 @@ final class QuicklistNode {
   void shrink() {
     int used = used();
     if (bytes.length > WORTH_SHRINKING && used < bytes.length >> 2) {
-      byte[] smaller = new byte[rounded(used << 1)];
-      int at = (smaller.length - used) >> 1;
-      System.arraycopy(bytes, from, smaller, at, used);
-      bytes = smaller;
-      copyOnWriteMark = null;
-      from = at;
-      to = at + used;
+      resize(used << 1);
     }
+  }
+
+  /** Releases the free space of a node that takes no more elements, if it exceeds an eighth. */
+  void trim() {
+    boolean isShared = copyOnWriteMark != null && !copyOnWriteMark.isOver();
+    if (!isShared && bytes.length - used() > (used() >> 3) + SMALL_SURPLUS) {
+      resize(used());
+    }
+  }
+
+  private void resize(int capacity) {
+    int used = used();
+    byte[] resized = new byte[rounded(capacity)];
+    int at = (resized.length - used) >> 1;
+    System.arraycopy(bytes, from, resized, at, used);
+    bytes = resized;
+    copyOnWriteMark = null;
+    from = at;
+    to = at + used;
   }
 
   /** Makes room for {@code need} bytes before {@code position}. Returns the start of the room. */
@@ -296,10 +310,10 @@ final class QuicklistNode {
       return position;
     }
     int used = Math.addExact(used(), need);
-    boolean centre = bytes.length - used >= bytes.length >> 2;
+    boolean centre = bytes.length - used() >= Math.max(need, bytes.length >> 4);
     byte[] target = bytes;
     if (!centre) {
-      target = new byte[capacityFor(used, roomyCapacity)];
+      target = new byte[capacityFor(used, need, roomyCapacity)];
     } else if (intoFreshArray) {
       target = new byte[bytes.length];
     }
@@ -318,12 +332,17 @@ final class QuicklistNode {
     return gap;
   }
 
-  /** Returns a capacity that is half as much again, but little more than a full node needs. */
-  private int capacityFor(int used, int roomyCapacity) {
+  /**
+   * Returns a capacity with room for further elements of {@code need} bytes: up to an eighth more,
+   * or half in a tiny node, but little more than a full node needs.
+   */
+  private int capacityFor(int used, int need, int roomyCapacity) {
     if (used > roomyCapacity) {
       return rounded(count == 0 ? used : Math.addExact(used, used >> 3));
     }
-    return rounded(Math.min(used + (used >> 1), roomyCapacity));
+    int surplus = Math.max(used >> 3, Math.min(used >> 1, SMALL_SURPLUS));
+    surplus = Math.min(surplus, roomyCapacity - used);
+    return rounded(used + surplus - surplus % need);
   }
 
   private static int rounded(int capacity) {

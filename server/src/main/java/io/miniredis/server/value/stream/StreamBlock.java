@@ -29,7 +29,6 @@ final class StreamBlock extends SortedRun {
   private static final int HEAP_BYTES = 64 + 16;
   private static final int MAX_DOUBLED = 4096; // the default of stream-node-max-bytes
   private static final int ENTRY_HEAD = 3; // flags and id
-  private static final int FIRST_ENTRY_BYTES = 12; // its head, and the number of its elements
 
   byte[] bytes;
   int used;
@@ -78,14 +77,9 @@ final class StreamBlock extends SortedRun {
   static StreamBlock forEntry(StreamId id, StreamEntry entry, int capacity) {
     int fields = entry.elements() / 2;
     int size = Listpack.sizeOf(fields) + Listpack.sizeOf(0);
-    for (int i = 0; i < entry.elements(); i += 2) {
+    size += ENTRY_HEAD * Listpack.sizeOf(0) + Listpack.sizeOf(ENTRY_HEAD + fields);
+    for (int i = 0; i < entry.elements(); i++) {
       size += Listpack.sizeOf(entry.element(i));
-    }
-    if (size >= Slice.LARGE) { // too large to copy when the values are appended
-      size += FIRST_ENTRY_BYTES;
-      for (int i = 1; i < entry.elements(); i += 2) {
-        size += Listpack.sizeOf(entry.element(i));
-      }
     }
     byte[] bytes = new byte[Math.max(capacity, size)];
     int at = Listpack.write(fields, bytes, 0);

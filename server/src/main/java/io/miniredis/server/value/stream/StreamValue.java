@@ -209,8 +209,9 @@ public final class StreamValue extends Value {
         account.bytes -= block.heapBytes();
         block.shrink();
         account.bytes += block.heapBytes();
-        capacity =
-            block.used < Slice.LARGE ? block.used + (block.used >> 4) : 0; // it will fill too
+        // The new block will fill as this one has, unless one entry has filled it.
+        boolean isTypical = block.live + block.deleted > 1 && block.used < Slice.LARGE;
+        capacity = isTypical ? block.used + (block.used >> 4) : 0;
       }
       block = StreamBlock.forEntry(id, entry, capacity);
       blocks.append(block);
