@@ -1,8 +1,9 @@
-"""CPU time for values of 64 KiB to 4 MB, and for data that grows, beside Redis.
+"""CPU time for values of 14 KB to 4 MB, and for data that grows, beside Redis.
 
 Large values: 20 clients work on random keys, 100 MB in all, with bytes that do not compress. Varying lengths are spread
 evenly from half the size, but at least 64 KiB, to one and a half times.
 An element or a job is removed right after it was added; Redis runs the list commands in the row of jobs.
+Elements of 14 and 45 KB always vary, from half the size on. Their lists and streams have a backlog of 100 MB in all.
 Growth: redis-benchmark adds to an empty server, from 50 clients with pipelines of 10.
 The servers take turns. The CPU time includes the kernel and garbage collection, but not JIT compilation.
 """
@@ -22,7 +23,8 @@ OPTIONS = {
     "only": ("", "", "a regular expression for the rows to measure"),
 }
 CLIENTS, DATA_BYTES, WARM_UPS = 20, 100_000_000, 4
-SIZES = {"64 KiB": 65_536, "100 KB": 100_000, "1 MB": 1_000_000, "4 MB": 4_000_000}
+BACKLOG = 20  # elements of a key
+SIZES = {"14 KB": 14_000, "45 KB": 45_000, "64 KiB": 65_536, "100 KB": 100_000, "1 MB": 1_000_000, "4 MB": 4_000_000}
 LIST, JOB = "`RPUSH` and `LPOP`", "`Q.PUT`, `Q.GET` and `Q.DONE`"
 FIELDS = [word for number in range(5) for word in (f"field{number}", "x" * 100)]
 GROWTH = {
@@ -56,6 +58,33 @@ def loads(size):
                "`GET`": (string, lambda key: [command("GET", key)])}
     others = {"`HSET`": (field, field), LIST: (None, element), JOB: (None, job)}
     return strings | (others if size in (100_000, 1_000_000) else {})
+
+
+def element_loads(size):
+    """As `loads`, for elements of varying lengths in collections that stay."""
+    data = random_bytes(size * 3 // 2)
+
+    def write(*words):
+        return with_value(data[:random.randint(size // 2, len(data))], *words)
+
+    def field(key):
+        return write(b"HSET", key, b"field%d" % random.randrange(BACKLOG))
+
+    def fields(key):
+        return [piece for number in range(BACKLOG) for piece in write(b"HSET", key, b"field%d" % number)]
+
+    def element(key):
+        return write(b"RPUSH", key)
+
+    def entry(key):
+        return write(b"XADD", key, b"MAXLEN", b"%d" % BACKLOG, b"*", b"field")
+
+    def backlog(add):
+        return lambda key: [piece for _ in range(BACKLOG) for piece in add(key)]
+
+    return {"`HSET`, varying lengths": (fields, field),
+            f"{LIST}, varying lengths": (backlog(element), lambda key: [*element(key), command("LPOP", key)]),
+            "`XADD` with `MAXLEN`, varying lengths": (backlog(entry), entry)}
 
 
 def prepared(server, keys, create, request):
@@ -100,8 +129,8 @@ def measure(options, figures):
         for server in servers:  # for the JIT compiler
             redis_benchmark(options, server, options.requests // 20, "-t", "set,get", "-d", 70_000)
         for title, size in SIZES.items():
-            keys = [b"key:%d" % number for number in range(DATA_BYTES // size)]
-            by_name = loads(size)
+            by_name, per_key = (loads(size), 1) if size >= 65_536 else (element_loads(size), BACKLOG)
+            keys = [b"key:%d" % number for number in range(DATA_BYTES // size // per_key)]
             for name in by_name:
                 if re.search(options.only, row := f"{title}: {name}"):
                     connects = {server: prepared(server, keys, *by_name[LIST if (name, server.name) == (JOB, REDIS) else name])

@@ -27,9 +27,17 @@ public final class ArrayPool {
   }
 
   private final List<Entry> free = new ArrayList<>(); // by length, then the latest first
+  private final int minLength;
 
-  /** Creates an empty pool. */
-  public ArrayPool() {}
+  /** Creates an empty pool for arrays of more than 16 KiB. */
+  public ArrayPool() {
+    this(MIN_LENGTH + 1);
+  }
+
+  /** Creates an empty pool for arrays of at least this length. */
+  public ArrayPool(int minLength) {
+    this.minLength = minLength;
+  }
 
   /** Returns an array of this length, or up to a quarter longer. Its content is undefined. */
   public byte[] acquire(int length) {
@@ -87,7 +95,8 @@ public final class ArrayPool {
     return low;
   }
 
-  private static boolean isPooled(int length) {
-    return length > MIN_LENGTH && length <= MAX_LENGTH;
+  /** Whether the pool keeps arrays of this length. Any thread may call this. */
+  public boolean isPooled(int length) {
+    return length >= minLength && length <= MAX_LENGTH;
   }
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.Recycler;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,12 @@ public abstract class Value {
   public @Nullable RecordTable elementTable() {
     return null;
   }
+
+  /** Sets the recycler of the shard that stores the value, or {@link Recycler#NONE}. */
+  public void recycleWith(Recycler recycler) {}
+
+  /** Retires arrays of a value whose key was deleted or overwritten. It is not changed again. */
+  public void retireTo(Recycler recycler) {}
 
   /** Notifies an iteration over the value that it was moved to another key. */
   public void moved() {

@@ -8,6 +8,7 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.Arena;
+import io.miniredis.server.value.table.Recycler;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -236,8 +237,9 @@ public final class DatabaseShard {
       long expiry,
       int flags,
       int access) {
-    if (StringPool.needsOwnArray(length)) {
-      putValue(old, key, hash, shard.strings.copyOf(value, offset, length), expiry, access);
+    if (StringValue.needsOwnArray(length)) {
+      StringValue string = StringValue.copyOf(value, offset, length, shard.recycler.take(length));
+      putValue(old, key, hash, string, expiry, access);
       return table.find(key.array(), key.offset(), key.length(), hash);
     }
     if (old >= 0
@@ -381,18 +383,18 @@ public final class DatabaseShard {
     long freed = free(old);
     index(address, hash);
     // EXPIRE and PERSIST give the same value a new record.
-    if (replaced instanceof StringValue string && string != records.objectValue(address)) {
-      shard.strings.recycle(string, shard);
+    if (replaced != null && replaced != records.objectValue(address)) {
+      replaced.retireTo(shard.recycler);
     }
     return compactAfter(freed);
   }
 
-  /** Deletes a key. Its value must not be read afterwards: see {@link StringPool}. */
+  /** Deletes a key. Its value must not be read after the command: see {@link ValuePool}. */
   public void remove(int address) {
     Value value = records.objectValue(address);
     removeKeepingValue(address);
-    if (value instanceof StringValue string) {
-      shard.strings.recycle(string, shard);
+    if (value != null) {
+      value.retireTo(shard.recycler);
     }
   }
 
@@ -426,6 +428,7 @@ public final class DatabaseShard {
     if (entry == null) {
       bytes += records.heapBytes(address);
     } else {
+      entry.value.recycleWith(shard.recycler);
       pinnedKeys.add(entry, records.expires(address));
       if (entry.value instanceof PinnedValue) {
         listener.pinned(database, entry.key(), entry.value.type().name());
@@ -447,6 +450,7 @@ public final class DatabaseShard {
     protectedKeys.remove(address);
     KeyEntry entry = records.entry(address);
     if (entry != null) {
+      entry.value.recycleWith(Recycler.NONE);
       pinnedKeys.remove(entry, records.expires(address));
       dues.forget(entry);
       elementExpiries.forget(entry);

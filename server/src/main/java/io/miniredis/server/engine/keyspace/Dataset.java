@@ -234,7 +234,7 @@ public final class Dataset {
           return false;
         }
         int bits = access.bitsFor(idleSeconds, frequency);
-        if (value == null && StringPool.needsOwnArray(text.length())) {
+        if (value == null && StringValue.needsOwnArray(text.length())) {
           // No recycled array: it may be longer, and a full server must fit its data again.
           k.putValue(KeyTable.ABSENT, key, hash, new StringValue(text, 0), expiry, bits);
         } else if (value == null) {

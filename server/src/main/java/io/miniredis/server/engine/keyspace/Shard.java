@@ -35,7 +35,7 @@ public final class Shard {
   long lastMillis; // the time of the last command
   final KeyspaceListener listener;
   final ValueLimits limits;
-  final StringPool strings;
+  final ValuePool.OfShard recycler;
   final long manyObjectBytes; // of a database, beyond which it flattens values
   @Nullable SnapshotMemory snapshot; // while one is taken
   private long written; // bytes of arguments since the last check of the snapshot's room
@@ -58,9 +58,9 @@ public final class Shard {
       KeyspaceListener listener,
       ValueLimits limits,
       long manyObjectBytes,
-      StringPool strings,
+      ValuePool pool,
       ShardTimer shardTimer) {
-    this.strings = strings;
+    this.recycler = pool.new OfShard(this);
     this.limits = limits;
     this.manyObjectBytes = manyObjectBytes;
     this.alarm = shardTimer;
@@ -126,13 +126,16 @@ public final class Shard {
   }
 
   /**
-   * Unlocks the shard. This may first convert small collections to inline storage, so the caller
-   * must not keep references to value objects.
+   * Unlocks the shard. This may first convert small collections to inline storage, and recycle the
+   * arrays of removed elements, so the caller must not keep references to values or their bytes.
    */
   public void unlock() {
     try {
       if (mustFlatten && lock.getHoldCount() == 1) {
         flatten();
+      }
+      if (recycler.hasRetired() && lock.getHoldCount() == 1) {
+        recycler.releaseRetired();
       }
     } finally {
       lock.unlock();

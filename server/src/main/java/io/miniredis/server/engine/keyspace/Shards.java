@@ -40,10 +40,10 @@ public final class Shards {
     }
     shards = new Shard[n];
     borrowed = new BorrowedArrays(shards);
-    StringPool strings = new StringPool(borrowed);
+    ValuePool pool = new ValuePool(borrowed);
     long objectBytes = Flattener.objectBytesFor(hardLimit) / n;
     for (int i = 0; i < n; i++) {
-      shards[i] = new Shard(databases, n, listener, limits, objectBytes, strings, timers.apply(i));
+      shards[i] = new Shard(databases, n, listener, limits, objectBytes, pool, timers.apply(i));
     }
     mask = n - 1;
     all = n == Long.SIZE ? -1L : (1L << n) - 1;

@@ -7,6 +7,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.ElementExpiries;
 import io.miniredis.server.value.table.PackedArray;
 import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.Recycler;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
   public static final ValueType<HashValue> TYPE =
       new ValueType<>("hash", HashValue.class, HashValue::new);
 
-  private static final int HEAP_BYTES = 24;
+  private static final int HEAP_BYTES = 32;
   private static final int COMPACT_FIELDS = 32;
   private static final int COMPACT_BYTES = 8192;
 
@@ -51,6 +52,7 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
   }
 
   private final ValueLimits limits;
+  private Recycler recycler = Recycler.NONE;
 
   public HashValue(ValueLimits limits) {
     this(limits, new PackedHash());
@@ -91,6 +93,21 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
       return true;
     }
     return false;
+  }
+
+  @Override
+  public void recycleWith(Recycler recycler) {
+    this.recycler = recycler;
+    if (form instanceof TableHash table) {
+      table.recycler = recycler;
+    }
+  }
+
+  @Override
+  public void retireTo(Recycler to) {
+    if (form instanceof TableHash table && table.size() <= COMPACT_FIELDS) { // such as a session
+      table.retireTo(to);
+    }
   }
 
   @Override
@@ -254,7 +271,8 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
     if (!(form instanceof PackedHash)) {
       return;
     }
-    HashEncoding large = new TableHash(expected);
+    TableHash large = new TableHash(expected);
+    large.recycler = recycler;
     Slice field = new Slice();
     Slice value = new Slice();
     for (int p = form.next(NONE); p != NONE; p = form.next(p)) {

@@ -6,11 +6,13 @@ import io.miniredis.server.value.table.ElementExpiries;
 import io.miniredis.server.value.table.ExpiringRecordTable;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.Recycler;
 import io.miniredis.server.value.table.TableElements;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 
 /** Fields and values in a hash table. */
 final class TableHash extends TableElements implements HashEncoding {
+  Recycler recycler = Recycler.NONE;
 
   TableHash(int expected) {
     this(new ExpiringRecordTable(expected));
@@ -35,7 +37,7 @@ final class TableHash extends TableElements implements HashEncoding {
     long hash = Hashing.hash(field);
     int p = table.find(field, hash);
     if (p == NONE) {
-      return table.slotOf(table.add(PackedRecord.of(field, value), hash));
+      return table.slotOf(table.add(PackedRecord.of(field, value, recycler), hash));
     }
     replace(p, value);
     return p;
@@ -43,7 +45,7 @@ final class TableHash extends TableElements implements HashEncoding {
 
   @Override
   public void add(Slice field, Slice value) {
-    table.add(PackedRecord.of(field, value), Hashing.hash(field));
+    table.add(PackedRecord.of(field, value, recycler), Hashing.hash(field));
   }
 
   @Override
@@ -51,16 +53,32 @@ final class TableHash extends TableElements implements HashEncoding {
     long token = table.tokenOfSlot(position);
     table.beforeChange(token);
     byte[] record = table.recordAt(position);
-    int at = PackedRecord.valueOffset(record);
-    if (value.length() >= Slice.LARGE) {
-      table.replace(token, PackedRecord.of(PackedRecord.key(record, new Slice()), value));
+    if (value.length() < Slice.LARGE && value.length() == PackedRecord.valueLength(record)) {
+      value.copyTo(record, PackedRecord.valueOffset(record));
       return;
     }
-    if (record.length - at != value.length()) {
-      record = PackedRecord.resize(record, value.length());
-      table.replace(token, record);
+    table.replace(token, PackedRecord.withValue(record, value, recycler));
+    retire(record, recycler);
+  }
+
+  @Override
+  public void removeAt(int position) {
+    byte[] record = table.recordAt(position);
+    super.removeAt(position);
+    retire(record, recycler);
+  }
+
+  /** Gives up all records. */
+  void retireTo(Recycler to) {
+    for (int p = next(NONE); p != NONE; p = next(p)) {
+      retire(table.recordAt(p), to);
     }
-    value.copyTo(record, at);
+  }
+
+  private static void retire(byte[] record, Recycler to) {
+    if (Recycler.suitsElements(record.length)) {
+      to.retire(record);
+    }
   }
 
   @Override

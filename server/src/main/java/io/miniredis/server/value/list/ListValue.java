@@ -7,6 +7,7 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
+import io.miniredis.server.value.table.Recycler;
 import java.util.Objects;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +28,12 @@ public final class ListValue extends Value {
   public static final ValueType<ListValue> TYPE =
       new ValueType<>("list", ListValue.class, ListValue::new);
 
-  static final int HEAP_BYTES = 56;
+  static final int HEAP_BYTES = 64;
   private static final int SAFE_BYTES = 8192; // a node's size limit if its elements are counted
   private static final int ENTRY_ESTIMATE = 8; // Redis's estimate of the overhead per element
 
   private final ValueLimits limits;
+  private Recycler recycler = Recycler.NONE;
   QuicklistNode head = new QuicklistNode();
   QuicklistNode tail = head;
   private long size;
@@ -70,6 +72,11 @@ public final class ListValue extends Value {
       into.wrap(head.bytes, head.from, head.used());
     }
     return packed;
+  }
+
+  @Override
+  public void recycleWith(Recycler recycler) {
+    this.recycler = recycler;
   }
 
   @Override
@@ -150,7 +157,7 @@ public final class ListValue extends Value {
     if (outgrowsNode(bytes, count)) {
       packed = false;
     } else if (size == 0 && head.bytes.length == 0 && count > 1) {
-      head.reserve((int) (bytes + (bytes / count > 63 ? 4 : 2) * count));
+      head.reserve((int) (bytes + (bytes / count > 63 ? 4 : 2) * count), Recycler.NONE);
       heapBytes += head.contentBytes();
     }
   }
@@ -232,6 +239,10 @@ public final class ListValue extends Value {
       node = fresh;
     }
     if (node.count == 0) {
+      if (node.bytes.length == 0 && Recycler.suitsElements(Listpack.sizeOf(element))) {
+        node.reserve(Listpack.sizeOf(element), recycler);
+        heapBytes += node.contentBytes();
+      }
       node.begin(end);
     }
     insert(node, left ? node.from : node.to, element);
@@ -436,7 +447,9 @@ public final class ListValue extends Value {
     // the element may still be in the spare node, which must not be overwritten before it is copied
     if (node == null || node.bytes.length < need || node.bytes == element.array()) {
       node = new QuicklistNode();
-      node.reserve(capacityOfNext(need));
+      int capacity = capacityOfNext(need);
+      boolean isRecycled = capacity == need && Recycler.suitsElements(need);
+      node.reserve(capacity, isRecycled ? recycler : Recycler.NONE);
       heapBytes += heapBytes(node);
     } else {
       spare = null;
@@ -632,16 +645,19 @@ public final class ListValue extends Value {
     QuicklistNode after = node.next;
     if (before == null && after == null) {
       heapBytes -= heapBytes(node);
+      node.retireTo(recycler);
       head = new QuicklistNode();
       tail = head;
       heapBytes += heapBytes(head);
       return;
     }
-    if (node.bytes.length <= Math.min(roomyCapacity(), Slice.LARGE)) {
+    boolean hasOneLong = node.count == 1 && node.used() >= Recycler.MIN_LENGTH;
+    if (!hasOneLong && node.bytes.length <= Math.min(roomyCapacity(), Slice.LARGE)) {
       node.detach();
       spare = node;
     } else {
       heapBytes -= heapBytes(node);
+      node.retireTo(recycler);
     }
     if (before == null) {
       head = Objects.requireNonNull(after);

@@ -4,6 +4,7 @@ import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
+import io.miniredis.server.value.table.Recycler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,8 +86,8 @@ final class QuicklistNode {
   }
 
   /** Reserves capacity in an empty node. */
-  void reserve(int capacity) {
-    bytes = new byte[rounded(capacity)];
+  void reserve(int capacity, Recycler recycler) {
+    bytes = recycler.take(rounded(capacity));
     copyOnWriteMark = null;
     from = 0;
     to = 0;
@@ -99,6 +100,13 @@ final class QuicklistNode {
     count = 0;
     from = 0;
     to = 0;
+  }
+
+  /** Gives up the array of a node that has left its list, unless it is shared. */
+  void retireTo(Recycler recycler) {
+    if (Recycler.suitsElements(bytes.length) && !CopyOnWriteMark.isActive(copyOnWriteMark)) {
+      recycler.retire(bytes);
+    }
   }
 
   /** Prepares an empty node for elements that are pushed at an end. */
@@ -219,7 +227,7 @@ final class QuicklistNode {
 
   /** Copies a known number of elements into this new node. */
   void fill(byte[] elements, int offset, int length, int elementCount) {
-    reserve(length);
+    reserve(length, Recycler.NONE);
     System.arraycopy(elements, offset, bytes, 0, length);
     to = length;
     count = elementCount;
@@ -274,8 +282,8 @@ final class QuicklistNode {
 
   /** Releases the free space of a node that takes no more elements, if it exceeds an eighth. */
   void trim() {
-    boolean isShared = copyOnWriteMark != null && !copyOnWriteMark.isOver();
-    if (!isShared && bytes.length - used() > (used() >> 3) + SMALL_SURPLUS) {
+    if (!CopyOnWriteMark.isActive(copyOnWriteMark)
+        && bytes.length - used() > (used() >> 3) + SMALL_SURPLUS) {
       resize(used());
     }
   }

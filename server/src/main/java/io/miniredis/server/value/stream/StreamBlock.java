@@ -4,6 +4,7 @@ import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
+import io.miniredis.server.value.table.Recycler;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -74,14 +75,15 @@ final class StreamBlock extends SortedRun {
   }
 
   /** Creates a block for an entry, which must then be appended. */
-  static StreamBlock forEntry(StreamId id, StreamEntry entry, int capacity) {
+  static StreamBlock forEntry(StreamId id, StreamEntry entry, int capacity, Recycler recycler) {
     int fields = entry.elements() / 2;
     int size = Listpack.sizeOf(fields) + Listpack.sizeOf(0);
     size += ENTRY_HEAD * Listpack.sizeOf(0) + Listpack.sizeOf(ENTRY_HEAD + fields);
     for (int i = 0; i < entry.elements(); i++) {
       size += Listpack.sizeOf(entry.element(i));
     }
-    byte[] bytes = new byte[Math.max(capacity, size)];
+    boolean isRecycled = size >= capacity && Recycler.suitsElements(size);
+    byte[] bytes = isRecycled ? recycler.take(size) : new byte[Math.max(capacity, size)];
     int at = Listpack.write(fields, bytes, 0);
     for (int i = 0; i < entry.elements(); i += 2) {
       at = Listpack.write(entry.element(i), bytes, at);
@@ -172,9 +174,16 @@ final class StreamBlock extends SortedRun {
     return new StreamId(ms + Listpack.number(bytes, at), seq + Listpack.number(bytes, skip(at, 1)));
   }
 
-  /** Releases the room after the last entry. */
+  /** Gives up the array of a block that has left its stream, unless it is shared. */
+  void retireTo(Recycler recycler) {
+    if (Recycler.suitsElements(bytes.length) && !CopyOnWriteMark.isActive(copyOnWriteMark)) {
+      recycler.retire(bytes);
+    }
+  }
+
+  /** Releases the room after the last entry, but for what a recycled array may have. */
   void shrink() {
-    if (bytes.length - used > used >> 4) {
+    if (bytes.length - used > (used < Recycler.MIN_LENGTH ? used >> 4 : used >> 3)) {
       bytes = Arrays.copyOf(bytes, used);
     }
   }

@@ -9,6 +9,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.HeapCounter;
 import io.miniredis.server.value.table.PackedArray;
+import io.miniredis.server.value.table.Recycler;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class StreamValue extends Value {
   private static final int HEAP_BYTES = 80 + SortedNameList.HEAP_BYTES + 24 + 32;
 
   private final ValueLimits limits;
+  private Recycler recycler = Recycler.NONE;
   final SortedRuns<StreamBlock> blocks = new SortedRuns<>();
   final SortedNameList<StreamGroup> groups = new SortedNameList<>();
   private final HeapCounter account = new HeapCounter();
@@ -47,6 +49,11 @@ public final class StreamValue extends Value {
   public StreamValue(ValueLimits limits) {
     this.limits = limits;
     account.bytes = HEAP_BYTES;
+  }
+
+  @Override
+  public void recycleWith(Recycler recycler) {
+    this.recycler = recycler;
   }
 
   @Override
@@ -213,7 +220,7 @@ public final class StreamValue extends Value {
         boolean isTypical = block.live + block.deleted > 1 && block.used < Slice.LARGE;
         capacity = isTypical ? block.used + (block.used >> 4) : 0;
       }
-      block = StreamBlock.forEntry(id, entry, capacity);
+      block = StreamBlock.forEntry(id, entry, capacity, recycler);
       blocks.append(block);
     } else {
       account.bytes -= block.heapBytes();
@@ -364,6 +371,7 @@ public final class StreamValue extends Value {
     account.bytes -= block.heapBytes();
     blocks.remove(index);
     size -= block.live;
+    block.retireTo(recycler);
   }
 
   private void findFirst() {

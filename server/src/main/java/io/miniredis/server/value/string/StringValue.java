@@ -4,7 +4,9 @@ import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.Arena;
 import io.miniredis.server.value.table.CopyOnWriteMark;
+import io.miniredis.server.value.table.Recycler;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +57,16 @@ public final class StringValue extends Value {
     return value;
   }
 
-  /** Empties the string, which gives up its array. */
-  public void clear() {
-    replace(NOTHING);
+  /** Whether a string of this length has an array of its own, instead of being packed. */
+  public static boolean needsOwnArray(int length) {
+    return length > Arena.MAX_LENGTH;
+  }
+
+  @Override
+  public void retireTo(Recycler recycler) {
+    if (needsOwnArray(bytes.length)) {
+      recycler.retire(bytes);
+    }
   }
 
   @Override

@@ -48,6 +48,11 @@ public final class CopyOnWriteMark {
     account = null;
   }
 
+  /** Whether an array with this mark, or with none, is shared. */
+  public static boolean isActive(@Nullable CopyOnWriteMark mark) {
+    return mark != null && !mark.isOver();
+  }
+
   public boolean isOver() {
     return account == null;
   }

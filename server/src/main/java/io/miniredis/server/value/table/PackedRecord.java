@@ -2,21 +2,24 @@ package io.miniredis.server.value.table;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.HeapLayout;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of a record: key, value and expiry in one byte array, so that an entry is a single
  * object, and reading it costs one cache miss.
  *
  * <pre>
- * 0            HAS_EXPIRY, or 0
+ * 0            the flags HAS_EXPIRY and PADDED
  * [8 bytes]    expiry, milliseconds since the epoch, if HAS_EXPIRY
  * 1 or 5 bytes key length: one byte up to 127, else -1 and an int
- * key bytes, then value bytes to the end
+ * key bytes, then value bytes
+ * [padding]    to the end of a recycled array, if PADDED; the last two bytes are its length
  * </pre>
  */
 public final class PackedRecord {
@@ -24,6 +27,7 @@ public final class PackedRecord {
   public static final long NO_EXPIRY = -1;
 
   private static final int HAS_EXPIRY = 1;
+  private static final int PADDED = 2;
   private static final int OBJECT_HEADER = 16;
 
   private PackedRecord() {}
@@ -35,10 +39,28 @@ public final class PackedRecord {
    */
   public static byte[] create(
       long expiry, byte[] key, int keyOffset, int keyLength, int valueLength) {
+    return create(expiry, key, keyOffset, keyLength, valueLength, null);
+  }
+
+  private static byte[] create(
+      long expiry,
+      byte[] key,
+      int keyOffset,
+      int keyLength,
+      int valueLength,
+      @Nullable Recycler recycler) {
     int f = expiry == NO_EXPIRY ? 0 : HAS_EXPIRY;
     int at = headLength(f);
     int lengthBytes = keyLength <= 127 ? 1 : 5;
-    byte[] r = new byte[Math.addExact(at + lengthBytes + keyLength, valueLength)];
+    int length = Math.addExact(at + lengthBytes + keyLength, valueLength);
+    byte[] r;
+    if (recycler != null && Recycler.suitsElements((long) length + Short.BYTES)) {
+      r = recycler.take(length + Short.BYTES);
+      SHORT_LE.set(r, r.length - Short.BYTES, (short) (r.length - length));
+      f |= PADDED;
+    } else {
+      r = new byte[length];
+    }
     r[0] = (byte) f;
     if (expiry != NO_EXPIRY) {
       LONG_LE.set(r, 1, expiry);
@@ -60,9 +82,18 @@ public final class PackedRecord {
     return r;
   }
 
-  /** Copies a record with another length of its value, which is truncated or extended. */
-  public static byte[] resize(byte[] r, int valueLength) {
-    return Arrays.copyOf(r, Math.addExact(valueOffset(r), valueLength));
+  /** Creates a record without expiry, in a recycled array if its length suits one. */
+  public static byte[] of(Slice key, Slice value, Recycler recycler) {
+    byte[] r = create(NO_EXPIRY, key.array(), key.offset(), key.length(), value.length(), recycler);
+    value.copyTo(r, valueOffset(r));
+    return r;
+  }
+
+  /** Copies a record with another value, in a recycled array if its length suits one. */
+  public static byte[] withValue(byte[] old, Slice value, Recycler recycler) {
+    byte[] r = create(expiry(old), old, keyOffset(old), keyLength(old), value.length(), recycler);
+    value.copyTo(r, valueOffset(r));
+    return r;
   }
 
   public static long expiry(byte[] r) {
@@ -87,7 +118,11 @@ public final class PackedRecord {
   }
 
   public static int valueLength(byte[] r) {
-    return r.length - valueOffset(r);
+    return end(r) - valueOffset(r);
+  }
+
+  private static int end(byte[] r) {
+    return r.length - ((r[0] & PADDED) == 0 ? 0 : (short) SHORT_LE.get(r, r.length - Short.BYTES));
   }
 
   public static boolean keyEquals(byte[] r, byte[] key, int offset, int length) {
@@ -113,7 +148,7 @@ public final class PackedRecord {
   /** Points {@code into} at the record's value. */
   public static Slice value(byte[] r, Slice into) {
     int at = valueOffset(r);
-    return into.wrap(r, at, r.length - at);
+    return into.wrap(r, at, end(r) - at);
   }
 
   /** The heap size of a record, including object header and alignment. */

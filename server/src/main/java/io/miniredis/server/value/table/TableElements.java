@@ -56,7 +56,7 @@ public abstract class TableElements implements ElementEncoding {
   }
 
   @Override
-  public final void removeAt(int position) {
+  public void removeAt(int position) {
     table.removeSlot(position);
   }
 

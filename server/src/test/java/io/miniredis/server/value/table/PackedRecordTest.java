@@ -34,7 +34,7 @@ class PackedRecordTest {
       System.arraycopy(value, 0, r, PackedRecord.valueOffset(r), value.length);
       check(r, expiry, key, value);
       int length = random.nextInt(60);
-      r = PackedRecord.resize(r, length);
+      r = PackedRecord.withValue(r, Slice.of(Arrays.copyOf(value, length)), Recycler.NONE);
       check(r, expiry, key, Arrays.copyOf(value, length));
     }
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a map as their model, with which every reply, snapshot and replica must agree.
  */
 @Tag("slow")
-class StringPoolModelTest {
+class LargeStringsModelTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int ROUNDS = Integer.getInteger("rounds", 1);
   private static final int WRITERS = 10;

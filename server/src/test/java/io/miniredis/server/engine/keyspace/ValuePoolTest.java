@@ -1,0 +1,175 @@
+package io.miniredis.server.engine.keyspace;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.hash.HashValue;
+import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.stream.StreamValue;
+import io.miniredis.server.value.string.StringValue;
+import io.miniredis.testkit.TestClient;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Which arrays pass to the next value, and when. In a command, {@code @} is an element. */
+class ValuePoolTest {
+  private static final int LENGTH = 30_000;
+
+  enum Type {
+    STRING("SET # @", "SET # v", "GET #"),
+    HASH("HSET # f @", "HDEL # f", "HGET # f"),
+    LIST("RPUSH # @", "LPOP #", "LINDEX # 0"),
+    STREAM("XADD # 1 f @", "XTRIM # MAXLEN 0", "XRANGE # - +");
+
+    final String add;
+    final String remove;
+    final String read;
+
+    Type(String add, String remove, String read) {
+      this.add = add;
+      this.remove = remove;
+      this.read = read;
+    }
+  }
+
+  @RegisterExtension final TestServer server = new TestServer();
+
+  @SuppressWarnings("NullAway.Init")
+  private TestClient client;
+
+  @BeforeEach
+  void connect() {
+    client = server.client();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void allTypesGetTheArrayOfARemovedElement(Type type) {
+    run(type.add, "k", "a".repeat(LENGTH));
+    byte[] array = arrayOf("k");
+    run(type.remove, "k", "");
+    assertThat(isOverwritten(array)).isTrue();
+
+    for (Type next : Type.values()) {
+      String shorter = "b".repeat(LENGTH - 1000);
+      run(next.add, next.name(), shorter);
+      assertThat(arrayOf(next.name()) == array).as(next.name()).isTrue();
+      assertThat(run(next.read, next.name(), "").replaceAll("^\\[.*f |]+$", "").equals(shorter))
+          .isTrue();
+      run(next.remove, next.name(), "");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "STRING", mode = EnumSource.Mode.EXCLUDE)
+  void anArrayOfEverySizeClassServesItsLengthAgain(Type type) {
+    for (int length = 8300; length < 65_500; length += length / 32) {
+      run(type.add, "k", "a".repeat(length));
+      byte[] array = arrayOf("k");
+      run(type.remove + "; DEL k; " + type.add, "k", "b".repeat(length));
+      assertThat(arrayOf("k") == array).as("%d bytes", length).isTrue();
+      run(type.remove + "; DEL k", "k", "");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HSET # f @, HSET # f v",
+    "HSET # f @, DEL #",
+    "HSET # f @, PEXPIRE # 1",
+    "HSET # f @ g v, HPEXPIRE # 1 FIELDS 1 f",
+    "RPUSH # @ v, LTRIM # 1 1",
+    "RPUSH # @ v, LMOVE # other LEFT LEFT",
+    "XADD # 1 f @, XDEL # 1"
+  })
+  void otherRemovalsReleaseItToo(String add, String remove) {
+    run(add, "k", "a".repeat(LENGTH));
+    byte[] array = arrayOf("k");
+
+    run(remove, "k", "");
+    server.advance(Duration.ofSeconds(1));
+    server.tick();
+
+    assertThat(isOverwritten(array)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anArrayIsNotReusedBeforeItsTransactionHasEnded(Type type) {
+    run(type.add, "k", "a".repeat(LENGTH));
+    byte[] array = arrayOf("k");
+
+    run("MULTI; " + type.remove + "; SET new @; EXEC", "k", "b".repeat(LENGTH));
+
+    assertThat(arrayOf("new") == array).isFalse();
+    assertThat(isOverwritten(array)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCopyAndItsOriginalOutliveEachOther(Type type) {
+    String element = "a".repeat(LENGTH);
+    run(
+        type.add + "; COPY k copy; COPY copy last; RENAME last renamed; EXPIRE renamed 9",
+        "k",
+        element);
+
+    run(type.remove, "k", "");
+    assertThat(run(type.read, "copy", "").contains(element)).isTrue();
+    run(type.remove, "copy", "");
+    assertThat(run(type.read, "renamed", "").contains(element)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "STRING", mode = EnumSource.Mode.EXCLUDE)
+  void anElementThatAReplyMayBorrowIsLeftAlone(Type type) {
+    run(type.add, "k", "a".repeat(Slice.LARGE));
+    byte[] array = arrayOf("k");
+
+    run(type.remove, "k", "");
+
+    assertThat(isOverwritten(array)).isFalse();
+  }
+
+  private String run(String commands, String key, String element) {
+    List<String> replies =
+        client.pipeline(commands.replace("#", key).replace("@", element).split("; "));
+    assertThat(replies).noneMatch(reply -> reply.startsWith("-"));
+    return replies.getLast();
+  }
+
+  private static boolean isOverwritten(byte[] array) {
+    return Arrays.equals(array, 1, array.length, array, 0, array.length - 1) && array[0] < 0;
+  }
+
+  /** The array of a key's first element, or of its field f. */
+  private byte[] arrayOf(String key) {
+    return server
+        .engine()
+        .dataset()
+        .read(0, Slice.of(key), stored -> arrayOf(requireNonNull(stored).value()));
+  }
+
+  private static byte[] arrayOf(Value value) {
+    Slice element = new Slice();
+    if (value instanceof HashValue hash) {
+      hash.get(Slice.of("f"), 0, element);
+    } else if (value instanceof ListValue list) {
+      list.get(0, element);
+    } else if (value instanceof StreamValue stream) {
+      element = stream.liveNodes().getFirst().elements();
+    } else {
+      ((StringValue) value).view(element);
+    }
+    return element.array();
+  }
+}
