@@ -3,6 +3,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import com.github.fppt.jedismock.RedisServer;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.SetArgs;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
@@ -34,7 +35,7 @@ public final class OneTest {
   private static void storeSession(int port) {
     try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + port)) {
       var redis = client.connect().sync();
-      redis.setex("session", 1800, "anna");
+      redis.set("session", "anna", SetArgs.Builder.ex(1800));
       assertEquals("anna", redis.get("session"));
     }
   }

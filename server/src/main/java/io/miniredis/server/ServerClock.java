@@ -14,7 +14,7 @@ import java.time.InstantSource;
  * <p>Tests advance it instead of sleeping:
  *
  * <pre>{@code
- * client.setex("session", 30, "x");
+ * client.set("session", "x", SetArgs.Builder.ex(30));
  * server.clock().advance(Duration.ofSeconds(31));
  * assertNull(client.get("session"));
  * }</pre>

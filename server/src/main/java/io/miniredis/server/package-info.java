@@ -21,7 +21,7 @@
  * <p>A test does not wait for an expiry: see {@link io.miniredis.server.ServerClock}.
  *
  * <pre>{@code
- * redis.setex("session", 1800, "anna");
+ * redis.set("session", "anna", SetArgs.Builder.ex(1800));
  * server.clock().advance(Duration.ofMinutes(31));
  * assertThat(redis.get("session")).isNull();
  * }</pre>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
@@ -78,7 +79,7 @@ class EmbeddedServerTest {
     try (MiniRedis server = MiniRedis.start();
         RedisClient client = RedisClient.create(server.uri())) {
       RedisCommands<String, String> redis = client.connect().sync();
-      redis.setex("session", 1800, "anna");
+      redis.set("session", "anna", SetArgs.Builder.ex(1800));
       server.clock().advance(Duration.ofMinutes(31));
       assertThat(redis.get("session")).isNull();
     }
