@@ -41,7 +41,7 @@ final class LegacyPemEncryption {
           default -> 0;
         };
     if (keyBytes == 0 || info.length != 2) {
-      throw new IOException("a key encrypted with '" + name + "' cannot be read");
+      throw PrivateKeyReader.unsupported("encrypted with '" + name + "'");
     }
     try {
       byte[] iv = HexFormat.of().parseHex(info[1].strip());

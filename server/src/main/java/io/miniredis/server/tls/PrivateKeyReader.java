@@ -23,6 +23,15 @@ final class PrivateKeyReader {
 
   private PrivateKeyReader() {}
 
+  /** Returns the error for a key that OpenSSL can read, and the JDK cannot. */
+  static IOException unsupported(String kind) {
+    return new IOException(
+        "a key "
+            + kind
+            + " cannot be read: convert it with"
+            + " 'openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD_FILE -out NEW_FILE'");
+  }
+
   /**
    * Reads the first private key of a file.
    *
@@ -53,11 +62,7 @@ final class PrivateKeyReader {
       case "ENCRYPTED PRIVATE KEY" -> ofPkcs8(decrypted(plain, needed(password)));
       case "RSA PRIVATE KEY" -> ofPkcs8(DerEncoder.pkcs8OfRsa(plain));
       case "EC PRIVATE KEY" -> ofPkcs8(DerEncoder.pkcs8OfEc(plain));
-      default ->
-          throw new IOException(
-              "a key in the format '"
-                  + block.type()
-                  + "' cannot be read: convert it with 'openssl pkcs8 -topk8'");
+      default -> throw unsupported("in the format '" + block.type() + "'");
     };
   }
 
@@ -81,7 +86,12 @@ final class PrivateKeyReader {
   }
 
   private static byte[] decrypted(byte[] der, String password) throws IOException {
-    EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(der);
+    EncryptedPrivateKeyInfo info;
+    try {
+      info = new EncryptedPrivateKeyInfo(der);
+    } catch (IOException e) { // as for triple DES, the default of 'openssl req' in OpenSSL 3.0
+      throw unsupported("with this encryption (" + e.getMessage() + ")");
+    }
     AlgorithmParameters parameters = info.getAlgParameters();
     String name = info.getAlgName();
     if (parameters != null && name.equals("PBES2")) {
@@ -96,7 +106,7 @@ final class PrivateKeyReader {
     } catch (InvalidKeySpecException e) {
       throw new IOException(LegacyPemEncryption.WRONG_PASSWORD, e);
     } catch (GeneralSecurityException e) {
-      throw new IOException("a key encrypted with " + name + " cannot be read", e);
+      throw unsupported("encrypted with " + name);
     } finally {
       spec.clearPassword();
     }

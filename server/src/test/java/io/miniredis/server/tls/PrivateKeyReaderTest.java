@@ -195,6 +195,22 @@ class PrivateKeyReaderTest {
     assertThatThrownBy(() -> read("DSA PRIVATE KEY", "", new byte[] {0x30, 1}, ""))
         .hasMessage(
             "a key in the format 'DSA PRIVATE KEY' cannot be read: convert it with 'openssl pkcs8"
-                + " -topk8'");
+                + " -topk8 -v2 aes-256-cbc -in OLD_FILE -out NEW_FILE'");
+  }
+
+  @Test
+  void anUnsupportedEncryptionIsReportedWithTheCommandThatConvertsIt() {
+    byte[] tripleDes =
+        der(
+            """
+            MIGKME4GCSqGSIb3DQEFDTBBMCkGCSqGSIb3DQEFDDAcBAjcsA+VeSG19AICCAAw
+            DAYIKoZIhvcNAgkFADAUBggqhkiG9w0DBwQIgIda51h63/sEOB7DspKswJ/B2+R/
+            qMNDHTufv8ERzDIA8PfoMOo7aWZT5rvRJ4wMCuNvRHQHS9/Oq2lxnLd3PsBh
+            """);
+    assertThatThrownBy(() -> read("ENCRYPTED PRIVATE KEY", "", tripleDes, "open sesame"))
+        .hasMessageContaining("convert it with 'openssl pkcs8 -topk8 -v2 aes-256-cbc");
+    String camellia = "Proc-Type: 4,ENCRYPTED\nDEK-Info: CAMELLIA-128-CBC,00\n\n";
+    assertThatThrownBy(() -> read("RSA PRIVATE KEY", camellia, new byte[16], "open sesame"))
+        .hasMessageContaining("convert it with 'openssl pkcs8 -topk8 -v2 aes-256-cbc");
   }
 }

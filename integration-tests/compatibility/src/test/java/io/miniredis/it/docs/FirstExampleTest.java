@@ -23,8 +23,9 @@ class FirstExampleTest {
   @Test
   void itCompilesWithoutAWarningOnTheLettuceOfTheTutorial(@TempDir Path classes)
       throws IOException {
+    String version = RedisClient.class.getPackage().getImplementationVersion();
     assertThat(Files.readString(Path.of("../../docs/getting-started/first-test.md")))
-        .contains("<version>" + RedisClient.class.getPackage().getImplementationVersion());
+        .contains("<version>" + version.replaceFirst("/.*", "") + "</version>");
 
     String classPath = Launcher.CLASS_PATH + File.pathSeparator + JUNIT.resolve("target/classes");
     Launcher.of(Launcher.JDK.resolve("bin/javac"), "-proc:none", "-Xlint:deprecation", "-Werror")
