@@ -41,8 +41,8 @@ record MemberStatus(
   }
 
   /**
-   * Whether the node has a log, and has regained all entries that it may have lost with an earlier
-   * disk.
+   * Whether the node has every entry that it has acknowledged and that still counts: it has a log,
+   * and has regained all entries that it may have lost with an earlier disk.
    */
   boolean isIntact() {
     return !groupId.isEmpty() && lastEntry.compareTo(voteFloor) >= 0;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests between the nodes of all groups. Only nodes of the cluster can use it. */
+/** Sends requests between the nodes of all groups. Only nodes of the cluster can send one. */
 public interface ClusterBus extends AutoCloseable {
   /**
    * Begins to accept requests.

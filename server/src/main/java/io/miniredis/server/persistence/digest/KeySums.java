@@ -29,6 +29,7 @@ final class KeySums implements Snapshot.Images {
   }
 
   @Override
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time writes; others only read
   public void add(SavedKey key) {
     String type = KeyHasher.typeOf(key.value);
     Hasher hasher = hasher(type);
@@ -39,7 +40,7 @@ final class KeySums implements Snapshot.Images {
     }
     long before = hasher.work();
     keys.add(key);
-    size = size() + hasher.work() - before;
+    size += hasher.work() - before;
   }
 
   /** The bytes that were hashed, which bound a step of the snapshot. */

@@ -55,6 +55,7 @@ public final class Hasher implements ModuleOutput {
   }
 
   /** A long string is a summand of its own, which is the same whenever it is hashed. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time writes; others only read
   public Hasher add(Slice bytes) {
     if (bytes.length() < Slice.LARGE) {
       work += bytes.length();
@@ -65,7 +66,7 @@ public final class Hasher implements ModuleOutput {
     if (defers) {
       Slice kept = new Slice().wrap(bytes.array(), bytes.offset(), bytes.length());
       deferred.add(new Deferred(state, kept));
-      deferredBytes = deferredBytes() + bytes.length();
+      deferredBytes += bytes.length();
     } else {
       sum += mix(state, Xxh3.hash(bytes));
     }
