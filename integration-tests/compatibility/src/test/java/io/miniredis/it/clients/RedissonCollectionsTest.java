@@ -179,10 +179,12 @@ class RedissonCollectionsTest {
     assertThat(map.trySetMaxSize(5)).isFalse();
     for (int i = 0; i < 3; i++) {
       map.put("k" + i, i);
+      long used = System.currentTimeMillis(); // Redisson orders the entries by this clock
+      Await.until("the next millisecond", () -> System.currentTimeMillis() > used);
     }
     assertThat(map.get("k0")).isZero();
     map.put("k3", 3);
-    assertThat(map.size()).isEqualTo(3);
+    assertThat(map.readAllKeySet()).containsExactlyInAnyOrder("k0", "k2", "k3");
     map.destroy();
   }
 
