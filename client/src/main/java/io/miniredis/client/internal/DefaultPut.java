@@ -45,7 +45,7 @@ final class DefaultPut implements Put {
    *
    * @param batch whether it is a putAll, even with a single payload
    * @param maxWait how long to wait while the queue is full; null for no limit
-   * @param force whether it passes the queue's MAXSIZE
+   * @param force whether it may exceed the queue's MAXSIZE
    * @param followUp whether a handler is the caller, so that a full server may use its reserve
    * @param outcome the caller's future, through which it can abort the wait
    * @param gather null for an ordinary put. For the children of a gather, nothing is sent, and this
@@ -170,7 +170,7 @@ final class DefaultPut implements Put {
     return call.maxWait == null ? withWait(maxWait, false) : this;
   }
 
-  /** Returns a copy of this put that never waits for room, since it passes the queue's MAXSIZE. */
+  /** Returns a copy of this put that never waits for room, and may exceed the queue's MAXSIZE. */
   DefaultPut forced() {
     return withWait(NOWAIT, true);
   }

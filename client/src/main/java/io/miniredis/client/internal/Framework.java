@@ -56,7 +56,7 @@ public interface Framework extends PutInterceptor {
     return ((DefaultPut) put).withDefaultWait(maxWait);
   }
 
-  /** Returns a put that never waits for room, since it passes the queue's {@code maxSize}. */
+  /** Returns a put that never waits for room, and may exceed the queue's {@code maxSize}. */
   static Put forced(Put put) {
     return ((DefaultPut) put).forced();
   }
