@@ -4,6 +4,9 @@ import sys
 from asyncio import QueueEmpty as QueueEmpty
 from asyncio import QueueFull as QueueFull
 
+#: The prefix for the path of a page in messages. A placeholder until the first release.
+DOCS_URL = "https://github.com/mini-redis/mini-redis/blob/main/"
+
 if sys.version_info >= (3, 13):
     from asyncio import QueueShutDown as QueueShutDown
 else:

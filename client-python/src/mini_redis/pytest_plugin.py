@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import redis
 
+from ._errors import DOCS_URL
 from ._scopes import Layer, Scopes
 from .testing import MiniRedis
 
@@ -177,7 +178,8 @@ def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, 
         stash[_LOST][name] = (
             f"Mini-Redis cannot keep what {layer.name} has set up: it was first used after"
             f" {below} had changed the server, and those changes end earlier. Add '{name}' to the"
-            f" parameters of {below}, or declare it with autouse=True. See docs/guides/python.md"
+            f" parameters of {below}, or declare it with autouse=True."
+            f" See {DOCS_URL}docs/guides/python.md"
         )
 
 
@@ -252,7 +254,7 @@ class _Run:
             terminalreporter.write_line(
                 "Mini-Redis warning: no client has connected to a test server in this run. If these"
                 " tests should use Redis, check the application's address. See"
-                " docs/reference/testing.md#unused-servers",
+                f" {DOCS_URL}docs/reference/testing.md#unused-servers",
                 yellow=True,
             )
 

@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 
 import redis
 
+from ._errors import DOCS_URL
 from ._protocol import fields, millis, text
 
 __all__ = [
@@ -52,7 +53,7 @@ def _test_server(*arguments: str) -> list[str]:
         )
         raise unsupported or FileNotFoundError(
             f"{problem}. Install the package mini-redis-server, or set {_VARIABLE} to"
-            " bin/mini-redis of an archive or a clone. See docs/guides/python.md"
+            f" bin/mini-redis of an archive or a clone. See {DOCS_URL}docs/guides/python.md"
         )
     return [found, "test-server", *arguments]
 
@@ -104,7 +105,7 @@ class MiniRedis:
             if "node of a cluster" in str(error):
                 raise RuntimeError(
                     "The test server cannot run as a cluster: remove cluster-enabled and"
-                    " cluster-nodes. See docs/guides/python.md"
+                    f" cluster-nodes. See {DOCS_URL}docs/guides/python.md"
                 ) from None
             raise RuntimeError(f"the test server cannot be reset: {error}") from error
 

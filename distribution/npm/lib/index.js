@@ -3,6 +3,7 @@
 const { fork } = require('node:child_process');
 const { writeSync } = require('node:fs'); // Jest's forceExit silences process.stderr
 const { Control } = require('./control.js');
+const { DOCS_URL } = require('./docs.js');
 const { ask, askSync } = require('./pool-client.js');
 const { hasAllFiles } = require('./runners.js');
 const { serverOf, startProcess } = require('./server.js');
@@ -32,7 +33,7 @@ function judgeUsage(address, run) {
       2,
       '\nMini-Redis warning: no client has connected to a test server in this run. If these tests' +
         " should use Redis, check the application's address. See" +
-        ' docs/reference/testing.md#unused-servers\n',
+        ` ${DOCS_URL}docs/reference/testing.md#unused-servers\n`,
     );
   }
 }
@@ -77,7 +78,7 @@ function workerServer() {
     if (!address) {
       throw new Error(
         "workerServer() needs globalSetup: 'mini-redis-server/global-setup' in the configuration" +
-          ' of Jest or Vitest. See docs/guides/nodejs.md',
+          ` of Jest or Vitest. See ${DOCS_URL}docs/guides/nodejs.md`,
       );
     }
     const pool = JSON.parse(address);

@@ -4,6 +4,7 @@ const { existsSync } = require('node:fs');
 const path = require('node:path');
 const { createInterface } = require('node:readline');
 const { setTimeout, clearTimeout } = require('node:timers'); // a test may fake the global ones
+const { DOCS_URL } = require('./docs.js');
 const { name, optionalDependencies = {} } = require('../package.json');
 
 const START_MILLIS = 300_000; // a clone builds the server first
@@ -23,7 +24,7 @@ function home() {
       `${name} has no server for ${platform}. It supports Linux with glibc (not Alpine) on x64 and` +
         ' ARM64, macOS on ARM64, and Windows on x64. Elsewhere, install Java 21 and the archive' +
         ' without a runtime, and set MINI_REDIS_EXECUTABLE to its bin/mini-redis.' +
-        ' See docs/guides/nodejs.md',
+        ` See ${DOCS_URL}docs/guides/nodejs.md`,
     );
   }
   try {

@@ -2,6 +2,7 @@
 // index.d.ts describes these objects.
 const { AssertionError } = require('node:assert');
 const { Control } = require('./control.js');
+const { DOCS_URL } = require('./docs.js');
 const { launch } = require('./program.js');
 const { hooksOf } = require('./scopes.js');
 
@@ -150,7 +151,7 @@ async function startProcess(options) {
     if (!error.message.includes('node of a cluster')) throw error;
     throw new Error(
       'The test server cannot run as a cluster: remove cluster-enabled and cluster-nodes.' +
-        ' See docs/guides/nodejs.md',
+        ` See ${DOCS_URL}docs/guides/nodejs.md`,
     );
   }
 }

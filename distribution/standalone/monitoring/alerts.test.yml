@@ -16,7 +16,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad does not answer Prometheus.
-              runbook: docs/reference/alerts.md#miniredisnodedown
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnodedown
   - name: MiniRedisNoTargets
     interval: 1m
     input_series:
@@ -30,7 +30,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: Prometheus has no target whose job has mini-redis in its name.
-              runbook: docs/reference/alerts.md#miniredisnotargets
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnotargets
       - { eval_time: 15m, alertname: MiniRedisNoTargets }
   - name: MiniRedisNoLeader
     interval: 1m
@@ -45,7 +45,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad has no leader, and refuses commands.
-              runbook: docs/reference/alerts.md#miniredisnoleader
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoleader
   - name: MiniRedisNoProgress
     interval: 15s
     input_series:
@@ -63,19 +63,19 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: Clients of bad have waited while nothing completed.
-              runbook: docs/reference/alerts.md#miniredisnoprogress
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoprogress
           - exp_labels: { severity: critical, job: mini-redis, instance: bad-port }
             exp_annotations:
               summary: Clients of bad-port have waited while nothing completed.
-              runbook: docs/reference/alerts.md#miniredisnoprogress
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoprogress
           - exp_labels: { severity: critical, job: mini-redis, instance: bad-relay }
             exp_annotations:
               summary: Clients of bad-relay have waited while nothing completed.
-              runbook: docs/reference/alerts.md#miniredisnoprogress
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoprogress
           - exp_labels: { severity: critical, job: mini-redis, instance: bad-again }
             exp_annotations:
               summary: Clients of bad-again have waited while nothing completed.
-              runbook: docs/reference/alerts.md#miniredisnoprogress
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoprogress
   - name: MiniRedisEventLoopLag
     interval: 15s
     input_series:
@@ -91,11 +91,11 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: An event loop of bad keeps its clients waiting.
-              runbook: docs/reference/alerts.md#minirediseventlooplag
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#minirediseventlooplag
           - exp_labels: { severity: warning, job: mini-redis, instance: bad-slow }
             exp_annotations:
               summary: An event loop of bad-slow keeps its clients waiting.
-              runbook: docs/reference/alerts.md#minirediseventlooplag
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#minirediseventlooplag
   - name: MiniRedisClusterDown
     interval: 1m
     input_series:
@@ -111,7 +111,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad leads its shard, but reports that the cluster is down.
-              runbook: docs/reference/alerts.md#miniredisclusterdown
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisclusterdown
   - name: MiniRedisFrequentLeaderChanges
     interval: 1m
     input_series:
@@ -126,7 +126,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad has seen more than 6 leader changes in 15 minutes.
-              runbook: docs/reference/alerts.md#miniredisfrequentleaderchanges
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisfrequentleaderchanges
   - name: MiniRedisRedundancyLost
     interval: 1m
     input_series:
@@ -142,7 +142,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The group that bad leads cannot survive another failure.
-              runbook: docs/reference/alerts.md#miniredisredundancylost
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisredundancylost
   - name: MiniRedisMemberUnhealthy
     interval: 1m
     input_series:
@@ -156,7 +156,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad, member: "c:6379" }
             exp_annotations:
               summary: The member c:6379 is down, behind, or has an alarm.
-              runbook: docs/reference/alerts.md#miniredismemberunhealthy
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemberunhealthy
   - name: MiniRedisMemberAlarm
     interval: 1m
     input_series:
@@ -171,7 +171,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad, alarm: disk-stalled }
             exp_annotations:
               summary: bad has the alarm disk-stalled, and serves no reads.
-              runbook: docs/reference/alerts.md#miniredismemberalarm
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemberalarm
   - name: MiniRedisMemberLagging
     interval: 1m
     input_series:
@@ -191,7 +191,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad is more than 10 seconds behind its leader.
-              runbook: docs/reference/alerts.md#miniredismemberlagging
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemberlagging
   - name: MiniRedisDataMismatch
     interval: 1m
     input_series:
@@ -206,7 +206,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: A consistency check on bad has found members with different data.
-              runbook: docs/reference/alerts.md#miniredisdatamismatch
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdatamismatch
   - name: MiniRedisConsistencyCheckIncomplete
     interval: 1m
     input_series:
@@ -222,7 +222,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: No consistency check on bad has found all members equal for 3 hours.
-              runbook: docs/reference/alerts.md#miniredisconsistencycheckincomplete
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisconsistencycheckincomplete
   - name: MiniRedisClockDrift
     interval: 1m
     input_series:
@@ -236,7 +236,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The clock of bad is more than 0.5 seconds from the time of its group.
-              runbook: docs/reference/alerts.md#miniredisclockdrift
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisclockdrift
   - name: MiniRedisMemoryNearLimit
     interval: 1m
     input_series:
@@ -254,7 +254,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The data on bad takes more than 90 % of what its smallest member can hold.
-              runbook: docs/reference/alerts.md#miniredismemorynearlimit
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemorynearlimit
   - name: MiniRedisDiskStalls
     interval: 1m
     input_series:
@@ -267,7 +267,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The disk of bad has exceeded cluster-disk-timeout.
-              runbook: docs/reference/alerts.md#miniredisdiskstalls
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskstalls
   - name: MiniRedisSlowFsync
     interval: 1m
     input_series:
@@ -285,7 +285,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The 99th percentile of fsync on bad is above 250 ms.
-              runbook: docs/reference/alerts.md#miniredisslowfsync
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisslowfsync
   - name: MiniRedisSlowCommits
     interval: 1m
     input_series:
@@ -303,7 +303,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The 99th percentile of commits on bad is above 500 ms.
-              runbook: docs/reference/alerts.md#miniredisslowcommits
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisslowcommits
   - name: MiniRedisSnapshotFailed
     interval: 1m
     input_series:
@@ -316,7 +316,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad, event: failed }
             exp_annotations:
               summary: bad could not save a snapshot, so its Raft log keeps growing.
-              runbook: docs/reference/alerts.md#miniredissnapshotfailed
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissnapshotfailed
   - name: MiniRedisLogNotCompacted
     interval: 1m
     input_series:
@@ -332,7 +332,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The Raft log of bad is far larger than the size at which a snapshot is due.
-              runbook: docs/reference/alerts.md#miniredislognotcompacted
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredislognotcompacted
   - name: MiniRedisDiskFull
     interval: 1m
     input_series:
@@ -346,7 +346,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad, alarm: disk-full }
             exp_annotations:
               summary: The disk of bad has no room for more data.
-              runbook: docs/reference/alerts.md#miniredisdiskfull
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfull
   - name: MiniRedisDiskSpaceLow
     interval: 1m
     input_series:
@@ -362,7 +362,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The disk of bad has little more room than its next snapshot and its log need.
-              runbook: docs/reference/alerts.md#miniredisdiskspacelow
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskspacelow
   - name: MiniRedisDiskFillingUp
     interval: 1m
     input_series:
@@ -377,11 +377,11 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: At the present rate, the disk of bad is full within 4 hours.
-              runbook: docs/reference/alerts.md#miniredisdiskfillingup
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfillingup
           - exp_labels: { severity: warning, job: mini-redis, instance: single }
             exp_annotations:
               summary: At the present rate, the disk of single is full within 4 hours.
-              runbook: docs/reference/alerts.md#miniredisdiskfillingup
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfillingup
   - name: MiniRedisBackupTooOld
     interval: 1m
     input_series:
@@ -397,7 +397,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad has missed two scheduled backups.
-              runbook: docs/reference/alerts.md#miniredisbackuptooold
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbackuptooold
   - name: MiniRedisBackupFailing
     interval: 1m
     input_series:
@@ -411,7 +411,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The backups of bad are failing.
-              runbook: docs/reference/alerts.md#miniredisbackupfailing
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbackupfailing
   - name: MiniRedisUpgradeNotFinalized
     interval: 1m
     input_series:
@@ -429,7 +429,7 @@ tests:
           - exp_labels: { severity: info, job: mini-redis, instance: bad }
             exp_annotations:
               summary: All nodes around bad support a newer feature version than the active one.
-              runbook: docs/reference/alerts.md#miniredisupgradenotfinalized
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisupgradenotfinalized
   - name: MiniRedisConfigDrift
     interval: 1m
     input_series:
@@ -443,11 +443,11 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The files of bad differ from the users or settings in force.
-              runbook: docs/reference/alerts.md#miniredisconfigdrift
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisconfigdrift
           - exp_labels: { severity: warning, job: mini-redis, instance: new, waits_for: "c:6379" }
             exp_annotations:
               summary: The files of new differ from the users or settings in force. A rollout waits for c:6379.
-              runbook: docs/reference/alerts.md#miniredisconfigdrift
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisconfigdrift
   - name: MiniRedisSecretRotationUnfinished
     interval: 1m
     input_series:
@@ -461,7 +461,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad still accepts the previous secret of the cluster bus.
-              runbook: docs/reference/alerts.md#miniredissecretrotationunfinished
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissecretrotationunfinished
   - name: MiniRedisBusConnectionsRefused
     interval: 1m
     input_series:
@@ -475,7 +475,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad keeps refusing connections to its cluster bus.
-              runbook: docs/reference/alerts.md#miniredisbusconnectionsrefused
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbusconnectionsrefused
   - name: MiniRedisSaveFailed
     interval: 1m
     input_series:
@@ -489,7 +489,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The last snapshot of bad has failed.
-              runbook: docs/reference/alerts.md#miniredissavefailed
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissavefailed
   - name: MiniRedisAofWriteFailed
     interval: 1m
     input_series:
@@ -503,7 +503,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad cannot write its append-only file.
-              runbook: docs/reference/alerts.md#miniredisaofwritefailed
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisaofwritefailed
   - name: MiniRedisAofRewriteFailed
     interval: 1m
     input_series:
@@ -517,7 +517,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad could not rewrite its append-only file, which keeps growing.
-              runbook: docs/reference/alerts.md#miniredisaofrewritefailed
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisaofrewritefailed
   - name: MiniRedisNoRoomToSave
     interval: 1m
     input_series:
@@ -533,7 +533,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The disk of bad has less free space than its data takes in memory.
-              runbook: docs/reference/alerts.md#miniredisnoroomtosave
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
   - name: MiniRedisMasterLinkDown
     interval: 1m
     input_series:
@@ -547,7 +547,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The replica bad has no link to its master, so its data is stale.
-              runbook: docs/reference/alerts.md#miniredismasterlinkdown
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismasterlinkdown
   - name: MiniRedisMemoryAlmostFull
     interval: 5m
     input_series:
@@ -575,11 +575,11 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The data on bad takes more than 90 % of its memory limit.
-              runbook: docs/reference/alerts.md#miniredismemoryalmostfull
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemoryalmostfull
           - exp_labels: { severity: warning, job: mini-redis, instance: bad-heap }
             exp_annotations:
               summary: The data on bad-heap takes more than 90 % of its memory limit.
-              runbook: docs/reference/alerts.md#miniredismemoryalmostfull
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemoryalmostfull
       - { eval_time: 40m, alertname: MiniRedisMemoryAlmostFull }
   # Two members export each queue: "bad" must raise one alert, which then clears.
   - name: MiniRedisQueueNoWorker
@@ -600,7 +600,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, queue: bad }
             exp_annotations:
               summary: Queue bad has jobs, and no worker takes them.
-              runbook: docs/reference/alerts.md#miniredisqueuenoworker
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuenoworker
       - { eval_time: 40m, alertname: MiniRedisQueueNoWorker }
   - name: MiniRedisQueueJobsWaitTooLong
     interval: 5m
@@ -616,7 +616,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, queue: bad }
             exp_annotations:
               summary: A job of queue bad has waited for more than 5 minutes.
-              runbook: docs/reference/alerts.md#miniredisqueuejobswaittoolong
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuejobswaittoolong
       - { eval_time: 40m, alertname: MiniRedisQueueJobsWaitTooLong }
   - name: MiniRedisQueueDeadJobs
     interval: 5m
@@ -637,11 +637,11 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, queue: bad }
             exp_annotations:
               summary: Jobs of queue bad have died.
-              runbook: docs/reference/alerts.md#miniredisqueuedeadjobs
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuedeadjobs
           - exp_labels: { severity: warning, job: mini-redis, queue: new }
             exp_annotations:
               summary: Jobs of queue new have died.
-              runbook: docs/reference/alerts.md#miniredisqueuedeadjobs
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuedeadjobs
       - { eval_time: 40m, alertname: MiniRedisQueueDeadJobs }
   - name: MiniRedisQueueStalled
     interval: 5m
@@ -657,7 +657,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, queue: bad }
             exp_annotations:
               summary: The flows of queue bad wait for memory, and none makes progress.
-              runbook: docs/reference/alerts.md#miniredisqueuestalled
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuestalled
       - { eval_time: 40m, alertname: MiniRedisQueueStalled }
   - name: MiniRedisQueueStaleJobs
     interval: 5m
@@ -673,7 +673,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, queue: bad }
             exp_annotations:
               summary: Jobs of queue bad have reached their TTL before a delivery.
-              runbook: docs/reference/alerts.md#miniredisqueuestalejobs
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuestalejobs
       - { eval_time: 40m, alertname: MiniRedisQueueStaleJobs }
   - name: MiniRedisQueueLeasesExpire
     interval: 5m
@@ -689,7 +689,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, queue: bad }
             exp_annotations:
               summary: Workers of queue bad keep losing their leases.
-              runbook: docs/reference/alerts.md#miniredisqueueleasesexpire
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueueleasesexpire
       - { eval_time: 40m, alertname: MiniRedisQueueLeasesExpire }
   - name: MiniRedisQueueMostJobsFail
     interval: 5m
@@ -709,5 +709,5 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, queue: bad }
             exp_annotations:
               summary: Most deliveries of queue bad fail.
-              runbook: docs/reference/alerts.md#miniredisqueuemostjobsfail
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuemostjobsfail
       - { eval_time: 40m, alertname: MiniRedisQueueMostJobsFail }

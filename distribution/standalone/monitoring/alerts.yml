@@ -10,21 +10,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus."
-          runbook: docs/reference/alerts.md#miniredisnodedown
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnodedown
       - alert: MiniRedisNoTargets
         expr: absent(up{job=~".*mini-redis.*"})
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "Prometheus has no target whose job has mini-redis in its name."
-          runbook: docs/reference/alerts.md#miniredisnotargets
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnotargets
       - alert: MiniRedisNoLeader
         expr: miniredis_cluster_has_leader == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has no leader, and refuses commands."
-          runbook: docs/reference/alerts.md#miniredisnoleader
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoleader
       - alert: MiniRedisNoProgress
         # The window joins stalls that come again after each election.
         expr: |
@@ -36,7 +36,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Clients of {{ $labels.instance }} have waited while nothing completed."
-          runbook: docs/reference/alerts.md#miniredisnoprogress
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoprogress
       - alert: MiniRedisEventLoopLag
         # A loop that hangs records no lag until it runs again.
         expr: |
@@ -46,14 +46,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "An event loop of {{ $labels.instance }} keeps its clients waiting."
-          runbook: docs/reference/alerts.md#minirediseventlooplag
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#minirediseventlooplag
       - alert: MiniRedisClusterDown
         expr: miniredis_cluster_up == 0 and miniredis_cluster_leader == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} leads its shard, but reports that the cluster is down."
-          runbook: docs/reference/alerts.md#miniredisclusterdown
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisclusterdown
       - alert: MiniRedisFrequentLeaderChanges
         # A rolling restart of five members changes the leader up to five times.
         # A restarted member also counts the leader that it finds.
@@ -64,7 +64,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has seen more than 6 leader changes in 15 minutes."
-          runbook: docs/reference/alerts.md#miniredisfrequentleaderchanges
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisfrequentleaderchanges
   - name: mini-redis-members
     rules:
       - alert: MiniRedisRedundancyLost
@@ -73,21 +73,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The group that {{ $labels.instance }} leads cannot survive another failure."
-          runbook: docs/reference/alerts.md#miniredisredundancylost
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisredundancylost
       - alert: MiniRedisMemberUnhealthy
         expr: miniredis_cluster_member_healthy == 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The member {{ $labels.member }} is down, behind, or has an alarm."
-          runbook: docs/reference/alerts.md#miniredismemberunhealthy
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemberunhealthy
       - alert: MiniRedisMemberAlarm
         expr: miniredis_cluster_alarm{alarm!="disk-full"} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has the alarm {{ $labels.alarm }}, and serves no reads."
-          runbook: docs/reference/alerts.md#miniredismemberalarm
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemberalarm
       - alert: MiniRedisMemberLagging
         # Nobody keeps up with a leader that has stalled.
         expr: |
@@ -97,14 +97,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is more than 10 seconds behind its leader."
-          runbook: docs/reference/alerts.md#miniredismemberlagging
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemberlagging
       - alert: MiniRedisDataMismatch
         # Also after a repair, since the cause is still unknown.
         expr: miniredis_cluster_digest_mismatch == 1 or increase(miniredis_cluster_digest_mismatches_total[1h]) > 0
         labels: { severity: critical }
         annotations:
           summary: "A consistency check on {{ $labels.instance }} has found members with different data."
-          runbook: docs/reference/alerts.md#miniredisdatamismatch
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdatamismatch
       - alert: MiniRedisConsistencyCheckIncomplete
         expr: |
           increase(miniredis_cluster_digest_checks_total[3h]) > 2
@@ -113,7 +113,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "No consistency check on {{ $labels.instance }} has found all members equal for 3 hours."
-          runbook: docs/reference/alerts.md#miniredisconsistencycheckincomplete
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisconsistencycheckincomplete
       - alert: MiniRedisClockDrift
         # Half of the default cluster-max-clock-skew.
         expr: abs(miniredis_cluster_clock_offset_seconds) > 0.5
@@ -121,7 +121,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} is more than 0.5 seconds from the time of its group."
-          runbook: docs/reference/alerts.md#miniredisclockdrift
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisclockdrift
       - alert: MiniRedisMemoryNearLimit
         expr: |
           miniredis_memory_used_bytes / (miniredis_cluster_memory_limit_bytes > 0) > 0.9
@@ -130,7 +130,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The data on {{ $labels.instance }} takes more than 90 % of what its smallest member can hold."
-          runbook: docs/reference/alerts.md#miniredismemorynearlimit
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemorynearlimit
   - name: mini-redis-disk
     rules:
       - alert: MiniRedisDiskStalls
@@ -138,48 +138,48 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} has exceeded cluster-disk-timeout."
-          runbook: docs/reference/alerts.md#miniredisdiskstalls
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskstalls
       - alert: MiniRedisSlowFsync
         expr: histogram_quantile(0.99, rate(miniredis_cluster_fsync_duration_seconds_bucket[5m])) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The 99th percentile of fsync on {{ $labels.instance }} is above 250 ms."
-          runbook: docs/reference/alerts.md#miniredisslowfsync
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisslowfsync
       - alert: MiniRedisSlowCommits
         expr: histogram_quantile(0.99, rate(miniredis_cluster_commit_duration_seconds_bucket[5m])) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The 99th percentile of commits on {{ $labels.instance }} is above 500 ms."
-          runbook: docs/reference/alerts.md#miniredisslowcommits
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisslowcommits
       - alert: MiniRedisSnapshotFailed
         expr: increase(miniredis_cluster_snapshots_total{event="failed"}[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} could not save a snapshot, so its Raft log keeps growing."
-          runbook: docs/reference/alerts.md#miniredissnapshotfailed
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissnapshotfailed
       - alert: MiniRedisLogNotCompacted
         expr: miniredis_cluster_log_bytes > 3 * miniredis_cluster_snapshot_threshold_bytes + 64 * 1024 * 1024
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "The Raft log of {{ $labels.instance }} is far larger than the size at which a snapshot is due."
-          runbook: docs/reference/alerts.md#miniredislognotcompacted
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredislognotcompacted
       - alert: MiniRedisDiskFull
         expr: miniredis_cluster_alarm{alarm="disk-full"} == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} has no room for more data."
-          runbook: docs/reference/alerts.md#miniredisdiskfull
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfull
       - alert: MiniRedisDiskSpaceLow
         expr: miniredis_cluster_disk_free_bytes < 2 * miniredis_cluster_snapshot_threshold_bytes + 256 * 1024 * 1024
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} has little more room than its next snapshot and its log need."
-          runbook: docs/reference/alerts.md#miniredisdiskspacelow
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskspacelow
       - alert: MiniRedisDiskFillingUp
         expr: |
           predict_linear(miniredis_cluster_disk_free_bytes[1h], 4 * 3600) < 0
@@ -188,7 +188,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "At the present rate, the disk of {{ $labels.instance }} is full within 4 hours."
-          runbook: docs/reference/alerts.md#miniredisdiskfillingup
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfillingup
   - name: mini-redis-operations
     rules:
       - alert: MiniRedisBackupTooOld
@@ -197,14 +197,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has missed two scheduled backups."
-          runbook: docs/reference/alerts.md#miniredisbackuptooold
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbackuptooold
       - alert: MiniRedisBackupFailing
         expr: miniredis_backup_consecutive_failures > 0
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "The backups of {{ $labels.instance }} are failing."
-          runbook: docs/reference/alerts.md#miniredisbackupfailing
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbackupfailing
       - alert: MiniRedisUpgradeNotFinalized
         expr: |
           miniredis_cluster_feature_version_available > miniredis_cluster_feature_version
@@ -213,28 +213,28 @@ groups:
         labels: { severity: info }
         annotations:
           summary: "All nodes around {{ $labels.instance }} support a newer feature version than the active one."
-          runbook: docs/reference/alerts.md#miniredisupgradenotfinalized
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisupgradenotfinalized
       - alert: MiniRedisConfigDrift
         expr: miniredis_cluster_config_drift > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "The files of {{ $labels.instance }} differ from the users or settings in force.{{ with $labels.waits_for }} A rollout waits for {{ . }}.{{ end }}"
-          runbook: docs/reference/alerts.md#miniredisconfigdrift
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisconfigdrift
       - alert: MiniRedisSecretRotationUnfinished
         expr: miniredis_cluster_bus_previous_secret == 1
         for: 1d
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} still accepts the previous secret of the cluster bus."
-          runbook: docs/reference/alerts.md#miniredissecretrotationunfinished
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissecretrotationunfinished
       - alert: MiniRedisBusConnectionsRefused
         expr: increase(miniredis_cluster_bus_refused_total[5m]) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps refusing connections to its cluster bus."
-          runbook: docs/reference/alerts.md#miniredisbusconnectionsrefused
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbusconnectionsrefused
   - name: mini-redis-single-server
     rules:
       - alert: MiniRedisSaveFailed
@@ -243,35 +243,35 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The last snapshot of {{ $labels.instance }} has failed."
-          runbook: docs/reference/alerts.md#miniredissavefailed
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissavefailed
       - alert: MiniRedisAofWriteFailed
         expr: miniredis_aof_last_write_status == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} cannot write its append-only file."
-          runbook: docs/reference/alerts.md#miniredisaofwritefailed
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisaofwritefailed
       - alert: MiniRedisAofRewriteFailed
         expr: miniredis_aof_last_bgrewrite_status == 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} could not rewrite its append-only file, which keeps growing."
-          runbook: docs/reference/alerts.md#miniredisaofrewritefailed
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisaofrewritefailed
       - alert: MiniRedisNoRoomToSave
         expr: miniredis_disk_free_bytes < miniredis_memory_used_bytes
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} has less free space than its data takes in memory."
-          runbook: docs/reference/alerts.md#miniredisnoroomtosave
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
       - alert: MiniRedisMasterLinkDown
         expr: miniredis_master_link_up == 0
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "The replica {{ $labels.instance }} has no link to its master, so its data is stale."
-          runbook: docs/reference/alerts.md#miniredismasterlinkdown
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismasterlinkdown
       - alert: MiniRedisMemoryAlmostFull
         # A cache is meant to be full, and a group has MiniRedisMemoryNearLimit.
         expr: |
@@ -283,7 +283,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The data on {{ $labels.instance }} takes more than 90 % of its memory limit."
-          runbook: docs/reference/alerts.md#miniredismemoryalmostfull
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemoryalmostfull
   # Every member and replica exports the same queues, so these rules take the maximum.
   # The counters of queue="*" jump when queues enter or leave that sum.
   - name: mini-redis-queues
@@ -297,14 +297,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Queue {{ $labels.queue }} has jobs, and no worker takes them."
-          runbook: docs/reference/alerts.md#miniredisqueuenoworker
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuenoworker
       - alert: MiniRedisQueueJobsWaitTooLong
         expr: max by (job, namespace, db, queue) (miniredis_queue_oldest_ready_seconds) > 300
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "A job of queue {{ $labels.queue }} has waited for more than 5 minutes."
-          runbook: docs/reference/alerts.md#miniredisqueuejobswaittoolong
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuejobswaittoolong
       - alert: MiniRedisQueueDeadJobs
         # The second part covers a queue whose first scrape has dead jobs already.
         expr: |
@@ -314,27 +314,27 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Jobs of queue {{ $labels.queue }} have died."
-          runbook: docs/reference/alerts.md#miniredisqueuedeadjobs
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuedeadjobs
       - alert: MiniRedisQueueStalled
         expr: max by (job, namespace, db, queue) (miniredis_queue_stalled_seconds) > 60
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The flows of queue {{ $labels.queue }} wait for memory, and none makes progress."
-          runbook: docs/reference/alerts.md#miniredisqueuestalled
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuestalled
       - alert: MiniRedisQueueStaleJobs
         expr: max by (job, namespace, db, queue) (increase(miniredis_queue_jobs_total{event="stale", queue!="*"}[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "Jobs of queue {{ $labels.queue }} have reached their TTL before a delivery."
-          runbook: docs/reference/alerts.md#miniredisqueuestalejobs
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuestalejobs
       - alert: MiniRedisQueueLeasesExpire
         expr: max by (job, namespace, db, queue) (rate(miniredis_queue_jobs_total{event="expired", queue!="*"}[10m])) > 0.01
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Workers of queue {{ $labels.queue }} keep losing their leases."
-          runbook: docs/reference/alerts.md#miniredisqueueleasesexpire
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueueleasesexpire
       - alert: MiniRedisQueueMostJobsFail
         expr: |
           max by (job, namespace, db, queue) (rate(miniredis_queue_jobs_total{event="failed", queue!="*"}[10m]))
@@ -343,4 +343,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Most deliveries of queue {{ $labels.queue }} fail."
-          runbook: docs/reference/alerts.md#miniredisqueuemostjobsfail
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuemostjobsfail

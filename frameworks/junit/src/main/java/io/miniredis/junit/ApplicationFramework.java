@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.protocol.Docs;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.util.List;
@@ -127,7 +128,9 @@ enum ApplicationFramework {
   }
 
   String guide() {
-    return this == QUARKUS ? "docs/guides/quarkus.md" : "docs/guides/micronaut.md";
+    return this == QUARKUS
+        ? Docs.URL + "docs/guides/quarkus.md"
+        : Docs.URL + "docs/guides/micronaut.md";
   }
 
   private String artifact() {

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.protocol.Docs;
 import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +71,8 @@ public final class IgnoredAnnotationFilter implements PostDiscoveryFilter {
     if (engine.equals("junit-platform-suite")) {
       return "Move it to the test classes of the suite";
     }
-    return "Remove it, and start a server with MiniRedis.start(): see docs/guides/test-runners.md";
+    return "Remove it, and start a server with MiniRedis.start(): see "
+        + Docs.URL
+        + "docs/guides/test-runners.md";
   }
 }

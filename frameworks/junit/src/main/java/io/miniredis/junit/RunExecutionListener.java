@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.protocol.Docs;
 import org.testng.IExecutionListener;
 import org.testng.ISuite;
 import org.testng.ISuiteListener;
@@ -24,7 +25,9 @@ public final class RunExecutionListener implements IExecutionListener, ISuiteLis
     for (ITestNGMethod test : suite.getAllMethods()) {
       ServerAnnotations.refuse(
           test.getRealClass(),
-          "Remove it, and start a server with MiniRedis.start(): see docs/guides/test-runners.md");
+          "Remove it, and start a server with MiniRedis.start(): see "
+              + Docs.URL
+              + "docs/guides/test-runners.md");
     }
   }
 

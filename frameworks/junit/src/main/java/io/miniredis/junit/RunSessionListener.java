@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.testserver.usage.ClientUsage;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,8 +66,9 @@ public final class RunSessionListener implements LauncherSessionListener {
     if (verdict == RunUsage.Verdict.WARN) { // the tests may have no logger
       System.err.println(
           "Mini-Redis warning: no client has connected to a test server in this run. If these tests"
-              + " should use Redis, check the application's address. See"
-              + " docs/reference/testing.md#unused-servers");
+              + " should use Redis, check the application's address. See "
+              + Docs.URL
+              + "docs/reference/testing.md#unused-servers");
     }
   }
 }

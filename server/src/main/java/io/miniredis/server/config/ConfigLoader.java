@@ -1,5 +1,6 @@
 package io.miniredis.server.config;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SettingType;
@@ -96,8 +97,9 @@ final class ConfigLoader {
           throw unsupported(
               directive,
               "this server cannot be a Sentinel. For automatic failover, run three nodes with"
-                  + " cluster-nodes, and set sentinel-port for Sentinel clients: see"
-                  + " docs/guides/high-availability.md");
+                  + " cluster-nodes, and set sentinel-port for Sentinel clients: see "
+                  + Docs.URL
+                  + "docs/guides/high-availability.md");
       default -> throw directive.error("unknown setting '" + directive.shownName() + "'");
     }
   }

@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.settings.ConfigException;
@@ -96,8 +97,9 @@ final class Listeners {
     }
     LOG.warn(
         "WARNING: Redis does not require authentication. Redis will accept connections from any {}."
-            + " Set requirepass or disable the default user, or bind to 127.0.0.1 only: see"
-            + " docs/guides/security.md",
+            + " Set requirepass or disable the default user, or bind to 127.0.0.1 only: see "
+            + Docs.URL
+            + "docs/guides/security.md",
         state == 1 ? "local client" : "IP address on the configured network interface");
   }
 

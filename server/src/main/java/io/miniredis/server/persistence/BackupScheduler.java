@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.backport.Timeouts;
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
@@ -294,7 +295,9 @@ public final class BackupScheduler {
     int doublings = Math.min(consecutiveFailures.get(), MAX_DOUBLINGS);
     nextAttemptNanos = engine.clock().nanos() + (FIRST_RETRY_NANOS << doublings);
     LOG.error(
-        "The backup to {} has failed, and the older ones are kept: {}. See docs/guides/backup.md",
+        "The backup to {} has failed, and the older ones are kept: {}. See "
+            + Docs.URL
+            + "docs/guides/backup.md",
         directory().path(),
         FileErrors.describe(cause));
     failures.incrementAndGet();

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.Waivers.Subject;
@@ -148,8 +149,9 @@ final class DataDirectory {
           raft,
           "this is the Raft log of a member of a replication group or a cluster, but cluster-nodes"
               + " is not set. Set it again. To move to a single server, take a snapshot from the"
-              + " running leader, and start in a new directory: see 'Back to one server' in"
-              + " docs/guides/high-availability.md");
+              + " running leader, and start in a new directory: see 'Back to one server' in "
+              + Docs.URL
+              + "docs/guides/high-availability.md");
     }
     if (PendingRestore.isIn(disk, directory)) {
       throw new DataException(
@@ -496,7 +498,9 @@ final class DataDirectory {
     if (data.isSnapshotAhead()) {
       LOG.warn(
           "The append-only file {} has lost its end, so {} may have newer data. To load that"
-              + " instead, see docs/guides/recovery.md",
+              + " instead, see "
+              + Docs.URL
+              + "docs/guides/recovery.md",
           stored.path(),
           snapshotFile);
     }

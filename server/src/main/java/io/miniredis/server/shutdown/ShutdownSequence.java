@@ -1,5 +1,6 @@
 package io.miniredis.server.shutdown;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.command.shared.CurrentMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
@@ -91,7 +92,9 @@ public final class ShutdownSequence {
       throw new ConfigException(
           "the option failover of shutdown-on-sigterm and shutdown-on-sigint needs a replication"
               + " group or a cluster: a single server promotes no replica. Remove the option, or"
-              + " see docs/guides/high-availability.md");
+              + " see "
+              + Docs.URL
+              + "docs/guides/high-availability.md");
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.MaxmemoryPolicy;
 import io.miniredis.server.config.type.SurrogateEscape;
@@ -144,8 +145,9 @@ class ConfigFileTest {
         "loadmodule x.so");
     refused(
         "redis.conf:1: sentinel: this server cannot be a Sentinel. For automatic failover, run three"
-            + " nodes with cluster-nodes, and set sentinel-port for Sentinel clients: see"
-            + " docs/guides/high-availability.md",
+            + " nodes with cluster-nodes, and set sentinel-port for Sentinel clients: see "
+            + Docs.URL
+            + "docs/guides/high-availability.md",
         "sentinel monitor m 1 2 3");
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.cluster.storage;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.type.FileErrors;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -24,7 +25,9 @@ public final class Checksums {
   /** The advice in error messages about an essential file that is damaged or missing. */
   public static final String RESYNCHRONIZE =
       "Move this node's raft directory away and start it again: it then copies the data from the"
-          + " other members. If no other member has the data, see docs/guides/recovery.md first";
+          + " other members. If no other member has the data, see "
+          + Docs.URL
+          + "docs/guides/recovery.md first";
 
   private static final int TRAILER_BYTES = trailer(new byte[0]).length;
 

@@ -4,6 +4,7 @@ import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.internal.Framework;
+import io.miniredis.protocol.Docs;
 import io.miniredis.spring.queue.OutboxBatch.Outcome;
 import io.miniredis.spring.queue.OutboxBatch.Result;
 import io.miniredis.spring.queue.OutboxTable.Page;
@@ -231,8 +232,9 @@ final class OutboxLane {
       OutboxRow row = refusals.get(0).rows.get(0);
       int others = refusals.stream().mapToInt(change -> change.rows.size()).sum() - 1;
       LOG.error(
-          "Row {} of table {}, {}, was refused{}: {}. It stays in the table: see \"Refused rows\" in"
-              + " docs/guides/queue-spring.md",
+          "Row {} of table {}, {}, was refused{}: {}. It stays in the table: see \"Refused rows\" in "
+              + Docs.URL
+              + "docs/guides/queue-spring.md",
           row.id(),
           context.table.name(),
           row,

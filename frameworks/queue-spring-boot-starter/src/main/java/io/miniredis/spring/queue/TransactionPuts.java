@@ -4,6 +4,7 @@ import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.internal.PutProbes;
+import io.miniredis.protocol.Docs;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -273,7 +274,9 @@ final class TransactionPuts implements TransactionSynchronization {
     String message =
         "The transaction has committed, but these jobs were not put, or may not have been: "
             + describe(sending.failed)
-            + ". Put them again, or turn on the outbox (docs/guides/queue-spring.md). The reason: "
+            + ". Put them again, or turn on the outbox ("
+            + Docs.URL
+            + "docs/guides/queue-spring.md). The reason: "
             + cause.getMessage();
     LOG.error(message, cause);
     List<Put> failed = sending.failed.stream().map(Deferred::put).filter(Objects::nonNull).toList();

@@ -56,7 +56,7 @@ class AlertsPageTest {
     assertThat(
             find("### (\\w+)", Files.readString(DocPage.ROOT.resolve("docs/reference/alerts.md"))))
         .isEqualTo(alerts);
-    assertThat(find("runbook: docs/reference/alerts.md#(\\w+)", rules))
+    assertThat(find("runbook: https://\\S+/docs/reference/alerts.md#(\\w+)", rules))
         .isEqualTo(alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList());
   }
 

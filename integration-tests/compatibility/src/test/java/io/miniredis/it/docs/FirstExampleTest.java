@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README's example is a test of the JUnit module, which has an old Lettuce. That module's {@code
- * GuideTest} checks that each copy of the example has the same text.
+ * The README's example is a test of the JUnit module, which has an old Lettuce. That module's
+ * {@code GuideTest} checks that each copy of the example has the same text.
  */
 @Tag("slow")
 class FirstExampleTest {

@@ -3,6 +3,7 @@ package io.miniredis.it.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.protocol.Docs;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.TestRequirements;
@@ -102,7 +103,9 @@ class CorruptFilesTest {
         .startsWith(
             file("dump.rdb")
                 + ", byte 0: not an RDB file: it does not begin with REDIS or VALKEY. If the file is"
-                + " damaged, restore a backup: see docs/guides/recovery.md. To start without the snapshot, which is then set aside, set ignore-data-files dump.rdb@");
+                + " damaged, restore a backup: see "
+                + Docs.URL
+                + "docs/guides/recovery.md. To start without the snapshot, which is then set aside, set ignore-data-files dump.rdb@");
     write("dump.rdb", new byte[0]);
     assertThat(refusal()).startsWith(file("dump.rdb") + ", byte 0: not an RDB file");
   }

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.control.ControlLoop;
@@ -162,7 +163,9 @@ public final class BusGuard {
           + (accepted.accepted().get(0).isEmpty()
               ? "set the same long random cluster-secret on all nodes"
               : "clear cluster-previous-secret, whose value 'none' keeps the bus open")
-          + " (docs/guides/cluster-security.md)";
+          + " ("
+          + Docs.URL
+          + "docs/guides/cluster-security.md)";
     }
     String sentinelPassword = config.get(Settings.SENTINEL_PASSWORD);
     if (all.stream().anyMatch(sharesSecret)

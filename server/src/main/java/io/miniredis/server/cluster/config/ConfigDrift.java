@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -107,7 +108,9 @@ public final class ConfigDrift {
       LOG.warn(
           "The files of this member differ from what is in force, in {}{}. CLUSTER CONFIG-DIFF shows"
               + " how. Change the files, or return to them with CLUSTER CONFIG-REVERT"
-              + " (docs/guides/security.md)",
+              + " ("
+              + Docs.URL
+              + "docs/guides/security.md)",
           EnforcedConfig.loggable(config, names.stream().limit(MAX_NAMED).toList().toString()),
           names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
     } else if (names.isEmpty() && !before.isEmpty()) {

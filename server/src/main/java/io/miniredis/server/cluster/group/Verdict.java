@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.persistence.digest.DataDigest;
 import java.util.List;
@@ -96,7 +97,9 @@ record Verdict(
               : ". No majority agrees with the leader");
       details.append(
           ", so nothing is overwritten until CLUSTER REPAIR chooses a copy. Run SAVE on each member"
-              + " before any restart or failover, and see docs/guides/cluster-consistency-checks.md");
+              + " before any restart or failover, and see "
+              + Docs.URL
+              + "docs/guides/cluster-consistency-checks.md");
     }
     return new Verdict(
         Outcome.DIFFERENT, details.toString(), confirmed, diverged, wasDisputed || !hasMajority);

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.membership;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -35,7 +36,9 @@ public final class ClusterMembership {
   /** The advice for a user whose {@code redis-cli --cluster create} has failed. */
   public static final String USE_CLUSTER_NODES =
       "To create a cluster, do not use redis-cli --cluster create: start all nodes with empty"
-          + " directories and the same cluster-nodes, as in docs/guides/cluster.md";
+          + " directories and the same cluster-nodes, as in "
+          + Docs.URL
+          + "docs/guides/cluster.md";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
   private static final long ADMISSION_MILLIS = 5000;

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.membership;
 
 import static java.util.stream.Collectors.joining;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -195,7 +196,9 @@ public final class MemberChanges {
         "CLUSTERDOWN Changing the members needs a leader, and none has answered: "
             + describeUnusable(rows)
             + ". The change may still take effect. Start the members that are down and repeat the"
-            + " command; if their disks are lost, see docs/guides/members.md");
+            + " command; if their disks are lost, see "
+            + Docs.URL
+            + "docs/guides/members.md");
   }
 
   // ---- on the leader

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.aof;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -60,8 +61,9 @@ final class ForeignFiles {
     keep(kept, aside);
     LOG.warn(
         "{} has append-only files that this server has not loaded, and now replaces. They are kept"
-            + " in {}: delete that directory if you do not need their data, or see"
-            + " docs/guides/recovery.md",
+            + " in {}: delete that directory if you do not need their data, or see "
+            + Docs.URL
+            + "docs/guides/recovery.md",
         files.directory(),
         aside);
     for (int i = unlisted.size() - 1; i >= 0; i--) { // a base marks the others as leftovers

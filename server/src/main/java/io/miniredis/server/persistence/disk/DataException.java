@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.disk;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.persistence.rdb.RdbException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,9 @@ public class DataException extends IOException {
   public DataException withAdvice(String more) {
     String restore =
         getCause() instanceof RdbException
-            ? ". If the file is damaged, restore a backup: see docs/guides/recovery.md"
+            ? ". If the file is damaged, restore a backup: see "
+                + Docs.URL
+                + "docs/guides/recovery.md"
             : "";
     DataException advised = new DataException(getMessage() + restore + more);
     advised.initCause(getCause());

@@ -1,5 +1,6 @@
 package io.miniredis.server.testserver.usage;
 
+import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +17,9 @@ public final class ClientUsage {
   public static final String ADVICE =
       " The application probably uses another address, such as that of a real Redis: give it this"
           + " server's address before it reads its configuration. If the test needs no client, add"
-          + " the setting 'allow-unused yes'. See docs/reference/testing.md#unused-servers";
+          + " the setting 'allow-unused yes'. See "
+          + Docs.URL
+          + "docs/reference/testing.md#unused-servers";
 
   /** The message for a server without clients. */
   public static final String UNUSED = "No client has ever connected to the test server." + ADVICE;
