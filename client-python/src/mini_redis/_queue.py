@@ -85,6 +85,8 @@ class Queue(Generic[T]):
         # With each job, the exception that its task was already handling when it called get.
         self._owned: dict[asyncio.Task[Any], deque[tuple[Job[T], BaseException | None]]] = {}
         self._unawaited: list[_Sending] = []  # those that have failed
+        # For each running Q.GET, the groups that were paused meanwhile. None is the whole queue.
+        self._paused_during_fetch: dict[object, set[str | None]] = {}
 
     def __repr__(self) -> str:
         return f"<Queue {self.name!r} maxsize={self._maxsize}>"
@@ -272,6 +274,8 @@ class Queue(Generic[T]):
         """Stops the deliveries of the queue or of one job group, for a time or until `resume`."""
         time = () if seconds is None else ("FOR", millis(seconds))
         await self._call("Q.PAUSE", self.name, *optional("GROUP", group), *time)
+        for paused in self._paused_during_fetch.values():
+            paused.add(group)
 
     async def resume(self, *, group: str | None = None) -> None:
         await self._call("Q.RESUME", self.name, *optional("GROUP", group))
@@ -415,7 +419,7 @@ class Queue(Generic[T]):
                 raise sending.error
 
     async def _fetch(self, count: int, blocking: bool, consumer: str | None = None) -> list[Job[T]]:
-        """One Q.GET. Jobs that cannot be decoded fail, and are left out."""
+        """One Q.GET. It leaves out jobs that cannot be decoded, or were paused on their way."""
         link, leases = self._connect(), self._leases
 
         def release(reply: list[Any]) -> None:
@@ -425,23 +429,36 @@ class Queue(Generic[T]):
         await drain(link.barriers)
         command = ("Q.GET", self.name, "COUNT", count, *optional("CONSUMER", consumer), "FULL")
         reply = None
-        with _ignoring("NOQUEUE"):
+        with _ignoring("NOQUEUE"), self._noting_pauses() as paused:
             if blocking:
                 reply = await self._send(link, command, math.inf, blocking=True, unwanted=release)
             else:
                 reply = await self._send(link, (*command, "NOWAIT"), unwanted=release)
         if not reply and not blocking:
             raise QueueEmpty
-        jobs = []
+        jobs, withheld = [], []
         for each in reply or []:
             job: Job[T] = Job(leases, self.result_codec, each)
+            if paused & {None, job.group} and job._lease.millis:  # without one, it would be lost
+                withheld.append(job)
+                continue
             try:
                 job.payload = self.codec.decode(job._raw)
                 jobs.append(job)
             except Exception as error:
                 LOG.warning("cannot decode %s: %r", job, error)
                 job.fail(error)
+        for job in reversed(withheld):
+            job.release()
         return jobs
+
+    @contextlib.contextmanager
+    def _noting_pauses(self) -> Iterator[set[str | None]]:
+        key = object()
+        try:
+            yield self._paused_during_fetch.setdefault(key, set())
+        finally:
+            del self._paused_during_fetch[key]
 
     async def _get_job_nowait(self) -> Job[T]:
         while not (jobs := await self._fetch(1, blocking=False)):
