@@ -45,8 +45,8 @@ public class RetryLaterException extends RuntimeException {
   /**
    * Returns an exception that also pauses the job's queue for all workers, as after an HTTP 429.
    * This worker starts no further job of the queue: those that it has fetched go back without using
-   * an attempt, unless the queue has no lease. Running jobs finish, and other workers may still
-   * start those that they have fetched.
+   * an attempt, unless the queue has no lease. Running jobs finish, and the workers of other
+   * clients may still start those that they have fetched.
    *
    * @param duration in whole milliseconds; at most 100 years. Unless it is positive, nothing is
    *     paused

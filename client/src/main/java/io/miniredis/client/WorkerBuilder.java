@@ -37,9 +37,9 @@ public interface WorkerBuilder<T> {
    * its last two attempts, or whose TTL ends within its lease. A number that you set has none of
    * these exceptions.
    *
-   * <p>A prefetched job loses an attempt if the worker crashes, and may start after anyone but this
-   * worker's handlers has paused its queue. For ten seconds after a job was suspended, or refused
-   * by a full server, nothing is prefetched, so that started jobs go first.
+   * <p>A prefetched job loses an attempt if the worker crashes, and may start after another client
+   * has paused its queue. For ten seconds after a job was suspended, or refused by a full server,
+   * nothing is prefetched, so that started jobs go first.
    */
   WorkerBuilder<T> prefetch(int jobs);
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -110,6 +111,47 @@ class HandlerPauseTest {
       awaitPausedAndUnleased();
     }
     assertThat(started).isEqualTo(jobs("job", 10));
+  }
+
+  @Test
+  void aHandlerMayPauseFromAnotherThread() throws Exception {
+    queue.putAll(jobs("job", 100));
+    Handler<String> handler =
+        pausingAt("job 9", () -> CompletableFuture.runAsync(queue.admin()::pause).join());
+    try (Worker worker = Worker.builder(queue, handler).concurrency(1).prefetch(50).start()) {
+      awaitPausedAndUnleased();
+    }
+    assertThat(started).isEqualTo(jobs("job", 10));
+  }
+
+  @Test
+  void aStepMayPauseEvenIfItsHandlerCatchesTheException() throws Exception {
+    queue.putAll(jobs("job", 100));
+    Handler<String> pausing = pausingAt("job 9", HandlerPauseTest::pauseQueue);
+    Handler<String> handler =
+        job -> {
+          try {
+            job.steps().run("call", () -> pausing.handle(job));
+          } catch (JobSuspension expected) {
+            // the step has decided the outcome
+          }
+        };
+    try (Worker worker = Worker.builder(queue, handler).concurrency(1).prefetch(50).start()) {
+      awaitPausedAndUnleased();
+    }
+    assertThat(started).isEqualTo(jobs("job", 10));
+  }
+
+  @Test
+  void jobsThatWentBackStillExpire() throws Exception {
+    queue.putAll(jobs("job", 20), PutOptions.defaults().withTtl(HOUR.dividedBy(2)));
+    Handler<String> handler = pausingAt("job 0", HandlerPauseTest::pauseQueue);
+    try (Worker worker = Worker.builder(queue, handler).concurrency(1).prefetch(50).start()) {
+      awaitPausedAndUnleased();
+      server.clock.advance(HOUR.plusSeconds(1));
+      assertThat(queue.join(LONG)).isTrue();
+    }
+    assertThat(started).containsOnly("job 0");
   }
 
   @Test

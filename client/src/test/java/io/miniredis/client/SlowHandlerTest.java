@@ -111,7 +111,7 @@ class SlowHandlerTest {
             .prefetch(3)
             .start()) {
       Await.until("the jobs to be fetched", () -> queue.size() == 0);
-      queue.admin().pause();
+      server.call("Q.PAUSE", queue.name()); // a pause by this client would return the jobs at once
       Await.until("the jobs to be back", () -> queue.size() == 3);
       proceed.countDown();
       Await.until("the running job to be done", () -> queue.admin().info().totalDone() == 1);

@@ -25,12 +25,14 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   private static final int PAGE = 1000;
 
   private final SharedConnection link;
+  private final Workers workers;
   private final String queueName;
   private final byte[] key;
   private final Codec<T> codec;
 
   DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
     this.link = queue.pendingCalls().context().link();
+    this.workers = queue.pendingCalls().workers();
     this.queueName = queue.name();
     this.key = PendingCalls.key(queue.name());
     this.codec = queue.codec();
@@ -57,7 +59,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   private void sendPause(@Nullable String group, @Nullable Duration duration) {
     Request<String> request = QueueCommands.pause(key, group, duration);
-    DefaultWorker.beforePause(queueName, group, duration, request.result);
+    workers.beforePause(queueName, group, duration, request.result);
     DefaultQueue.await(link.send(request));
   }
 

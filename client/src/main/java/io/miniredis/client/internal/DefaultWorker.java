@@ -56,7 +56,7 @@ final class DefaultWorker implements Worker {
    */
   private static final int MAX_EXTRA_REPEATS = 1000;
 
-  private static final ThreadLocal<DefaultWorker> OF_THREAD = new ThreadLocal<>();
+  private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
 
   private final WorkerOptions options;
   private final DelayedExecutor timer;
@@ -122,9 +122,7 @@ final class DefaultWorker implements Worker {
         new RetryingSender(
             context.link(), options.warnings(), this::onRetriesChanged, this::pausePrefetch);
     held = new LeasedJobs(context, options, stores, this::onTimeLimit);
-    runner =
-        new JobRunner(
-            context, held, stores, this::pausePrefetch, options, client.interceptors(), body);
+    runner = new JobRunner(client, held, stores, this::pausePrefetch, options, body);
     fetcher =
         new Fetcher(
             queue.pendingCalls(),
@@ -139,7 +137,7 @@ final class DefaultWorker implements Worker {
   }
 
   void start() {
-    client.workers().watch(health, terminated);
+    client.workers().watch(this, terminated);
     for (String name : names) {
       Runnable stopWatching =
           client
@@ -164,29 +162,27 @@ final class DefaultWorker implements Worker {
   }
 
   /**
-   * If the calling thread runs a handler, makes its worker start no further job of a queue or job
-   * group that is about to be paused.
+   * Starts no further job of a queue or job group that is about to be paused.
    *
    * @param group null for the whole queue
    * @param duration null for a pause without an end
    * @param answered the reply to Q.PAUSE, which the caller sends next
    */
-  static void beforePause(
+  void beforePause(
       String queue,
       @Nullable String group,
       @Nullable Duration duration,
       CompletableFuture<?> answered) {
-    DefaultWorker worker = OF_THREAD.get();
-    if (worker == null || !worker.names.contains(queue)) {
+    if (!names.contains(queue)) {
       return;
     }
     long nanos = duration == null ? Request.FOREVER : Request.nanos(duration);
-    worker.changeAndDispatch(
+    changeAndDispatch(
         () -> {
-          worker.pauses.add(queue, group, nanos, answered);
-          worker.withholdPaused(worker.held.all());
+          pauses.add(queue, group, nanos, answered);
+          withholdPaused(held.all());
         });
-    answered.whenComplete((reply, problem) -> worker.releaseSurplus());
+    answered.whenComplete((reply, problem) -> releaseSurplus());
   }
 
   /**

@@ -48,6 +48,7 @@ final class JobRunner {
   private final Runnable suspended;
   private final WorkerOptions options;
   private final Interceptors interceptors;
+  private final Workers workers;
   private final Body body;
   private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
   private final Function<String, AckBatcher> newBatcher;
@@ -81,13 +82,14 @@ final class JobRunner {
    * @param suspended called before a job is suspended
    */
   JobRunner(
-      ClientContext context,
+      PendingCalls client,
       LeasedJobs held,
       RetryingSender stores,
       Runnable suspended,
       WorkerOptions options,
-      Interceptors interceptors,
       Body body) {
+    ClientContext context = client.context();
+    this.workers = client.workers();
     this.link = context.link();
     this.pool = context.pool();
     this.timer = context.timer();
@@ -95,7 +97,7 @@ final class JobRunner {
     this.stores = stores;
     this.suspended = suspended;
     this.options = options;
-    this.interceptors = interceptors;
+    this.interceptors = client.interceptors();
     this.body = body;
     this.newBatcher = queue -> new AckBatcher(this::acknowledge);
   }
@@ -532,7 +534,7 @@ final class JobRunner {
 
   private void pause(LeasedJob job, @Nullable String group, RetryLaterException later) {
     Request<String> request = QueueCommands.pause(job.raw.key(), group, later.delay());
-    DefaultWorker.beforePause(job.queue, group, later.delay(), request.result);
+    workers.beforePause(job.queue, group, later.delay(), request.result);
     String paused = group == null ? "its queue" : "job group " + group;
     track(
         link.send(request),

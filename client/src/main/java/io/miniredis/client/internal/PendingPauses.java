@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pauses that a worker's handlers have asked for, and that its current fetch may have
+ * The pauses that a worker's client has sent, and that the worker's current fetch may have
  * overtaken. A fetch that is sent after the reply to Q.PAUSE cannot. From then on only the server
  * decides, so that Q.RESUME works at once.
  *

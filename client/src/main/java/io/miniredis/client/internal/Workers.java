@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,6 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +30,7 @@ final class Workers {
   private final ExecutorService platformThreads =
       Executors.newCachedThreadPool(Threads.platform(THREAD_PREFIX));
   private final RoundRobin deathWatches;
-  private final Set<WorkerHealth> running = ConcurrentHashMap.newKeySet();
+  private final Set<DefaultWorker> running = ConcurrentHashMap.newKeySet();
   private boolean hasWatchdog;
   private boolean closed;
 
@@ -76,12 +78,24 @@ final class Workers {
     }
   }
 
+  /**
+   * Calls {@link DefaultWorker#beforePause} of every worker. The calling thread does not tell whose
+   * handler pauses, since a handler may use other threads.
+   */
+  void beforePause(
+      String queue,
+      @Nullable String group,
+      @Nullable Duration duration,
+      CompletableFuture<?> answered) {
+    running.forEach(worker -> worker.beforePause(queue, group, duration, answered));
+  }
+
   RoundRobin deathWatches() {
     return deathWatches;
   }
 
   /** Watches a worker, and keeps the JVM alive, until it has ended or the client is closed. */
-  synchronized void watch(WorkerHealth worker, CompletableFuture<Void> terminated) {
+  synchronized void watch(DefaultWorker worker, CompletableFuture<Void> terminated) {
     running.add(worker);
     if (!hasWatchdog) {
       Thread watchdog = new Thread(this::runWatchdog, "mini-redis-workers");
@@ -95,7 +109,7 @@ final class Workers {
   private void runWatchdog() {
     while (awaitNextCheck()) {
       try {
-        running.forEach(WorkerHealth::check);
+        running.forEach(worker -> worker.health.check());
       } catch (OutOfMemoryError e) {
         // Logging needs memory too. Later checks report what the full heap has broken.
       } catch (RuntimeException | LinkageError e) {
@@ -121,7 +135,7 @@ final class Workers {
     return hasWatchdog;
   }
 
-  private synchronized void ended(WorkerHealth worker) {
+  private synchronized void ended(DefaultWorker worker) {
     running.remove(worker);
     if (running.isEmpty()) {
       notifyAll();
