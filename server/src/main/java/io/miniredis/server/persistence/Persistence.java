@@ -56,6 +56,7 @@ public final class Persistence {
   private final PersistenceLifecycle lifecycle = new PersistenceLifecycle();
   private final PersistenceCron cron;
   private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
+  private volatile CompletableFuture<@Nullable Void> baseBegun = new CompletableFuture<>();
 
   // Each is set at most once, by the way in which the server starts.
   private volatile @Nullable AppendOnlyFile appendOnly;
@@ -370,6 +371,7 @@ public final class Persistence {
         snapshot -> {
           jobs.cancelBy(snapshot::cancel);
           snapshot.dataVersion(versions.next(snapshot.changes()));
+          baseBegun.complete(null);
         },
         saveStatus::loaded);
   }
@@ -620,6 +622,26 @@ public final class Persistence {
     return jobs.begin(PersistenceJobs.Kind.REWRITE, this::rewriteNow, true);
   }
 
+  /**
+   * Rewrites the append-only file as {@link #rewriteInBackground} does, and waits until changes are
+   * appended, but not for the new base. The caller must not hold locks of shards.
+   */
+  void resumeAppending() {
+    CompletableFuture<@Nullable Void> begun = new CompletableFuture<>();
+    baseBegun = begun;
+    Runnable rewrite =
+        () -> {
+          try {
+            rewriteNow();
+          } finally {
+            begun.complete(null);
+          }
+        };
+    if (jobs.begin(PersistenceJobs.Kind.REWRITE, rewrite, true) == JobStart.STARTED) {
+      begun.join();
+    }
+  }
+
   /** Schedules a snapshot for the next tick. */
   public JobStart saveLater() {
     return jobs.later(PersistenceJobs.Kind.SAVE);
@@ -819,7 +841,12 @@ public final class Persistence {
   /** The figures for INFO. */
   public PersistenceInfo info() {
     AppendOnlyFile aof = appendOnly;
-    boolean follows = aof != null && (aof.isOn() || aof.failure() != null);
+    // As in Redis, the file counts as on from the moment at which its first rewrite is scheduled.
+    boolean isRewriteDue =
+        jobs.isScheduled(PersistenceJobs.Kind.REWRITE)
+            || jobs.current() == PersistenceJobs.Kind.REWRITE;
+    boolean follows =
+        aof != null && (aof.isOn() || aof.failure() != null || (isRewriteDue && aof.isWanted()));
     return saveStatus.info(jobs, engine.changes(), follows ? aof : null);
   }
 

@@ -155,21 +155,36 @@ public final class SyncSnapshots {
     if (!jobs.await(PersistenceJobs.Kind.LOAD, abort)) {
       return false;
     }
+    boolean isLoaded = false;
     try (SyncFile old = newFile()) {
       keep(old);
       if (!replacement.begin()) {
         return false;
       }
       replace(file, old, replacement);
+      isLoaded = true;
     } finally {
       jobs.release();
-    }
-    if (engine.config().get(Settings.APPENDONLY)) {
-      persistence.rewriteInBackground();
-    } else if (!engine.config().get(Settings.SAVE).isEmpty()) {
-      persistence.saveInBackground(true); // a load counts for no save point
+      if (isLoaded) {
+        complete(replacement);
+      }
     }
     return true;
+  }
+
+  /** Ends the loading state once the append-only file takes changes again, if it is wanted. */
+  private void complete(Replacement replacement) {
+    boolean appends = engine.config().get(Settings.APPENDONLY);
+    try {
+      if (appends) {
+        persistence.resumeAppending();
+      }
+    } finally {
+      replacement.end(true);
+    }
+    if (!appends && !engine.config().get(Settings.SAVE).isEmpty()) {
+      persistence.saveInBackground(true); // a load counts for no save point
+    }
   }
 
   private void keep(SyncFile old) throws IOException {
@@ -192,7 +207,6 @@ public final class SyncSnapshots {
       restore(old, replacement);
       throw e;
     }
-    replacement.end(true);
   }
 
   /** Loads the old data again. Without it, the server ends before it can serve or save a part. */

@@ -419,6 +419,34 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
+  void aReplicaAppendsFromTheMomentAtWhichItsLoadEnds(@TempDir Path dir) {
+    MiniRedis source = server();
+    run(source, "DEBUG POPULATE 100");
+    MiniRedis replica = server("dir " + dir, "key-load-delay 100000");
+    TestClient client = client(replica);
+    client.send("REPLICAOF", "127.0.0.1", "" + source.port());
+    awaitInfo(replica, "loading", "1");
+
+    client.pipeline("CONFIG SET appendonly yes", "CONFIG SET key-load-delay 0");
+    String persistence;
+    do {
+      persistence = client.send("INFO", "persistence");
+    } while (persistence.contains("\nloading:1"));
+
+    assertThat(EngineAccess.parts(replica).persistence().isAppending()).isTrue();
+    assertThat(persistence).contains("aof_enabled:1");
+  }
+
+  @Test
+  void theAppendOnlyFileCountsAsOnWhileItsFirstRewriteWaitsForASave(@TempDir Path dir) {
+    MiniRedis saving = server("dir " + dir, "rdb-key-save-delay 100000");
+    run(saving, "DEBUG POPULATE 100", "BGSAVE", "CONFIG SET appendonly yes");
+
+    assertThat(run(saving, "INFO persistence")).contains("aof_enabled:1");
+    run(saving, "CONFIG SET rdb-key-save-delay 0");
+  }
+
+  @Test
   void theAppendOnlyFileOfAReplicaHasTheMastersDataAfterARewriteAndARestart(@TempDir Path dir) {
     String[] settings = {"dir " + dir, "appendonly yes", "appendfsync always"};
     try (MiniRedis old = builder(settings).start()) {
