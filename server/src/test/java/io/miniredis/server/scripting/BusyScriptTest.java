@@ -2,16 +2,20 @@ package io.miniredis.server.scripting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.ReplicationGroupFixture;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +27,23 @@ class BusyScriptTest {
       "redis.call('SET', 'new', 1, 'PX', 100) local start = redis.call('TIME')[1]"
           + " while redis.call('TIME')[1] - start < tonumber(ARGV[1]) do end"
           + " return {redis.call('PTTL', 'old'), redis.call('PTTL', 'new')}";
+  // The key "brief" is past its TTL when the script changes and keeps it.
+  private static final String WRITE_AFTER_WAIT =
+      """
+      local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
+      local start = now()
+      redis.call('SET', 'brief', 1, 'PX', 5)
+      while now() - start < 20 do end
+      redis.call('APPEND', 'brief', 1)
+      redis.call('PERSIST', 'brief')
+      redis.call('SET', 'later', now(), 'EX', 1000)
+      redis.call('XADD', 'events', '*', 'at', now())
+      """;
+  private static final String READ_ALL =
+      "return cjson.encode({redis.call('MGET', 'brief', 'later'),"
+          + " redis.call('PEXPIRETIME', 'later'), redis.call('XRANGE', 'events', '-', '+')})";
 
+  @RegisterExtension final ReplicationGroupFixture groups = new ReplicationGroupFixture();
   @RegisterExtension final TestServer server = new TestServer("busy-reply-threshold 100");
   private TestClient client;
   private TestClient other;
@@ -121,6 +141,39 @@ class BusyScriptTest {
           .isEqualTo(master.execute("GET", "later").text());
       assertThat(replica.execute("PEXPIRETIME", "later").number())
           .isEqualTo(master.execute("PEXPIRETIME", "lease").number());
+    }
+  }
+
+  @Test
+  void theAppendOnlyFileAgreesWithAScriptThatHasWaitedForTime(@TempDir Path dir) {
+    MiniRedis.Builder builder =
+        MiniRedis.builder()
+            .config("dir", dir.toString())
+            .config("appendonly", "yes")
+            .config("busy-reply-threshold", "1");
+    String written;
+    try (MiniRedis first = builder.start()) {
+      first.execute("EVAL", WRITE_AFTER_WAIT, "0");
+      written = first.execute("EVAL_RO", READ_ALL, "0").text();
+    }
+
+    try (MiniRedis restarted = builder.start()) {
+      assertThat(restarted.execute("EVAL_RO", READ_ALL, "0").text()).isEqualTo(written);
+      assertThat(restarted.execute("GET", "brief").text()).isEqualTo("11");
+    }
+  }
+
+  @Test
+  void theMembersOfAGroupAgreeWithAScriptThatHasWaitedForTime() {
+    EmbeddedReplicationGroup group = groups.start("busy-reply-threshold 1");
+    group.leader().clock().unfreeze();
+
+    group.leader().execute("EVAL", WRITE_AFTER_WAIT, "0");
+
+    String written = group.leader().execute("EVAL_RO", READ_ALL, "0").text();
+    for (MiniRedis follower : group.replicas()) {
+      assertThat(follower.execute("EVAL_RO", READ_ALL, "0").text()).isEqualTo(written);
+      assertThat(follower.execute("GET", "brief").text()).isEqualTo("11");
     }
   }
 
