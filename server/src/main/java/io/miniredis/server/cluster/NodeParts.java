@@ -358,6 +358,7 @@ final class NodeParts {
               group.status,
               peers.endpoints,
               group.member,
+              peers.heartbeats,
               group.readIndex,
               keys,
               migrations,

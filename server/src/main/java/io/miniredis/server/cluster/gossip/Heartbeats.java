@@ -246,6 +246,14 @@ public final class Heartbeats {
     return link(node).connected() && isPromotable(node) && !hasAlarm(node);
   }
 
+  /** Whether a majority of this group answers and could serve, but none of them is promotable. */
+  public boolean lacksCandidate() {
+    List<NodeAddress> members = member.members();
+    List<NodeAddress> running =
+        members.stream().filter(each -> currentReport(each) != null && !hasAlarm(each)).toList();
+    return 2 * running.size() > members.size() && running.stream().noneMatch(this::isPromotable);
+  }
+
   /** Whether a node's last heartbeat response has an alarm that prevents it from serving. */
   public boolean hasAlarm(NodeAddress node) {
     MemberReport report = report(node);

@@ -30,6 +30,8 @@ public final class Failover {
   private static final CommandError NO_MAJORITY =
       CommandError.of(
           "CLUSTERDOWN There is no master; electing one needs a majority of the members");
+  private static final CommandError NO_MASTER =
+      CommandError.of("CLUSTERDOWN There is no master to hand over; use CLUSTER FAILOVER FORCE");
 
   private final NodeAddress self;
   private final GroupMember member;
@@ -67,9 +69,10 @@ public final class Failover {
   public CompletableFuture<Void> takeOver() {
     NodeAddress leader = member.leader();
     if (leader == null) {
-      throw member.status().electedLeader() == null
-          ? NO_MAJORITY
-          : CommandError.of(LoadingState.REPLY);
+      if (member.status().electedLeader() != null) {
+        throw CommandError.of(LoadingState.REPLY);
+      }
+      throw canForce() && reachesMajority() ? NO_MASTER : NO_MAJORITY;
     }
     return promote(() -> ask(leader));
   }
@@ -88,11 +91,14 @@ public final class Failover {
     if (!canForce()) {
       return takeOver();
     }
-    if (member.status().electedLeader() == null
-        && 2 * (connectedMembers.getAsInt() + 1) <= member.members().size()) {
+    if (member.status().electedLeader() == null && !reachesMajority()) {
       throw NO_MAJORITY;
     }
     return promote(() -> campaign(asksFirst, ELECTIONS));
+  }
+
+  private boolean reachesMajority() {
+    return 2 * (connectedMembers.getAsInt() + 1) > member.members().size();
   }
 
   /**

@@ -40,7 +40,9 @@ public record GroupStatus(
      * This follower has a leader, but for several seconds it has been unable to confirm, by a
      * {@link ReadIndex} request, that it has the leader's latest writes.
      */
-    READS_OVERDUE
+    READS_OVERDUE,
+    /** An election is overdue although a majority runs, since none of them may be promoted. */
+    LACKS_CANDIDATE
   }
 
   /** Holds the current status. Thread-safe; no method blocks. */

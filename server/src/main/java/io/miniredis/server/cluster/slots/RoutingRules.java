@@ -35,6 +35,9 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
   private static final String DOWN = "CLUSTERDOWN The cluster is down";
   private static final String READS_ONLY = DOWN + " and only accepts read commands";
   private static final String ELECTING = "MASTERDOWN The replication group is electing a master";
+  private static final String NO_CANDIDATE =
+      "MASTERDOWN The replication group has no master, since no running member may be promoted."
+          + " Change replica-priority or cluster-replica-no-failover on one of them";
   private static final String UNASSIGNED = "CLUSTERDOWN Hash slot not served";
 
   /** Decides whether this node serves a command on a slot; see {@link ClusterRouting#refusal}. */
@@ -240,12 +243,15 @@ record RoutingRules(Config config, Function<NodeAddress, String> endpoints) {
     return status.hasSlots() ? DOWN : requireNonNullElse(member.alarms().refusal(), ELECTING);
   }
 
-  /** Returns the error of a node that cannot reach a majority, or is not a member. */
+  /** Returns the error of a node whose group cannot elect a leader, or that is not a member. */
   static String noMajority(NodeStatus status) {
     if (status.exclusion() != null) {
       return (status.hasSlots() ? "CLUSTERDOWN " : "MASTERDOWN ") + status.exclusion();
     }
-    return status.hasSlots() ? DOWN : ClusterRouting.NO_MAJORITY;
+    if (status.hasSlots()) {
+      return DOWN;
+    }
+    return status.member().is(Flag.LACKS_CANDIDATE) ? NO_CANDIDATE : ClusterRouting.NO_MAJORITY;
   }
 
   String moved(int slot, NodeAddress to) {

@@ -6,9 +6,11 @@ import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.CurrentStatus;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.NodeStatus;
 import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -45,6 +47,7 @@ public final class SlotRouter implements ClusterRouting {
   private final CurrentStatus current;
   private final RoutingRules rules;
   private final GroupMember member;
+  private final Heartbeats heartbeats;
   private final ReadIndex readIndex;
   private final SlotKeys keys;
   private final Migrations migrations;
@@ -74,6 +77,7 @@ public final class SlotRouter implements ClusterRouting {
       CurrentStatus current,
       ClientEndpoints endpoints,
       GroupMember member,
+      Heartbeats heartbeats,
       ReadIndex readIndex,
       SlotKeys keys,
       Migrations migrations,
@@ -86,6 +90,7 @@ public final class SlotRouter implements ClusterRouting {
     this.current = current;
     rules = new RoutingRules(config, endpoints::endpoint);
     this.member = member;
+    this.heartbeats = heartbeats;
     this.readIndex = readIndex;
     this.keys = keys;
     this.migrations = migrations;
@@ -310,9 +315,14 @@ public final class SlotRouter implements ClusterRouting {
             && status.exclusion() == null
             && (!status.member().isStarting()
                 || TimeUnit.NANOSECONDS.toMillis(now - electedSeenNanos) > MAX_START_MILLIS);
-    if (warns && !warned) {
+    boolean lacksCandidate = election && elected == null && heartbeats.lacksCandidate();
+    if (warns && (!warned || lacksCandidate != status.member().is(Flag.LACKS_CANDIDATE))) {
       LOG.warn(
-          "The {} is down as seen from this node: no majority of {} has elected a master",
+          lacksCandidate
+              ? "The {} is down as seen from this node: no running member of {} may be promoted."
+                  + " Send CLUSTER FAILOVER FORCE to one, or change its replica-priority or"
+                  + " cluster-replica-no-failover"
+              : "The {} is down as seen from this node: no majority of {} has elected a master",
           hasSlots() ? "cluster" : "replication group",
           member.members());
     }
@@ -324,7 +334,7 @@ public final class SlotRouter implements ClusterRouting {
           handoff.target());
     }
     warnOfContestedSlots(status);
-    boolean electionChanged = recordElection(status, elected, election);
+    boolean electionChanged = recordElection(status, elected, election, lacksCandidate);
     boolean handoffChanged = current.setOverdue(Wait.HANDOFF, stuck);
     if (electionChanged || handoffChanged) {
       onChange.run();
@@ -332,20 +342,25 @@ public final class SlotRouter implements ClusterRouting {
   }
 
   /**
-   * Records in one step whether the wait for a serving leader is overdue, and which leader is
+   * Records in one step whether the wait for a serving leader is overdue, why, and which leader is
    * pending. An elected member normally serves within milliseconds, so it is reported ahead of that
    * only during a load or after the wait. Returns whether anything has changed.
    */
   private boolean recordElection(
-      NodeStatus status, @Nullable NodeAddress elected, boolean isOverdue) {
+      NodeStatus status, @Nullable NodeAddress elected, boolean isOverdue, boolean lacksCandidate) {
     NodeAddress before = status.member().pendingLeader();
     NodeAddress pending = isOverdue || before != null || member.isLoading() ? elected : null;
-    if (Objects.equals(pending, before) && status.isOverdue(Wait.ELECTION) == isOverdue) {
+    if (Objects.equals(pending, before)
+        && status.isOverdue(Wait.ELECTION) == isOverdue
+        && status.member().is(Flag.LACKS_CANDIDATE) == lacksCandidate) {
       return false;
     }
     current.change(
         last ->
-            last.with(last.member().withPendingLeader(pending))
+            last.with(
+                    last.member()
+                        .withPendingLeader(pending)
+                        .with(Flag.LACKS_CANDIDATE, lacksCandidate))
                 .withOverdue(Wait.ELECTION, isOverdue));
     return true;
   }

@@ -83,7 +83,7 @@ public interface ClusterRouting {
   /** The error line that says why no leader serves at the moment. */
   String noLeader();
 
-  /** The error line of a node that cannot reach a majority of its group, or is not a member. */
+  /** The error line of a node whose group cannot elect a leader, or that is not a member. */
   String noMajority();
 
   /**

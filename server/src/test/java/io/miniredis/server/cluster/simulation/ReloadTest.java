@@ -132,6 +132,30 @@ class ReloadTest {
   }
 
   @Test
+  void aMajorityThatMayNotBePromotedIsNotReportedAsALostQuorum() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode survivor = followers.getFirst();
+          followers.forEach(node -> node.call("CONFIG SET replica-priority 0"));
+          simulation.runFor(1500);
+
+          simulation.leader().crash();
+          simulation.runFor(10_000);
+          assertThat(survivor.call("GET key")).contains("MASTERDOWN", "may be promoted");
+          assertThat(survivor.call("CLUSTER FAILOVER")).contains("use CLUSTER FAILOVER FORCE");
+
+          followers.getLast().crash();
+          simulation.runFor(10_000);
+          assertThat(survivor.call("GET key")).contains("has no quorum");
+
+          followers.getLast().start();
+          survivor.call("CONFIG SET replica-priority 1");
+          millisUntilOneLeads(simulation, followers);
+        });
+  }
+
+  @Test
   void aLoadingMemberLeadsIfNoOtherMemberMay() {
     Scenario.play(
         simulation -> {
