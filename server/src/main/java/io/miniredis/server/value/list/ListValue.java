@@ -311,7 +311,7 @@ public final class ListValue extends Value {
     } else {
       insertSplitting(node, hole, indexInNode, element);
     }
-    shrink(node);
+    trim(node);
     compact();
   }
 
@@ -361,8 +361,10 @@ public final class ListValue extends Value {
         removed += n;
         if (node.count == 0) {
           unlink(node);
+        } else if (node == head || node == tail) {
+          shrink(node); // it keeps room for the next push
         } else {
-          shrink(node);
+          trim(node);
         }
       }
       node = following;
@@ -532,7 +534,7 @@ public final class ListValue extends Value {
     QuicklistNode right = node.splitOff(node.positionOf(keep));
     heapBytes += heapBytes(right);
     link(right, node, node.next);
-    shrink(node);
+    trim(node);
     return right;
   }
 

@@ -280,7 +280,7 @@ final class QuicklistNode {
     }
   }
 
-  /** Releases the free space of a node that takes no more elements, if it exceeds an eighth. */
+  /** Releases the free space of a node that is not being filled, if it exceeds an eighth. */
   void trim() {
     if (!CopyOnWriteMark.isActive(copyOnWriteMark)
         && bytes.length - used() > (used() >> 3) + SMALL_SURPLUS) {

@@ -52,4 +52,28 @@ class ElementSizesTest {
       }
     }
   }
+
+  /** {@code @} is an element, {@code %} another one, and {@code #} counts the rounds. */
+  @ParameterizedTest
+  @CsvSource({
+    "RPUSH k @@@, LSET k # @",
+    "PING, LINSERT k BEFORE pivot @",
+    "RPUSH k @ %, LREM k 1 %"
+  })
+  void soDoesAListThatIsChangedInTheMiddle(String fill, String change) {
+    TestClient client = server.client();
+    for (int size : new int[] {700, 2100, 2800, 4200, 14_000}) {
+      int count = BYTES_OF_A_KEY / size;
+      client.pipeline("DEL k", "RPUSH k pivot");
+      for (String command : new String[] {fill, change}) {
+        String text = command.replace("@", "x".repeat(size)).replace("%", "y".repeat(size));
+        for (int i = 1; i <= count; i++) {
+          assertThat(client.send(text.replace("#", "" + i).split(" "))).doesNotStartWith("-");
+        }
+      }
+      assertThat((Long) client.call("MEMORY", "USAGE", "k", "SAMPLES", 0))
+          .as("elements of %d bytes", size)
+          .isLessThan(BYTES_OF_A_KEY + BYTES_OF_A_KEY / 5);
+    }
+  }
 }
