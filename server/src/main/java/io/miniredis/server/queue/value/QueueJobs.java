@@ -27,6 +27,7 @@ final class QueueJobs {
   private final QueueOrder order;
   private JobIndex byId = new JobIndex();
   private final QueueNode ready = QueueNode.end();
+  private final Slice idView = new Slice(); // cleared after use, or it would keep a record alive
   private final @Nullable QueueHeap heap; // in a priority queue
   private @Nullable StartedJobs started;
   private QueueNode passed = ready; // up to here, the list has only jobs of flows
@@ -741,7 +742,9 @@ final class QueueJobs {
    * Whether the job's id leads to it. That of a successor leads to the job that it will replace.
    */
   private boolean isIndexed(QueueJob job) {
-    return find(job.id(new Slice())) == job;
+    QueueJob found = find(job.id(idView));
+    idView.clear();
+    return found == job;
   }
 
   private QueueJob inQueue(QueueJob job) {

@@ -76,6 +76,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   private long letterCheck; // the tick at which retention next looks at dead letters
   private boolean emptied; // shut down immediately: returning jobs are dropped
   private final Slice newId = new Slice(); // never points at a job, which it would keep alive
+  private final Slice idView = new Slice(); // cleared after use, or it would keep a record alive
 
   /** Creates a queue that exists even while it is empty. */
   QueueValue(QueueOptions options) {
@@ -1199,7 +1200,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /** Removes a job's id from deduplication, unless a successor still uses it. */
   private void forgetId(QueueJob job) {
     if (job.successor() == null) {
-      history.forgetId(job.id(new Slice()));
+      history.forgetId(job.id(idView));
+      idView.clear();
     }
   }
 
@@ -1208,7 +1210,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void dropStale(QueueJob job) {
     totals.stale++;
-    QueueJob leased = jobs.find(job.id(new Slice()));
+    QueueJob leased = jobs.find(job.id(idView));
+    idView.clear();
     if (leased == null || leased == job) {
       cancel(job);
     } else {

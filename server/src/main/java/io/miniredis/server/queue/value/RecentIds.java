@@ -33,6 +33,7 @@ final class RecentIds {
   private static final long COARSE = 1024; // expiry may be a second late
 
   private final RecordTable byId = new RecordTable();
+  private final Slice idView = new Slice(); // cleared after use, or it would keep a record alive
   private final QueueNode inOrder = QueueNode.end();
   private final ToIntFunction<byte[]> kindOf;
   private final int[] byKind;
@@ -106,9 +107,10 @@ final class RecentIds {
 
   /** Adds a packed record that already has its sequence number. */
   void remember(byte[] record, long until) {
-    Slice id = PackedRecord.key(record, new Slice());
+    Slice id = PackedRecord.key(record, idView);
     long hash = Hashing.hash(id);
     forget(id, hash);
+    idView.clear();
     Remembered entry = new Remembered(record, until);
     byId.insert(entry, hash);
     inOrder.precededBy(entry);
@@ -207,7 +209,8 @@ final class RecentIds {
   }
 
   void forgetFirst() {
-    forget(PackedRecord.key(inOrder.after.record, new Slice()));
+    forget(PackedRecord.key(inOrder.after.record, idView));
+    idView.clear();
   }
 
   interface Visitor {
