@@ -74,7 +74,7 @@ class OrdersTest {
     }
   }
 
-  /** Overloads the pools, and meanwhile freezes instances, and finally kills one. */
+  /** Overloads the pools, and meanwhile freezes instances, and finally kills both. */
   private void rush(QueueAdmin<String> visits) throws InterruptedException {
     int visitsPerRound = ROUNDS == 1 ? 400 : 2000;
     deployment.leader();
@@ -93,9 +93,8 @@ class OrdersTest {
       frozen.signal("CONT");
       awaitVisits(visitsPerRound / 2); // not measured: its open transactions have aged meanwhile
     }
-    deployment.instances.getFirst().process().kill();
+    deployment.instances.forEach(instance -> instance.process().kill());
     deployment.database.update("UPDATE demand SET rush = FALSE");
-    deployment.instances.getLast().process().terminate().awaitExit();
     deployment.await(
         "the outbox is empty", () -> !OUTBOX || count("COUNT(*) FROM mini_redis_outbox") == 0);
 

@@ -216,9 +216,12 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     return Framework.isOf(put, client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
   }
 
-  /** See {@link OutboxLatePuts#add}. After the shutdown, no relay would send a row. */
+  /**
+   * See {@link OutboxLatePuts#add}. After the shutdown a row would wait for another instance, so
+   * the server is tried first.
+   */
   boolean addLate(Supplier<OutboxRow> row, boolean isOrdered, Duration limit) {
-    return !destroyed && latePuts.add(row, isOrdered, limit);
+    return (destroyed && latePuts.trySend(row, limit)) || latePuts.add(row, isOrdered, limit);
   }
 
   /** Starts before the workers and the web server, and stops after them. */

@@ -144,6 +144,17 @@ final class OutboxLatePuts {
     }
   }
 
+  /** Sends a row without storing it, and returns whether the server has taken it in time. */
+  boolean trySend(Supplier<OutboxRow> encoder, Duration limit) {
+    try {
+      encoder.get().decode().send(client, limit, true).join();
+      return true;
+    } catch (RuntimeException e) {
+      LOG.debug("Cannot send a put after the shutdown, so it is stored", e);
+      return false;
+    }
+  }
+
   /** After a silence, it tries only once a second, so that an outage does not drain the pool. */
   private boolean sendPromptly(OutboxRow row) {
     if (System.nanoTime() - silentUntil < 0) {

@@ -555,6 +555,17 @@ class OutboxTest extends OutboxContract {
   }
 
   @Test
+  void aLatePutIsStoredIfTheClientIsClosedBeforeThePool() {
+    Shop shop = shop().start();
+    shop.context.getBean(Outbox.class).destroy();
+    shop.context.getBean(MiniRedisQueues.class).close();
+
+    shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, () -> shop.jobs.put("q", "a")));
+
+    assertThat(shop.rows()).isOne();
+  }
+
+  @Test
   @Tag("slow")
   void healthIsDownAndTheGaugesAreUnknownWhileTheTableCannotBeRead() {
     Shop shop = shop().start();
