@@ -20,7 +20,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
@@ -229,8 +231,10 @@ final class Browser {
         });
   }
 
+  /** Clicks the option that has a text. Typing the text would select others on the way. */
   void choose(String label, String option) {
-    act("select", label, select -> select.sendKeys(option));
+    By named = By.xpath("option[contains(., '" + option + "')]");
+    act("select", label, select -> select.findElement(named).click());
   }
 
   /** Sends keys to the element that has the focus. */
@@ -248,8 +252,8 @@ final class Browser {
               action.accept(element);
             }
             return element != null;
-          } catch (StaleElementReferenceException e) {
-            return false; // the view was rendered again meanwhile
+          } catch (StaleElementReferenceException | NoSuchElementException e) {
+            return false; // the view was rendered again meanwhile, or is not complete yet
           }
         });
   }

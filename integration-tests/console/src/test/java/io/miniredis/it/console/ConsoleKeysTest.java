@@ -115,6 +115,20 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
+  void theArrowKeysGoFromOneDatabaseToTheNext() {
+    given("MSET first x second x", "MOVE first 1", "MOVE second 2");
+    open("keys");
+    browser.sees("db2 · 1 key");
+    browser.script("document.querySelector('.database select').focus()");
+
+    browser.press(Keys.ARROW_DOWN);
+    browser.sees("first", "db2 · 1 key");
+    browser.press(Keys.ARROW_DOWN);
+
+    browser.sees("second");
+  }
+
+  @Test
   void aDownloadHasEveryByteOfAValueThatTheViewCuts() {
     byte[] value = new byte[1_200_000];
     new Random(1).nextBytes(value);
