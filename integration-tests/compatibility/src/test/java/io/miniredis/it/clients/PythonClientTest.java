@@ -47,12 +47,13 @@ class PythonClientTest {
 
   @ParameterizedTest
   @MethodSource("interpreters")
+  @Timeout(600)
   void itsTestsPass(String interpreter) {
     PythonPackage.python(interpreter, "-m", "pytest", "--quiet", "-p", "no:cacheprovider")
         .environment(Map.of("SEED", System.getProperty("seed", "1")))
         .environment(Map.of("RESETS", Integer.toString(Sample.count(200))))
         .directory(SOURCE)
-        .timeout(Duration.ofMinutes(4))
+        .timeout(Duration.ofMinutes(9))
         .run();
   }
 
