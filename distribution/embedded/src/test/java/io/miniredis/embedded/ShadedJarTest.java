@@ -190,9 +190,11 @@ class ShadedJarTest {
         .hasSizeBetween(500, MAX_CLASSES_OF_A_START);
     assertThat(loaded)
         .filteredOn(name -> name.startsWith("io.miniredis.server.command."))
+        .isNotEmpty()
         .allMatch(name -> name.matches(".*\\.command\\.(Commands|connection\\.|shared\\.).*"));
     assertThat(loaded)
         .filteredOn(name -> name.matches("io\\.miniredis\\.(search|stack|lua)\\..*"))
+        .isNotEmpty()
         .allMatch(
             name ->
                 name.matches(".*(Extension|Settings|ProbabilityType|RangeType|DuplicatePolicy).*"));

@@ -27,6 +27,7 @@ class TrainingRunTest {
           .filteredOn(line -> line.startsWith("cmdstat_"))
           // the last rewrite may still be running
           .filteredOn(line -> !line.startsWith("cmdstat_bgrewriteaof:"))
+          .hasSizeGreaterThan(20)
           .allMatch(line -> line.endsWith("rejected_calls=0,failed_calls=0"));
     }
   }

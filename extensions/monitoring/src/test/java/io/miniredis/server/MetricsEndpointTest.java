@@ -92,7 +92,7 @@ class MetricsEndpointTest {
     HttpResponse<String> reply = get("/metrics");
     assertThat(reply.headers().firstValue("Content-Type"))
         .hasValue("text/plain; version=0.0.4; charset=utf-8");
-    assertThat(reply.body().lines()).allMatch(LINE.asMatchPredicate());
+    assertThat(reply.body().lines()).isNotEmpty().allMatch(LINE.asMatchPredicate());
   }
 
   /** The rules of {@code promtool check metrics}. */

@@ -263,11 +263,12 @@ class GroupBootstrapTest {
     TestLogs.takeWarnings();
 
     assertThatThrownBy(
-        single(0)
-                .config("cluster-enabled", "yes")
-                .config("appendonly", "yes")
-                .config("save", "60 1")
-            ::start);
+            single(0)
+                    .config("cluster-enabled", "yes")
+                    .config("appendonly", "yes")
+                    .config("save", "60 1")
+                ::start)
+        .hasMessageContaining("a shard that starts without slots cannot load this data");
 
     assertThat(TestLogs.takeWarnings())
         .anyMatch(line -> line.contains("appendonly yes writes no append-only file"))

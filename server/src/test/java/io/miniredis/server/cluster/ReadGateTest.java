@@ -223,7 +223,8 @@ class ReadGateTest {
     }
     try (TestClient client = new TestClient(server.port())) {
       String script = "#!lua flags=allow-stale,no-writes\nreturn redis.call('INFO', 'keyspace')";
-      assertThat(client.send("EVAL", script, "0")).startsWith("-");
+      assertThat(client.send("EVAL", script, "0"))
+          .containsPattern("^-(" + code + "|ERR .* stale replica)");
     }
     assertThat(send("INFO all")).contains("# Server").doesNotContain("# Keyspace", "# Queues");
     assertThat(UnlockedInfo.of(EngineAccess.parts(server))).doesNotContain("# Keyspace", "queues:");

@@ -83,7 +83,9 @@ class BusRpcClientTest {
     request.setTerm(1).setPrevLogTerm(1).setPrevLogIndex(1).setCommittedIndex(1);
 
     assertThat(send(request.build())).isEqualTo(request.build());
-    assertThat(send(request.setData(ByteString.EMPTY).build())).isInstanceOf(Exception.class);
+    assertThat(send(request.setData(ByteString.EMPTY).build()))
+        .asString()
+        .contains("the node is starting");
   }
 
   /** Returns the response or the error. The library's own timeout is a millisecond. */

@@ -37,6 +37,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.ReactiveRedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -292,7 +293,7 @@ class DecoyTest {
       ApplicationContext context = test.getApplicationContext();
 
       assertThatThrownBy(() -> context.getBean(StringRedisTemplate.class).hasKey("key"))
-          .isInstanceOf(RuntimeException.class);
+          .isInstanceOf(RedisConnectionFailureException.class);
       assertThat(connectionsOfTheDecoy()).isEqualTo("0");
     } finally {
       test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);

@@ -100,7 +100,7 @@ class ImageHealthCheckTest {
       }
 
       assertThat(test.pipeline("TEST.ASSERTUSED", "TEST.FAULT ASSERTFIRED"))
-          .allMatch(reply -> reply.startsWith("-"));
+          .allMatch(reply -> reply.startsWith("-ASSERTION"));
       assertThat(test.send("SET", "a", "1")).isEqualTo("-ERR boom");
       try (TestClient refused = connect()) {
         assertThat(refused.send("PING")).isEqualTo("closed");
