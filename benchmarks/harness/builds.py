@@ -1,7 +1,7 @@
 """Finds the programs that are measured, and builds those of this repository."""
-import functools, pathlib, shutil, subprocess
+import functools, pathlib, re, shutil, subprocess
 
-from . import BEFORE, OURS, REDIS, ROOT, VALKEY, Failure
+from . import BEFORE, OURS, REDIS, ROOT, Failure
 
 LIBRARIES = ("protocol", "lua", "server", "extensions/*", "client", "async", "examples", "distribution/embedded")
 
@@ -39,11 +39,11 @@ def redis_tool(options, name):
     return tool
 
 
-def valkey_version(options):
-    """The name and the version of the server of --valkey."""
+def valkey(options):
+    """The command of the server of --valkey."""
     if not shutil.which(options.valkey):
         raise Failure("valkey-server is missing: install Valkey, or name its server with --valkey")
-    return next(f"{VALKEY} {word[2:]}" for word in output([options.valkey, "--version"])[0] if word.startswith("v="))
+    return [options.valkey]
 
 
 @functools.cache
@@ -72,6 +72,11 @@ def peer_class_path(name):
         subprocess.run(["mvn", "-B", "-q", "dependency:build-classpath", f"-Dmdep.outputFile={file}"], cwd=folder, check=True)
         file.touch()
     return file.read_text()
+
+
+def library(title, artifact, class_path):
+    """The title of a library with its version on a class path, which is text or a list: "Lettuce 7.9.0"."""
+    return f"{title} " + re.search(rf"/{artifact}-(\d[\w.-]*?)(\.RELEASE)?\.jar", str(class_path))[1]
 
 
 def embedded_jar(build):

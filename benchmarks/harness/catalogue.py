@@ -1,8 +1,8 @@
 """The benchmarks: one for each module of suite/."""
-import argparse, ast, importlib, os, pathlib, platform, re, shlex, shutil, time
+import argparse, ast, importlib, pathlib, re, shlex, time
 
-from . import ROOT, Failure
-from .builds import jdk_tool, output
+from . import ROOT, Failure, conditions
+from .builds import jdk_tool
 from .figures import Figures
 
 
@@ -31,8 +31,15 @@ class Benchmark:
         return parser.parse_args(arguments)
 
     def measure(self, options):
-        figures = Figures(conditions=conditions(options))
+        conditions.take_programs()  # those of an earlier benchmark
+        disk = f" Disk: {conditions.disk()}." if getattr(self.module, "USES_DISK", False) else ""
+        figures, load = Figures(commit=conditions.commit(options.build)), conditions.OtherLoad()
         self.module.measure(options, figures)
+        figures.load = load.share()
+        jdk = re.search(r'JAVA_VERSION="(.*)"', (jdk_tool("java").parents[1] / "release").read_text())[1]
+        figures.conditions = (f"Measured on {time.strftime('%Y-%m-%d')} with {figures.commit}, on {conditions.processors()}, "
+                              f"of which other programs took {figures.load:.1%} and the hypervisor {load.stolen_share():.1%}.{disk} "
+                              f"Versions: {', '.join([f'JDK {jdk}', *conditions.take_programs()])}.")
         return figures
 
     def tables(self, figures):
@@ -73,15 +80,3 @@ def new_parser(name, description):
                         help="compares with this build, or that of --before, under other settings: '--transport nio'")
     parser.add_argument("--quick", action="store_true", help="tiny sizes, which only show that the benchmark works")
     return parser
-
-
-def conditions(options):
-    """A sentence that names the machine and the versions."""
-    model = re.search(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text())
-    jdk = re.search(r'JAVA_VERSION="(.*)"', (jdk_tool("java").parents[1] / "release").read_text())[1]
-    parts = [f"{len(os.sched_getaffinity(0))} cores ({model[1] if model else platform.machine()})", f"JDK {jdk}"]
-    if shutil.which(options.redis):
-        words = output([options.redis, "--version"])[0]
-        version = dict(word.split("=") for word in words if "=" in word)
-        parts.append(f"{words[0]} {version['v']} (allocator: {version['malloc']})")
-    return f"Measured on {time.strftime('%Y-%m-%d')}: {', '.join(parts)}."

@@ -14,8 +14,11 @@ class Chart(typing.NamedTuple):
     groups: dict
 
     def plot(self, figure, figures):
-        figure.set_size_inches(4.4, 0.4 + 0.75 * len(self.groups))
-        figure.subplots_adjust(left=0.26, right=0.98, top=1 - 0.62 / figure.get_figheight(), bottom=0.03, hspace=0.75)
+        servers = figures.servers(*self.groups.values())
+        lines = max(3, len(servers) + 1)  # of a group, with its heading
+        figure.set_size_inches(4.4, 0.4 + 0.25 * lines * len(self.groups))
+        figure.subplots_adjust(left=max(0.26, 0.03 + 0.016 * max(map(len, servers))), right=0.98, top=1 - 0.62 / figure.get_figheight(),
+                               bottom=0.03, hspace=2.25 / lines)
         for axes, (heading, row) in zip(figure.subplots(len(self.groups), squeeze=False)[:, 0], self.groups.items()):
             draw_group(axes, heading, figures, row)
 

@@ -2,7 +2,7 @@
 import functools, pathlib, subprocess, zipfile
 
 from . import ROOT, Failure
-from .builds import benchmarks_jar, builds, embedded_jar
+from .builds import benchmarks_jar, builds, embedded_jar, library
 
 JEDIS_MOCK = ROOT / "benchmarks/peers/jedis-mock"
 
@@ -24,6 +24,10 @@ def jedis_mock_class_path():
                         f"-Dmdep.outputFile={file}"], cwd=JEDIS_MOCK, check=True)
         file.touch()
     return [probe(), *map(pathlib.Path, file.read_text().strip().split(":"))]
+
+
+def jedis_mock_version():
+    return library("jedis-mock", "jedis-mock", jedis_mock_class_path())
 
 
 @functools.cache

@@ -1,7 +1,8 @@
 """A member of etcd, and as much of gRPC over HTTP/2 as its Put and Range need. Its JSON gateway would cost it more."""
-import json, struct
+import functools, json, struct
 
 from . import Failure
+from .builds import output
 from .clients import Client
 from .servers import WITHOUT_PROXY, Server, free_port
 
@@ -9,6 +10,7 @@ DATA, HEADERS, RESET, SETTINGS, PING, GO_AWAY, WINDOW_UPDATE = 0, 1, 3, 4, 6, 7,
 END_STREAM, ACK, END_HEADERS = 1, 1, 4
 INITIAL_WINDOW_SETTING, DEFAULT_WINDOW, MAX_WINDOW, MAX_FRAME = 4, 65_535, (1 << 31) - 1, 16_384
 FIRST_DYNAMIC_HEADER = 62
+OLDEST_SUPPORTED = (3, 5)
 
 
 class EtcdMember(Server):
@@ -30,6 +32,9 @@ class EtcdMember(Server):
     def await_ready(self, deadline):
         return None
 
+    def peer_versions(self):
+        return [version(self.program[0])]
+
     def post(self, path, **request):
         """Calls the JSON gateway, for administration."""
         with WITHOUT_PROXY.open(f"{self.url}/v3/{path}", json.dumps(request).encode(), timeout=10) as response:
@@ -37,6 +42,13 @@ class EtcdMember(Server):
 
     def status(self):
         return self.post("maintenance/status")
+
+
+@functools.cache
+def version(program):
+    number = output([program, "--version"])[0][-1]
+    is_old = tuple(map(int, number.split(".")[:2])) < OLDEST_SUPPORTED
+    return f"etcd {number}" + " (an old release, which its makers no longer support)" * is_old
 
 
 def frame(kind, flags, stream, payload=b""):

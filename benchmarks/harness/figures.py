@@ -7,12 +7,10 @@ from . import BEFORE, OURS
 class Figures:
     """Samples by row and by server, one for each round. A row's name ends with its unit: "first start, ms"."""
 
-    def __init__(self, samples=None, conditions="", failures=None):
+    def __init__(self, samples=None, conditions="", failures=None, commit="", load=0.0):
         self.samples, self.conditions = samples or {}, conditions
+        self.commit, self.load = commit, load  # as in the conditions; the load is the share of the cores that other programs took
         self.failures = failures or {}  # why something has no row, by its name
-
-    def add_condition(self, text):
-        self.conditions = f"{self.conditions.removesuffix('.')}, {text}."
 
     def add(self, row, server, sample):
         self.samples.setdefault(row, {}).setdefault(server, []).append(sample)
@@ -33,17 +31,21 @@ class Figures:
 
     def spread(self, row, server):
         """The median, and the range if there are several rounds: "12.0 (11.5 to 14.2)"."""
-        return with_range(self.samples[row][server])
+        return with_range(self.samples[row][server]) if server in self.samples[row] else ""
 
     def ratios(self, row, server, base):
         """The ratio of each round. The servers of a round ran one after the other, under the same conditions."""
         return [value / other for value, other in zip(self.samples[row][server], self.samples[row][base])]
 
-    def table(self, rows=None):
-        """The medians, with a column for each server."""
-        rows = rows or list(self.samples)
+    def multiple(self, row, server, base):
+        """The ratio of two servers' medians."""
+        return self.median(row, server) / self.median(row, base)
+
+    def table(self, rows=None, cell=None):
+        """A column for each server, with the medians or with cell(row, server)."""
+        rows, cell = rows or list(self.samples), cell or self.cell
         servers = self.servers(*rows)
-        return table(["", *servers], [[row, *(self.cell(row, server) for server in servers)] for row in rows])
+        return table(["", *servers], [[row, *(cell(row, server) for server in servers)] for row in rows])
 
     def percentile_table(self, ranks=(50, 99), unit="ms"):
         """The rows of add_percentiles, with a column for each rank and server."""
@@ -77,6 +79,12 @@ def number(value):
 def with_range(samples, text=number):
     median = text(statistics.median(samples))
     return f"{median} ({text(min(samples))} to {text(max(samples))})" if len(samples) > 1 else median
+
+
+def span(multiples):
+    """The lowest and the highest of some ratios, for a sentence: "0.9 to 1.3"."""
+    multiples = sorted(multiples)
+    return " to ".join(dict.fromkeys(f"{each:.{0 if each >= 10 else 1}f}" for each in (multiples[0], multiples[-1])))
 
 
 def ratio(value, base):

@@ -227,10 +227,9 @@ class EtcdGroup(Group):
         until("a linearizable read", lambda: attempt(member, "kv/range", key="AA=="))
 
 
-def groups(options, figures):
+def groups(options):
     """The groups of all builds and peers, not started yet."""
     if not shutil.which(options.etcd):
         raise Failure("etcd is missing: install it, or name it with --etcd")
-    figures.add_condition(f"{ETCD} {output([options.etcd, '--version'])[0][-1]}")
     return [*(ReplicationGroup(*build) for build in programs(options, without=[REDIS]).items()),
             EtcdGroup(ETCD, options.etcd), RedisGroup(REDIS, programs(options)[REDIS])]

@@ -2,18 +2,20 @@
 
 All of them take about 90 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
+Nothing is published from a busy machine, or from a clone with uncommitted changes of its code.
 The build of --before runs in cpu-per-op and embedded-startup, and a server with --before-settings in all
 benchmarks that have a server process. Their figures are printed, but never published.
 """
 import importlib.util, json, os, re, shlex, signal, time, traceback
 
-from . import RESULTS, ROOT, Failure, builds, catalogue, charts
+from . import RESULTS, ROOT, Failure, builds, catalogue, charts, conditions
 from .figures import Figures
 
 # The most important ones come first, in case the time runs out.
 PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "embedded-startup", "memory", "steady-state", "growth", "queue", "queue-durable",
              "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
+IDLE_SECONDS = 3
 CHARTS = ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)
 
@@ -39,6 +41,10 @@ def main(arguments):
         publish_saved(chosen)
         return
     prepare(chosen, options)
+    if not (options.prepare or options.quick):  # each result is checked too, but only after its benchmark has run
+        load = conditions.OtherLoad()
+        time.sleep(IDLE_SECONDS)
+        require_publishable(conditions.commit(options.build), load.share())
     if not options.prepare and (missing := measure(chosen, options)):
         raise Failure(f"not measured, or only in part: {' '.join(missing)}")
 
@@ -63,6 +69,12 @@ def prepare(benchmarks, options):
         builds.programs(own_options(benchmark, options))
 
 
+def require_publishable(commit, load):
+    if not conditions.is_committed(commit):
+        raise Failure(f"the pages name the commit that was measured, but this is {commit or 'unknown'}: commit, and measure again")
+    conditions.require_idle(load)
+
+
 def measure(benchmarks, options):
     """Returns the names of the benchmarks that have failed, or for which no time was left."""
     def time_is_up(*_):
@@ -79,11 +91,14 @@ def measure(benchmarks, options):
                 if not options.quick:
                     RESULTS.mkdir(parents=True, exist_ok=True)
                     (RESULTS / f"{benchmark.name}.json").write_text(json.dumps(vars(figures), indent=1))
-                    publish(benchmark, figures)
                 benchmark.show(figures)
+                if not options.quick:
+                    publish(benchmark, figures)
                 if not figures.failures:
                     missing.remove(benchmark.name)
-            except Exception:  # the other benchmarks can still run
+            except Failure as failure:  # the other benchmarks can still run
+                print(f"{benchmark.name}: {failure}\n", flush=True)
+            except Exception:
                 traceback.print_exc()
     except TimeIsUp:
         print("The time is up.")
@@ -105,6 +120,7 @@ def publish_saved(benchmarks):
 
 def publish(benchmark, figures):
     """Draws the benchmark's chart, and replaces the text between its markers."""
+    require_publishable(figures.commit, figures.load)
     module = benchmark.module
     texts = {benchmark.name: f"\n\n{benchmark.tables(figures)}\n\n{figures.conditions}\n\n"}
     if hasattr(module, "phrases"):
@@ -116,7 +132,7 @@ def publish(benchmark, figures):
 
 def gallery():
     """The bar charts. Those of workloads, steady-state and growth stand in their own sections."""
-    drawn = [name for name in PUBLISHED if name not in ("workloads", "steady-state", "growth") and (CHARTS / f"{name}.svg").exists()]
+    drawn = [name for name in PUBLISHED if isinstance(getattr(catalogue.find(name).module, "CHART", None), charts.Chart)]
     images = [f"![{catalogue.find(name).module.CHART.title}](../images/charts/{name}.svg)" for name in drawn]
     return "\n\n" + "\n".join(images) + "\n\n"
 

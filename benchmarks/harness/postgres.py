@@ -1,7 +1,7 @@
 """Runs PostgreSQL on the loopback address, with its default settings, and with the table of db-scheduler."""
 import contextlib, os, pathlib, shutil, signal, subprocess, tempfile, typing
 
-from . import Failure
+from . import Failure, conditions
 from .builds import output
 from .servers import free_port, until
 
@@ -44,6 +44,7 @@ def postgres():
     """Yields a new server."""
     user = {"user": "nobody"} if os.geteuid() == 0 else {}  # PostgreSQL refuses root
     port = free_port()
+    conditions.ran(version())
     with tempfile.TemporaryDirectory() as folder:
         if user:
             shutil.chown(folder, "nobody")

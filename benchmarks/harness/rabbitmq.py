@@ -1,13 +1,12 @@
 """Runs RabbitMQ on the loopback address, with its default settings."""
 import contextlib, os, pathlib, re, shutil, signal, subprocess, tempfile, typing
 
-from . import Failure
+from . import Failure, conditions
 from .servers import free_port, until
 
 
 class RabbitMQ(typing.NamedTuple):
     port: int
-    version: str
 
 
 def program():
@@ -38,7 +37,8 @@ def rabbitmq():
             until("RabbitMQ", lambda: "startup complete" in log.read_text() or process.poll() is not None)
             if process.poll() is not None:
                 raise Failure(f"RabbitMQ does not start:\n{log.read_text()[-2000:]}")
-            yield RabbitMQ(port, re.search(r"RabbitMQ \d[\d.]*", log.read_text())[0])
+            conditions.ran(re.search(r"RabbitMQ \d[\d.]*", log.read_text())[0])
+            yield RabbitMQ(port)
 
 
 def kill(process):

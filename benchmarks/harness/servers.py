@@ -1,7 +1,7 @@
 """Runs servers on the loopback address, with their default settings but without automatic snapshots."""
 import contextlib, os, pathlib, re, resource, socket, subprocess, tempfile, time, urllib.request
 
-from . import Failure
+from . import Failure, conditions
 from .builds import jdk_tool, output, programs
 from .resp import Connection, ErrorReply
 
@@ -29,6 +29,7 @@ class Server:
             self.cleanup.callback(self.process.kill)
             self.client = self.await_ready(begin + self.patience)
             self.start_seconds = time.perf_counter() - begin
+            conditions.ran(*self.peer_versions())
             self.cleanup = self.cleanup.pop_all()
         return self
 
@@ -38,6 +39,14 @@ class Server:
     def place(self, folder):
         """The arguments with its address and its files."""
         return ["--port", self.port, "--bind", "127.0.0.1", "--dir", folder, "--save", ""]
+
+    def peer_versions(self):
+        """What the process says that it is; nothing for Mini-Redis, which its commit identifies."""
+        if any(str(word).endswith("bin/mini-redis") for word in self.program):
+            return []
+        fields = dict(re.findall(r"^(\w+):(\S*)", self.client.call("INFO", "server", "memory"), re.M))
+        name = "Valkey" if "valkey_version" in fields else "Redis"
+        return [f"{name} {fields[name.lower() + '_version']} with {fields['mem_allocator'].replace('-', ' ')}"]
 
     def restart(self):
         self.__exit__()

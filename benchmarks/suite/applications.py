@@ -13,13 +13,13 @@ Needs node, npm and Maven, which install the clients once. All programs together
 """
 import contextlib, statistics, typing
 
-from harness import OURS, REDIS, ROOT, VALKEY, Failure
-from harness.builds import jdk_tool, peer_class_path, programs, valkey_version
+from harness import OURS, REDIS, ROOT, VALKEY, Failure, conditions
+from harness.builds import jdk_tool, library, peer_class_path, programs, valkey
 from harness.charts import Chart
-from harness.figures import table, with_range
+from harness.figures import span, table, with_range
 from harness.load import Driver
 from harness.servers import Server
-from suite.queue import BULLMQ, install_bullmq
+from suite.queue import bullmq_program, install_bullmq
 
 OPTIONS = {
     "programs": ("bullmq,redisson,spring,limiter", "bullmq,redisson,spring,limiter", "the programs to run"),
@@ -43,6 +43,8 @@ PROGRAMS = {
     "spring": Program("Spring Session and cache", "request", 12_000, 5),
     "limiter": Program("Rate limiter", "call", 50_000, 5),
 }
+LIBRARIES = {"redisson": {"Redisson": "redisson"}, "limiter": {"Lettuce": "lettuce-core"},
+             "spring": {"Spring Session": "spring-session-data-redis", "Lettuce": "lettuce-core"}}
 
 
 def rows(program):
@@ -55,10 +57,11 @@ def rows(program):
 
 CHART = Chart("Applications: CPU time (less is better)", {
     f"{program.title.removesuffix(' and cache')}, {state}, µs per {program.unit}": rows(program)[index]
-    for program in PROGRAMS.values() for state, index in (("new", 1), ("warm", 2))})
+    for program in PROGRAMS.values() for state, index in (("new", 0), ("warm", 2))})
 
 
-def prepare(_):
+def prepare(options):
+    valkey(options)
     install_bullmq()
     peer_class_path("applications")
 
@@ -68,9 +71,10 @@ def clients(name, servers, operations):
     """Yields a function that runs a round of a program on a server, and returns its p99."""
     with contextlib.ExitStack() as stack:
         if name == "bullmq":
-            nodes = {s: stack.enter_context(Driver(["node", BULLMQ / "processed.mjs", s.port])) for s in servers}
+            nodes = {s: stack.enter_context(Driver(bullmq_program("processed.mjs", s.port))) for s in servers}
             yield lambda server: nodes[server].round(operations, 100, 100)[2]
             return
+        conditions.ran(*(library(*each, peer_class_path("applications")) for each in LIBRARIES[name].items()))
         # Without the optimizing compiler, the client is as fast for the first server as for the last.
         jvm = stack.enter_context(Driver([
             jdk_tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED",
@@ -105,13 +109,12 @@ def measure_program(name, servers, options, figures):
 
 
 def measure(options, figures):
-    figures.add_condition(valkey_version(options))
     if unknown := set(options.programs.split(",")) - set(PROGRAMS):
         raise Failure(f"there is no program {', '.join(unknown)}")
     prepare(options)
     for name in options.programs.split(","):
         with contextlib.ExitStack() as stack:
-            commands = programs(options) | {VALKEY: [options.valkey]}
+            commands = programs(options) | {VALKEY: valkey(options)}
             measure_program(name, [stack.enter_context(Server(*server)) for server in commands.items()], options, figures)
 
 
@@ -123,9 +126,6 @@ def tables(figures):
 
 
 def phrases(figures):
-    """For the README: the lowest and the highest multiple of Redis's CPU time among the programs."""
-    def span(index):
-        multiples = [statistics.median(figures.ratios(rows(program)[index], OURS, REDIS)) for program in PROGRAMS.values()]
-        return f"{min(multiples):.1f} to {max(multiples):.1f}"
-
-    return {"new": span(0), "warm": span(2)}
+    """The lowest and the highest multiple of Redis's figure among the programs."""
+    return {name: span(statistics.median(figures.ratios(rows(program)[index], OURS, REDIS)) for program in PROGRAMS.values())
+            for name, index in (("new", 0), ("warm", 2), ("resident", 5))}

@@ -7,10 +7,10 @@ jedis-mock gets FLUSHALL instead.
 """
 import statistics
 
-from harness import OURS
+from harness import OURS, conditions
 from harness.builds import java, output
 from harness.charts import Chart
-from harness.embedded import embedded_class_paths, jedis_mock_class_path
+from harness.embedded import embedded_class_paths, jedis_mock_class_path, jedis_mock_version
 
 OPTIONS = {
     "rounds": (11, 1, "JVMs for each server"),
@@ -35,6 +35,7 @@ def prepare(options):
 def measure(options, figures):
     programs = {name: java("EmbeddedStartup", PEER if name == PEER else "mini-redis", options.starts, class_path=path)
                 for name, path in prepare(options).items()}
+    conditions.ran(jedis_mock_version())
     for _ in range(options.rounds):
         for name, program in programs.items():
             answered, tested, evaluated, reset, stopped = zip(*([int(nanos) / 1e6 for nanos in line] for line in output(program)))
@@ -48,6 +49,7 @@ def measure(options, figures):
 
 
 def phrases(figures):
-    """The cells of the page that compares the test servers."""
+    """For the conclusions, and the cells of the page that compares the test servers."""
     starts = {server: f"{figures.cell(FIRST, server)} ms, {figures.cell(NEXT, server)} ms" for server in (OURS, PEER)}
-    return starts | {"reset": f"{figures.cell(RESET, OURS)} ms"}
+    return starts | {"reset": f"{figures.cell(RESET, OURS)} ms", "first": f"{figures.cell(FIRST, OURS)} ms",
+                     "multiple": f"{figures.multiple(FIRST, OURS, PEER):.1f}"}

@@ -6,9 +6,9 @@ Lettuce. It runs on Mini-Redis and on jedis-mock, each with the class path that 
 """
 import csv, resource, subprocess, tempfile, time
 
-from harness import OURS, REDIS, ROOT
-from harness.builds import jdk_tool, output, peer_class_path, programs, redis_tool
-from harness.embedded import embedded_class_paths, jedis_mock_class_path
+from harness import OURS, REDIS, ROOT, conditions
+from harness.builds import jdk_tool, library, output, peer_class_path, programs, redis_tool
+from harness.embedded import embedded_class_paths, jedis_mock_class_path, jedis_mock_version
 from harness.figures import ratio, table
 from harness.servers import Server
 
@@ -43,6 +43,7 @@ def children_cpu():
 
 def measure_junit(options, figures):
     runs = prepare(options)
+    conditions.ran(jedis_mock_version(), library("Lettuce", "lettuce-core", peer_class_path("junit")))
     with tempfile.TemporaryDirectory() as classes:
         output([jdk_tool("javac"), "-proc:none", "-d", classes, "-cp", joined(*runs[OURS][1], *runs[PEER][1]),
                 ROOT / "benchmarks/peers/junit/OneTest.java"])

@@ -8,12 +8,14 @@ Each client has a connection to the leader and one request at a time; all run in
 the highest rates. They write bytes that do not compress to random keys: 10,000, or 100 MB of them. A job is put, taken
 and acknowledged in three round trips, on Redis in a stream. The groups take turns. The CPU time is the sum of all members,
 with the kernel, garbage collection, snapshots and rewrites, but without JIT compilation.
+
+Before that, one client writes 100 bytes to each new group from the moment when it has a leader, to show how it warms up.
 """
 import contextlib, random, re, statistics, time
 
-from harness import BEFORE, OURS, REDIS
+from harness import BEFORE, ETCD, OURS, REDIS
 from harness.clients import closed_loop, connected, random_bytes
-from harness.figures import number, table
+from harness.figures import number, span, table
 from harness.groups import groups
 from harness.servers import allow_connections
 
@@ -21,12 +23,15 @@ OPTIONS = {
     "seconds": (1.5, 0.05, "the length of a round; idle ones take three times as long"),
     "rounds": (5, 1, "rounds"),
     "warm-up": (20_000, 50, "writes of one client that warm up a JVM"),
+    "new": (30.0, 0.3, "the seconds for which a new group is measured; 0 leaves that out"),
     "only": ("", "", "a regular expression for the rows to measure"),
 }
+USES_DISK = True
 WRITES = {"100 bytes": (100, (1, 50, 500)), "10 KB": (10_000, (1, 50, 500)), "1 MB": (1_000_000, (1, 50))}
 COLUMNS = RATE, CPU, P50, P99 = "per second", "µs of CPU", "p50, ms", "p99, ms"
 IDLE = "idle, % of a core"
 JOB_STEPS = 3
+NEW, NEW_PERIODS = "a new group, 1 client, writes per second", (0, 1, 3, 10, 20, 30)  # the limits, in 30ths of --new
 
 
 def keys(size):
@@ -69,6 +74,14 @@ def measure_load(row, count, connect, steps, peers, options, figures):
         figures.add_percentiles(row, group.name, times)
 
 
+def measure_new(group, options, figures):
+    port, limits = group.leader().port, [options.new * limit / NEW_PERIODS[-1] for limit in NEW_PERIODS]
+    with connected(1, lambda: writer(100)(group, port)) as clients:
+        for begin, end in zip(limits, limits[1:]):
+            times = closed_loop(clients, seconds=end - begin)
+            figures.add(f"{NEW}: {begin:g} to {end:g} s", group.name, len(times) / sum(times) * 1000)
+
+
 def measure_idle(peers, options, figures):
     for _ in range(options.rounds):
         before = [group.cpu() for group in peers]
@@ -80,7 +93,11 @@ def measure_idle(peers, options, figures):
 def measure(options, figures):
     allow_connections(2000)
     with contextlib.ExitStack() as stack:
-        running = [stack.enter_context(group) for group in groups(options, figures)]
+        running = groups(options)
+        for group in running:
+            stack.enter_context(group)
+            if options.new and group.name != REDIS:
+                measure_new(group, options, figures)
         for group in running:
             run(group, 1, lambda _, port: group.writer(port, lambda: b"read", lambda: b"x" * 100), requests=1)
             if group.name in (OURS, BEFORE):
@@ -104,4 +121,14 @@ def tables(figures):
     rows = [row.removesuffix(f": {RATE}") for row in figures.samples if row.endswith(RATE)]
     lines = [[row if server == OURS else "", server, *(cell(row, column, server) for column in COLUMNS)]
              for row in rows for server in figures.servers(f"{row}: {RATE}")]
-    return f"{table(['', '', *COLUMNS], lines)}\n\n{figures.table([IDLE])}"
+    new = [row for row in figures.samples if row.startswith(NEW)]
+    return "\n\n".join([table(["", "", *COLUMNS], lines), *(figures.table(rows) for rows in (new, [IDLE]) if rows)])
+
+
+def phrases(figures):
+    """For the conclusions: our rates as multiples of etcd's, and the rate of a new group in its first second."""
+    def multiples(size):
+        return span(figures.multiple(row, OURS, ETCD) for row in figures.samples if row.startswith(f"writes of {size}") and row.endswith(RATE))
+
+    return {"small": multiples("100 bytes"), "large": multiples("1 MB"), "new": figures.cell(f"{NEW}: 0 to 1 s", OURS),
+            "warm": figures.cell(f"writes of 100 bytes, 1 client: {RATE}", OURS)}

@@ -18,6 +18,7 @@ OPTIONS = {
     "warm-up": (4.0, 0.05, "the seconds of each of three loads that warm up a group"),
     "only": ("", "30 ms.*50", "a regular expression for the rows to measure"),
 }
+USES_DISK = True
 ROUND_TRIPS_MS = 2, 30
 LONGER = 10  # a single writer makes few writes per second, so one pause would decide a short round
 COLUMNS = RATE, P50, FSYNCS = "per second", "p50, ms", "fsyncs per second"
@@ -61,7 +62,7 @@ def warm_up(group, seconds):
 
 
 def measure(options, figures):
-    peers = [group for group in groups(options, figures) if group.name != REDIS]
+    peers = [group for group in groups(options) if group.name != REDIS]
     with contextlib.ExitStack() as stack:
         for group in peers:
             group.is_distant = True

@@ -14,6 +14,7 @@ from harness.clients import closed_loop, connected, random_bytes
 from harness.groups import groups
 
 OPTIONS = {"megabytes": (1000, 70, "the size of the data; at least 70")}
+USES_DISK = True
 VALUE_BYTES = 10_000
 
 
@@ -51,7 +52,7 @@ def measure_step(title, step, group, figures):
 
 def measure(options, figures):
     keys = options.megabytes * 1_000_000 // VALUE_BYTES
-    for group in groups(options, figures):
+    for group in groups(options):
         with group:
             begin = time.perf_counter()
             load(group, keys, keys)

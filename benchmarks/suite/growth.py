@@ -20,6 +20,7 @@ OPTIONS = {
     "rounds": (3, 1, "of each command at each size, after a warm-up"),
     "seconds": (1.0, 0.05, "of the server's CPU time in each round"),
 }
+USES_DISK = True
 BATCH_NUMBERS = itertools.count()
 PATIENCE = 1800  # seconds for a stop or a start
 SCRIPT = "local t = {} for i = 1, 100 do t[i] = {id = i, name = 'item' .. i} end return #t"

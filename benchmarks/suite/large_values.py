@@ -7,11 +7,11 @@ Elements of 14 and 45 KB always vary, from half the size on. Their lists and str
 Growth: redis-benchmark adds to an empty server, from 50 clients with pipelines of 10.
 The servers take turns. The CPU time includes the kernel and garbage collection, but not JIT compilation.
 """
-import itertools, random, re
+import itertools, random, re, statistics
 
 from harness import OURS, REDIS
 from harness.clients import RespClient, closed_loop, connected, random_bytes, with_value
-from harness.figures import table, with_range
+from harness.figures import span, table, with_range
 from harness.load import redis_benchmark
 from harness.resp import command
 from harness.servers import running
@@ -142,3 +142,9 @@ def tables(figures):
     return table(["µs of CPU time", OURS, REDIS, f"{OURS} / {REDIS}"], [
         [row, figures.cell(row, OURS), figures.cell(row, REDIS), with_range(figures.ratios(row, OURS, REDIS), "{:.2f}".format)]
         for row in figures.samples])
+
+
+def phrases(figures):
+    """For the conclusions: the multiples of Redis's CPU time from 100 KB on."""
+    titles = tuple(title for title, size in SIZES.items() if size >= 100_000)
+    return {"span": span(statistics.median(figures.ratios(row, OURS, REDIS)) for row in figures.samples if row.startswith(titles))}

@@ -18,6 +18,7 @@ OPTIONS = {
     "keys": (1_000_000, 5000, "keys under steady writes"),
     "rate": (50_000, 2000, "writes per second"),
 }
+USES_DISK = True
 RANKS = (50, 99, 99.9)
 PAUSE_SECONDS = 0.002
 

@@ -19,7 +19,7 @@ STRING, HASH = "a key with a string, bytes", "a key with a small hash, bytes"
 EMPTY, FILLED = "the process without data, resident MB", "the process with all strings, resident MB"
 CONNECTION = "an idle connection, resident bytes"
 CHART = Chart("Memory (less is better)", {
-    STRING: STRING, HASH: HASH, "the process with a million strings, MB": FILLED})
+    STRING: STRING, HASH: HASH, "the process without data, MB": EMPTY, "the process with a million strings, MB": FILLED})
 
 
 def hashes(count):

@@ -9,8 +9,8 @@ Needs PostgreSQL and Maven.
 """
 import contextlib, functools, subprocess, tempfile
 
-from harness import OURS, REDIS, ROOT, postgres
-from harness.builds import jdk_tool, peer_class_path, programs
+from harness import OURS, REDIS, ROOT, conditions, postgres
+from harness.builds import jdk_tool, library, peer_class_path, programs
 from harness.load import Driver
 from harness.servers import Server
 
@@ -19,6 +19,7 @@ OPTIONS = {
     "rounds": (5, 1, "rounds, after those that warm up"),
     "warm-up": (3, 0, "rounds that are not counted"),
 }
+USES_DISK = True
 DURABLE = "--appendonly", "yes", "--appendfsync", "always"
 MODULES = "client", "frameworks/queue-spring-boot-starter"
 OUTBOX, NO_OUTBOX, WOKEN, IDLE = "with the outbox", "without it", "db-scheduler, woken", "db-scheduler, idle"
@@ -43,6 +44,9 @@ def prepare(_):
 @contextlib.contextmanager
 def shop(name, options, database):
     """Yields the application and its Mini-Redis. Each has its own schema in the database."""
+    conditions.ran(library("Spring Boot", "spring-boot", class_path()))
+    if name in (WOKEN, IDLE):
+        conditions.ran(library("db-scheduler", "db-scheduler", class_path()))
     schema = f"shop{list(SETTINGS).index(name)}"
     database.sql(f"CREATE SCHEMA {schema}; SET search_path = {schema}; CREATE TABLE orders (id INT PRIMARY KEY, done BOOLEAN);"
                  + postgres.DB_SCHEDULER_TABLE)
@@ -56,7 +60,6 @@ def shop(name, options, database):
 
 def measure(options, figures):
     prepare(options)
-    figures.add_condition(postgres.version())
     with postgres.postgres() as database, contextlib.ExitStack() as stack:
         shops = {name: stack.enter_context(shop(name, options, database))[0] for name in SETTINGS}
         for number in range(-options.warm_up, options.rounds):

@@ -10,11 +10,11 @@ from harness import postgres
 from suite.outbox import NO_OUTBOX, OUTBOX, prepare, shop
 
 OPTIONS = {"seconds": (45, 2, "the length of the outage")}
+USES_DISK = True
 
 
 def measure(options, figures):
     prepare(options)
-    figures.add_condition(postgres.version())
     with postgres.postgres() as database:
         for name in OUTBOX, NO_OUTBOX:
             with shop(name, options, database) as (application, server):

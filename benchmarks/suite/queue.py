@@ -14,11 +14,10 @@ The rows of one large parent are the server's own time for a command, during whi
 
 Payloads have 100 bytes. Needs node and npm; BullMQ is installed once, as peers/bullmq/package-lock.json lists it.
 """
-import contextlib, re, subprocess
+import contextlib, json, re, subprocess
 
-from harness import OURS, REDIS, ROOT
-from harness.builds import benchmarks_jar, builds, java
-from harness.charts import Chart
+from harness import OURS, REDIS, ROOT, conditions
+from harness.builds import benchmarks_jar, builds, java, output
 from harness.load import Driver
 from harness.servers import running
 
@@ -36,8 +35,6 @@ WORKER, PREFETCHING = "a worker, jobs/s", "a worker with `prefetch(8000)`, jobs/
 HISTORY = "a worker with `prefetch(8000)` and the history, jobs/s"
 FLOWS = {0: "children of flows, jobs/s", 16: "children of flows, with results, jobs/s"}
 CHILDREN, LARGE = 100, 10_000
-CHART = Chart("Jobs per second (more is better)", {
-    "one job at a time": BATCHES[1], "batches of 100": BATCHES[100], "a worker with an empty handler": WORKER})
 
 
 def prepare(_):
@@ -48,6 +45,13 @@ def prepare(_):
 def install_bullmq():
     if not (BULLMQ / "node_modules").is_dir():
         subprocess.run(["npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"], cwd=BULLMQ, check=True)
+
+
+def bullmq_program(script, port):
+    """The command for a script of peers/bullmq."""
+    version = json.loads((BULLMQ / "node_modules/bullmq/package.json").read_text())["version"]
+    conditions.ran(f"BullMQ {version} on Node.js {output(['node', '--version'])[0][0].removeprefix('v')}")
+    return ["node", BULLMQ / script, port]
 
 
 def server_micros(client, *command):
@@ -119,7 +123,7 @@ def measure(options, figures):
                     continue
                 turns.append((PREFETCHING, server.name, worker, (3 * options.jobs, CONCURRENCY, PAYLOAD_BYTES, 8000)))
                 with_history.append((HISTORY, server.name, worker, (3 * options.jobs, CONCURRENCY, PAYLOAD_BYTES, 8000)))
-            bullmq = drivers.enter_context(Driver(["node", BULLMQ / "processed.mjs", redis.port]))
+            bullmq = drivers.enter_context(Driver(bullmq_program("processed.mjs", redis.port)))
             turns.append((WORKER, "BullMQ", bullmq, (options.jobs // 10, CONCURRENCY, PAYLOAD_BYTES)))
             take_turns(turns)
             take_turns(with_history)  # after the others, since the finished jobs stay in the heap
@@ -130,7 +134,7 @@ def measure(options, figures):
                 server.client.call("DEL", "benchmark")
                 flows[server.name] = drivers.enter_context(Driver(java("QueueFlows", server.port, class_path=[jar])))
                 workers[flows[server.name]] = server
-            bullmq_flows = drivers.enter_context(Driver(["node", BULLMQ / "flows.mjs", redis.port]))
+            bullmq_flows = drivers.enter_context(Driver(bullmq_program("flows.mjs", redis.port)))
             for result_bytes, row in FLOWS.items():
                 words = (CHILDREN, CONCURRENCY, PAYLOAD_BYTES, result_bytes)
                 turns += [(row, name, driver, (options.jobs // CHILDREN, *words)) for name, driver in flows.items()]

@@ -13,6 +13,7 @@ OPTIONS = {
     "keys": (1_000_000, 5000, "keys of the snapshot"),
     "rounds": (5, 1, "rounds"),
 }
+USES_DISK = True
 
 
 def measure(options, figures):

@@ -11,12 +11,12 @@ garbage collection, but without the threads of the JIT compiler. If Mini-Redis a
 
 A workload is not measured on a server that answers any of its commands with an error, hangs or exits; the last two are
 restarted. The results name each such workload. Each result is saved at once, so --resume can complete a run that was
-interrupted. It also tries again what has failed on Mini-Redis or Redis.
+interrupted. It also repeats what has failed on Mini-Redis or Redis, and what was measured on a busy machine.
 """
 import concurrent.futures, contextlib, functools, json, os, pathlib, re, shutil, statistics, time
 
-from harness import BEFORE, OURS, REDIS, RESULTS, VALKEY, Failure, memtier
-from harness.builds import programs, valkey_version
+from harness import BEFORE, OURS, REDIS, RESULTS, VALKEY, Failure, conditions, memtier
+from harness.builds import output, programs, valkey
 from harness.charts import RatioChart
 from harness.figures import number, table
 from harness.servers import Server, until
@@ -38,7 +38,7 @@ CHART = RatioChart("CPU time per operation, Redis = 1 (less is better)", "worklo
 
 
 def prepare(options):
-    valkey_version(options)
+    valkey(options)
     if not shutil.which(options.memtier):
         raise Failure(f"{options.memtier} is missing: install memtier_benchmark, or name it with --memtier")
     if not options.spec:
@@ -61,16 +61,16 @@ def select(options):
 def measure(options, figures):
     prepare(options)
     workloads = select(options)
-    figures.add_condition(valkey_version(options))
-    commands = programs(options) | {VALKEY: [options.valkey]}
+    conditions.ran(" ".join(output([options.memtier, "--version"])[0][:3]))
+    commands = programs(options) | {VALKEY: valkey(options)}
     results = Results(options, commands)
     print(f"The results are saved as they arrive. To complete an interrupted run, add --resume {results.file}\n", flush=True)
     with contextlib.ExitStack() as stack:
         bench = Bench(options, [stack.enter_context(Server(*server)) for server in commands.items()])
         for count, workload in enumerate(workloads, 1):
             if not results.is_measured(workload.name):
-                begin = time.monotonic()
-                results.add(bench.measure(workload))
+                begin, load = time.monotonic(), conditions.OtherLoad()
+                results.add(bench.measure(workload) | {"load": load.share()})
                 print(f"{count}/{len(workloads)}, {time.monotonic() - begin:.0f} s: {results.describe(workload.name)}", flush=True)
     for workload in workloads:
         row = results.rows[workload.name]
@@ -86,7 +86,7 @@ class Results:
     """A file with a line of JSON for each workload. Its first line has the options, which a resumed run must share."""
 
     def __init__(self, options, commands):
-        setup = {"seconds": options.seconds, "rounds": options.rounds,
+        setup = {"commit": conditions.commit(options.build), "seconds": options.seconds, "rounds": options.rounds,
                  "servers": {name: " ".join(map(str, command)) for name, command in commands.items()}}
         self.file = pathlib.Path(options.resume or RESULTS / f"workloads-{time.strftime('%Y%m%d-%H%M%S')}.jsonl")
         if not options.resume:
@@ -98,7 +98,7 @@ class Results:
             raise Failure(f"cannot resume from {self.file}: {error}") from error
         if first != setup:
             raise Failure(f"{self.file} was measured with {first}, but this run has {setup}")
-        self.rows = {row["name"]: row for row in rows}
+        self.rows = {row["name"]: row for row in rows if row["load"] <= conditions.MAX_LOAD}
 
     def add(self, row):
         self.rows[row["name"]] = row

@@ -1,4 +1,5 @@
 import com.github.kagkarlsson.scheduler.Scheduler;
+import com.github.kagkarlsson.scheduler.SchedulerBuilder;
 import com.github.kagkarlsson.scheduler.task.TaskInstance;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
@@ -16,14 +17,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Times db-scheduler with its defaults, for {@code benchmarks/run queue-durable}. All tasks are
- * scheduled first; the time runs from the start of the scheduler until the last one is deleted.
+ * Times db-scheduler, for {@code benchmarks/run queue-durable}. All tasks are scheduled first; the
+ * time runs from the start of the scheduler until the last one is deleted.
  *
- * <p>Argument: a JDBC URL. Each line of the input asks for a round: {@code JOBS CONCURRENCY
+ * <p>Arguments: a JDBC URL, and the polling strategy: {@code fetch}, which is the default one, or
+ * {@code lock-and-fetch}. Each line of the input asks for a round: {@code JOBS CONCURRENCY
  * PAYLOAD_BYTES HANDLER_MILLIS}. Prints the jobs and the seconds.
  */
 public class DbSchedulerWorker {
+  private static boolean locksAndFetches;
+
   public static void main(String[] arguments) throws Exception {
+    locksAndFetches = arguments[1].equals("lock-and-fetch");
     try (HikariDataSource database = new HikariDataSource()) {
       database.setJdbcUrl(arguments[0]);
       for (Scanner input = new Scanner(System.in); input.hasNext(); ) {
@@ -42,7 +47,8 @@ public class DbSchedulerWorker {
                   LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
                   handled.countDown();
                 });
-    Scheduler scheduler = Scheduler.create(database, task).threads(threads).build();
+    SchedulerBuilder builder = Scheduler.create(database, task).threads(threads);
+    Scheduler scheduler = (locksAndFetches ? builder.pollUsingLockAndFetch(1.0, 4.0) : builder).build();
     List<TaskInstance<?>> instances = new ArrayList<>();
     for (int i = 0; i < jobs; i++) {
       instances.add(task.instance(Integer.toString(i), new byte[bytes]));

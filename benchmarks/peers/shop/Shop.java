@@ -74,7 +74,7 @@ public class Shop {
       jobs = context.getBean(QueueTemplate.class);
     } else {
       DataSource joining = new TransactionAwareDataSourceProxy(context.getBean(DataSource.class));
-      scheduler = Scheduler.create(joining, task).pollUsingLockAndFetch(0.5, 3).build();
+      scheduler = Scheduler.create(joining, task).pollUsingLockAndFetch(1.0, 4.0).build();
       scheduler.start();
       wakesScheduler = polling.equals("woken");
     }
