@@ -60,11 +60,11 @@ final class CompatibilityDoc {
 
         | units | Redis 8.8 passes | this server passes |
         | --- | --- | --- |
-        | `unit/` | 3,700 | 3,565 (96.4 %) |
-        | `integration/` | 594 | 489 (82.3 %) |
-        | all | 4,294 | 4,054 (94.4 %) |
+        | `unit/` | 3,700 | 3,563 (96.3 %) |
+        | `integration/` | 594 | 488 (82.2 %) |
+        | all | 4,294 | 4,051 (94.3 %) |
 
-        The figures come from two busy cores. Eight units with timing-dependent failures were repeated under less load.
+        The figures come from two busy cores. Three units with timing-dependent failures were repeated under less load.
 
         These tests fail (timing-dependent ones only intermittently):
 
