@@ -33,9 +33,10 @@ class Benchmark:
     def measure(self, options):
         conditions.take_programs()  # those of an earlier benchmark
         disk = f" Disk: {conditions.disk()}." if getattr(self.module, "USES_DISK", False) else ""
-        figures, load = Figures(commit=conditions.commit(options.build)), conditions.OtherLoad()
+        figures, load = Figures(commit=conditions.first_commit(options.build)), conditions.OtherLoad()
         self.module.measure(options, figures)
         figures.load = load.share()
+        figures.commit += " and later changes" * (conditions.commit(options.build) != figures.commit)
         jdk = re.search(r'JAVA_VERSION="(.*)"', (jdk_tool("java").parents[1] / "release").read_text())[1]
         figures.conditions = (f"Measured on {time.strftime('%Y-%m-%d')} with {figures.commit}, on {conditions.processors()}, "
                               f"of which other programs took {figures.load:.1%} and the hypervisor {load.stolen_share():.1%}.{disk} "

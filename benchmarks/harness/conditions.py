@@ -1,5 +1,5 @@
 """The conditions of a measurement: our commit, the machine, its other load, its disk, and the programs that ran."""
-import contextlib, ctypes, os, pathlib, platform, re, statistics, subprocess, tempfile, time
+import contextlib, ctypes, functools, os, pathlib, platform, re, statistics, subprocess, tempfile, time
 
 from . import Failure
 
@@ -33,6 +33,12 @@ def commit(build):
     return f"commit {git('rev-parse', '--short=9', 'HEAD')}" + " with uncommitted changes" * bool(changes)
 
 
+@functools.cache
+def first_commit(build):
+    """As `commit`, at the first call. Jars are built only once, so a later commit may be measured only in part."""
+    return commit(build)
+
+
 def is_committed(description):
     """Whether a result of `commit` tells a reader which code was measured."""
     return bool(re.fullmatch(r"commit \w+", description))
@@ -64,15 +70,15 @@ class OtherLoad:
         self.begin, self.foreign, self.stolen = time.monotonic(), foreign_ticks(), stolen_ticks()
 
     def share(self):
-        """The share of other processes."""
-        return self.share_of(foreign_ticks() - self.foreign)
+        """The share of other processes. Those of other containers are not visible."""
+        return self.cores(foreign_ticks() - self.foreign) / len(os.sched_getaffinity(0))
 
     def stolen_share(self):
         """The share of a hypervisor. It is reported but not limited, since nobody on this machine can stop it."""
-        return self.share_of(stolen_ticks() - self.stolen)
+        return self.cores(stolen_ticks() - self.stolen) / os.cpu_count()
 
-    def share_of(self, ticks):
-        return max(0.0, ticks / os.sysconf("SC_CLK_TCK") / (time.monotonic() - self.begin) / os.cpu_count())
+    def cores(self, ticks):
+        return max(0.0, ticks / os.sysconf("SC_CLK_TCK") / (time.monotonic() - self.begin))
 
 
 def require_idle(share):

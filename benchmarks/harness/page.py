@@ -16,7 +16,7 @@ PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "embedded-s
              "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
 IDLE_SECONDS = 3
-CHARTS = ROOT / "docs/images/charts"
+PAGES, CHARTS = "docs/*/*.md", ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)
 
 
@@ -34,6 +34,8 @@ def main(arguments):
     options = parser.parse_intermixed_args(arguments)
     if unknown := set(options.names) - set(PUBLISHED):
         parser.error(f"not on a page: {', '.join(unknown)}")
+    if options.build != ROOT:
+        parser.error("the pages show this clone: leave out --build")
     if not importlib.util.find_spec("matplotlib"):
         raise Failure("the charts need matplotlib (Debian: python3-matplotlib)")
     chosen = [catalogue.find(name) for name in options.names or PUBLISHED]
@@ -44,7 +46,7 @@ def main(arguments):
     if not (options.prepare or options.quick):  # each result is checked too, but only after its benchmark has run
         load = conditions.OtherLoad()
         time.sleep(IDLE_SECONDS)
-        require_publishable(conditions.commit(options.build), load.share())
+        require_publishable(conditions.first_commit(options.build), load.share())
     if not options.prepare and (missing := measure(chosen, options)):
         raise Failure(f"not measured, or only in part: {' '.join(missing)}")
 
@@ -88,12 +90,14 @@ def measure(benchmarks, options):
             print(f"## {benchmark.name}, at {time.monotonic() - begin:.0f} s\n", flush=True)
             try:
                 figures = benchmark.measure(own_options(benchmark, options))
-                if not options.quick:
-                    RESULTS.mkdir(parents=True, exist_ok=True)
-                    (RESULTS / f"{benchmark.name}.json").write_text(json.dumps(vars(figures), indent=1))
-                benchmark.show(figures)
-                if not options.quick:
-                    publish(benchmark, figures)
+                try:
+                    if options.quick:
+                        require_markers(texts(benchmark, figures))
+                    else:
+                        save(benchmark, figures)
+                        publish(benchmark, figures)
+                finally:
+                    benchmark.show(figures)
                 if not figures.failures:
                     missing.remove(benchmark.name)
             except Failure as failure:  # the other benchmarks can still run
@@ -107,6 +111,12 @@ def measure(benchmarks, options):
     return missing
 
 
+def save(benchmark, figures):
+    require_publishable(figures.commit, figures.load)
+    RESULTS.mkdir(parents=True, exist_ok=True)
+    (RESULTS / f"{benchmark.name}.json").write_text(json.dumps(vars(figures), indent=1))
+
+
 def publish_saved(benchmarks):
     for benchmark in benchmarks:
         if (file := RESULTS / f"{benchmark.name}.json").exists():
@@ -118,16 +128,25 @@ def publish_saved(benchmarks):
             print(f"{benchmark.name} has no saved result.")
 
 
+def texts(benchmark, figures):
+    """The benchmark's tables and phrases, by the name of their marker."""
+    phrases = benchmark.module.phrases(figures) if hasattr(benchmark.module, "phrases") else {}
+    return {benchmark.name: f"\n\n{benchmark.tables(figures)}\n\n{figures.conditions}\n\n"} | {
+        f"{benchmark.name} {name}": text for name, text in phrases.items()}
+
+
 def publish(benchmark, figures):
     """Draws the benchmark's chart, and replaces the text between its markers."""
     require_publishable(figures.commit, figures.load)
-    module = benchmark.module
-    texts = {benchmark.name: f"\n\n{benchmark.tables(figures)}\n\n{figures.conditions}\n\n"}
-    if hasattr(module, "phrases"):
-        texts |= {f"{benchmark.name} {name}": text for name, text in module.phrases(figures).items()}
-    if hasattr(module, "CHART"):
-        charts.draw(module.CHART, figures, CHARTS / f"{benchmark.name}.svg")
-    replace_marked(texts | {"charts": gallery()})
+    marked = texts(benchmark, figures) | {"charts": gallery()}
+    require_markers(marked)
+    if hasattr(benchmark.module, "CHART"):
+        charts.draw(benchmark.module.CHART, figures, CHARTS / f"{benchmark.name}.svg")
+    for page in ROOT.glob(PAGES):
+        old = page.read_text()
+        new = MARKED.sub(lambda match: match[1] + marked[match[2]] + match[3] if match[2] in marked else match[0], old)
+        if new != old:
+            page.write_text(new)
 
 
 def gallery():
@@ -137,13 +156,6 @@ def gallery():
     return "\n\n" + "\n".join(images) + "\n\n"
 
 
-def replace_marked(texts):
-    unplaced = set(texts)
-    for page in ROOT.glob("docs/*/*.md"):
-        old = page.read_text()
-        unplaced -= {match[2] for match in MARKED.finditer(old)}
-        new = MARKED.sub(lambda match: match[1] + texts[match[2]] + match[3] if match[2] in texts else match[0], old)
-        if new != old:
-            page.write_text(new)
-    if unplaced:
+def require_markers(names):
+    if unplaced := set(names) - {match[2] for page in ROOT.glob(PAGES) for match in MARKED.finditer(page.read_text())}:
         raise Failure(f"no page has a marker for {', '.join(unplaced)}")

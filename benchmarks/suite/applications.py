@@ -128,4 +128,4 @@ def tables(figures):
 def phrases(figures):
     """The lowest and the highest multiple of Redis's figure among the programs."""
     return {name: span(statistics.median(figures.ratios(rows(program)[index], OURS, REDIS)) for program in PROGRAMS.values())
-            for name, index in (("new", 0), ("warm", 2), ("resident", 5))}
+            for name, index in (("new", 0), ("warm", 2))}

@@ -51,5 +51,4 @@ def measure(options, figures):
 def phrases(figures):
     """For the conclusions, and the cells of the page that compares the test servers."""
     starts = {server: f"{figures.cell(FIRST, server)} ms, {figures.cell(NEXT, server)} ms" for server in (OURS, PEER)}
-    return starts | {"reset": f"{figures.cell(RESET, OURS)} ms", "first": f"{figures.cell(FIRST, OURS)} ms",
-                     "multiple": f"{figures.multiple(FIRST, OURS, PEER):.1f}"}
+    return starts | {"reset": f"{figures.cell(RESET, OURS)} ms", "multiple": f"{figures.multiple(FIRST, OURS, PEER):.1f}"}

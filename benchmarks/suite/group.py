@@ -130,5 +130,6 @@ def phrases(figures):
     def multiples(size):
         return span(figures.multiple(row, OURS, ETCD) for row in figures.samples if row.startswith(f"writes of {size}") and row.endswith(RATE))
 
-    return {"small": multiples("100 bytes"), "large": multiples("1 MB"), "new": figures.cell(f"{NEW}: 0 to 1 s", OURS),
+    first = next(row for row in figures.samples if row.startswith(NEW))
+    return {"small": multiples("100 bytes"), "large": multiples("1 MB"), "new": figures.cell(first, OURS),
             "warm": figures.cell(f"writes of 100 bytes, 1 client: {RATE}", OURS)}

@@ -61,7 +61,7 @@ def select(options):
 def measure(options, figures):
     prepare(options)
     workloads = select(options)
-    conditions.ran(" ".join(output([options.memtier, "--version"])[0][:3]))
+    conditions.ran(" ".join(output([options.memtier, "--version"])[0][:3]), f"Redis's suite at {conditions.commit(pathlib.Path(options.spec))}")
     commands = programs(options) | {VALKEY: valkey(options)}
     results = Results(options, commands)
     print(f"The results are saved as they arrive. To complete an interrupted run, add --resume {results.file}\n", flush=True)
@@ -70,7 +70,10 @@ def measure(options, figures):
         for count, workload in enumerate(workloads, 1):
             if not results.is_measured(workload.name):
                 begin, load = time.monotonic(), conditions.OtherLoad()
-                results.add(bench.measure(workload) | {"load": load.share()})
+                row = bench.measure(workload)
+                if load.share() > conditions.MAX_LOAD and not options.quick:  # the mean of the whole run would hide it
+                    row |= {"ns": {}, "errors": {OURS: "other programs were busy meanwhile"}}
+                results.add(row)
                 print(f"{count}/{len(workloads)}, {time.monotonic() - begin:.0f} s: {results.describe(workload.name)}", flush=True)
     for workload in workloads:
         row = results.rows[workload.name]
@@ -98,7 +101,7 @@ class Results:
             raise Failure(f"cannot resume from {self.file}: {error}") from error
         if first != setup:
             raise Failure(f"{self.file} was measured with {first}, but this run has {setup}")
-        self.rows = {row["name"]: row for row in rows if row["load"] <= conditions.MAX_LOAD}
+        self.rows = {row["name"]: row for row in rows}
 
     def add(self, row):
         self.rows[row["name"]] = row
