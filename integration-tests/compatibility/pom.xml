@@ -132,8 +132,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>3</forkCount>
-          <!-- In this order, the JVMs end at about the same time. -->
+          <forkCount>2</forkCount>
+          <!-- In this order, both JVMs end at about the same time. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <mini-redis.jar>${project.basedir}/../../distribution/standalone/target/mini-redis.jar</mini-redis.jar>
