@@ -126,9 +126,10 @@ def tables(figures):
 
 
 def phrases(figures):
-    """For the conclusions: our rates as multiples of etcd's, and the rate of a new group in its first second."""
+    """For the conclusions: our CPU time as a multiple of etcd's, and the rate of a new group in its first second."""
     def multiples(size):
-        return span(figures.multiple(row, OURS, ETCD) for row in figures.samples if row.startswith(f"writes of {size}") and row.endswith(RATE))
+        return span(statistics.mean(samples[OURS]) / statistics.mean(samples[ETCD])
+                    for row, samples in figures.samples.items() if row.startswith(f"writes of {size}") and row.endswith(CPU))
 
     first = next(row for row in figures.samples if row.startswith(NEW))
     return {"small": multiples("100 bytes"), "large": multiples("1 MB"), "new": figures.cell(first, OURS),
