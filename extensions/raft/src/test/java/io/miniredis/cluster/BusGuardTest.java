@@ -87,7 +87,9 @@ class BusGuardTest {
         send(client, command);
         assertThat(send(client, "EXEC")).doesNotContain("+OK");
         String call = "return redis.call('" + command.replace(" ", "','") + "')";
-        assertThat(client.send("EVAL", call, "0")).contains("not allowed from script");
+        assertThat(client.send("EVAL", call, "0"))
+            .startsWith("-")
+            .contains("not allowed from script");
       }
       assertThat(send(client, "ACL SETUSER default -keys")).contains(NEEDS_SECRET);
 

@@ -84,6 +84,7 @@ class BusRpcClientTest {
 
     assertThat(send(request.build())).isEqualTo(request.build());
     assertThat(send(request.setData(ByteString.EMPTY).build()))
+        .isInstanceOf(Exception.class)
         .asString()
         .contains("the node is starting");
   }
