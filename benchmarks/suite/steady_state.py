@@ -2,7 +2,7 @@
 
 It is filled in batches. Then each step deletes a batch, a random one where the type allows it, and writes a new one.
 Redis gets the same batches, and runs only without --limit and --members. Waits are those of a second client that
-reads a key every 2 ms. The collector's figures come from its log, and include the fill.
+reads a key every 2 ms. The collector's figures come from its log, and include the fill; the CPU time does not.
 
 It fails after a full collection or an election, if resident memory exceeds twice the data plus 150 MiB, and with
 --snapshots if a single server cannot load its data again. Times never fail it.
@@ -155,15 +155,25 @@ def fill(server, write, mib):
     return count
 
 
+def sized(workload, options):
+    """A group gets larger batches, since each waits for a commit."""
+    return workload._replace(items=workload.items * 10, variants=5) if options.members > 1 else workload
+
+
+def count_batches(workload, program, options):
+    """The batches that make up --data. Polling INFO changes what the JIT compiler emits, so a spare server counts them."""
+    write = workload.batches(workload.write)
+    with tempfile.TemporaryDirectory() as logs, started(OURS, program, options, logs) as servers:
+        return fill(servers[0], lambda number: write(number, number), options.data)
+
+
 def replace(servers, name, options, count, add):
-    """Fills the servers, with `count` batches if that is not 0, and replaces their data. Returns the count."""
-    server, workload, choices = servers[0], WORKLOADS[name], random.Random(1)
-    if options.members > 1:  # each batch waits for a commit
-        workload = workload._replace(items=workload.items * 10, variants=5)
+    """Fills the servers, with `count` batches if that is not 0, and replaces their data."""
+    server, workload, choices = servers[0], sized(WORKLOADS[name], options), random.Random(1)
     write, delete = workload.batches(workload.write), workload.batches(workload.delete)
     if workload.is_cache:
         server.client.call("CONFIG", "SET", "maxmemory", options.data * MIB, "maxmemory-policy", "allkeys-lru")
-        count = count or (options.data * MIB or field(server, "memory", "jvm_heap_limit")) // len(write(0, 0))
+        count = (options.data * MIB or field(server, "memory", "jvm_heap_limit")) // len(write(0, 0))
     for number in range(count):
         send(server, write(number, 0 if workload.is_cache else number))
     count = count or fill(server, lambda number: write(number, number), options.data)
@@ -194,7 +204,6 @@ def replace(servers, name, options, count, add):
     add(WAIT, longest.value * 1000)
     add(DATA, field(server, "memory", "used_memory") / MIB)
     add(PEAK, max(each.resident("VmHWM") for each in servers) / MIB)
-    return count
 
 
 def reload(server):
@@ -214,7 +223,7 @@ def run(name, server, program, options, count, figures):
 
     with tempfile.TemporaryDirectory() as logs, started(server, program, options, logs) as servers:
         first_term = term()
-        count = replace(servers, name, options, count, add)
+        replace(servers, name, options, count, add)
         elections = term() - first_term
         log = "".join(file.read_text() for file in pathlib.Path(logs).iterdir())
         if options.snapshots and options.members == 1:
@@ -225,7 +234,6 @@ def run(name, server, program, options, count, figures):
     full = log.count("Pause Full")
     if server == OURS and (full or elections or (not options.limit and peak > 2 * data + 150)):
         figures.failures[name] = f"{full} full collections, {elections} elections, {peak:.0f} MiB resident for {data:.0f} MiB of data"
-    return count
 
 
 def measure(options, figures):
@@ -236,7 +244,9 @@ def measure(options, figures):
         count = 0
         for server, program in programs(options, without=() if compares else (REDIS,)).items():
             try:
-                count = run(name, server, program, options, count, figures)
+                if server == OURS and options.data and not WORKLOADS[name].is_cache:
+                    count = count_batches(sized(WORKLOADS[name], options), program, options)
+                run(name, server, program, options, count, figures)
             except Failure as failure:
                 figures.failures[name] = f"{server}: {failure}"
                 break
