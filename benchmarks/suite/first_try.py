@@ -9,7 +9,7 @@ import csv, resource, subprocess, tempfile, time
 from harness import OURS, REDIS, ROOT, conditions
 from harness.builds import jdk_tool, library, output, peer_class_path, programs, redis_tool
 from harness.embedded import embedded_class_paths, jedis_mock_class_path, jedis_mock_version
-from harness.figures import ratio, table
+from harness.figures import table
 from harness.servers import Server
 
 OPTIONS = {
@@ -69,7 +69,7 @@ def measure(options, figures):
 def tables(figures):
     def beside(peer, rows):
         return table(["", OURS, peer, f"{OURS} / {peer}"],
-                     [[row, figures.cell(row, OURS), figures.cell(row, peer),
-                       ratio(figures.median(row, OURS), figures.median(row, peer))] for row in rows])
+                     [[row, figures.cell(row, OURS), figures.cell(row, peer), f"{figures.multiple(row, OURS, peer):.2f}"]
+                      for row in rows])
 
     return beside(REDIS, [row for row in figures.samples if row not in (ELAPSED, CPU)]) + "\n\n" + beside(PEER, [ELAPSED, CPU])

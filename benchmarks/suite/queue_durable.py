@@ -97,12 +97,12 @@ def measure(options, figures):
                         jobs = (options.slow_jobs * 10 // millis if millis
                                 else max(FIRST_JOBS, int(rates.get((case, column), 0) * options.seconds)))
                         prefetch = [DEFAULT_PREFETCH] if column in builds(options) else []
-                        calls = counted and acknowledgements(counted)
+                        calls = acknowledgements(counted) if counted and column == OURS else None
                         done, seconds, *_ = driver.round(jobs, concurrency, PAYLOAD_BYTES, *prefetch, millis)
                         rates[case, column] = done / seconds
                         if number >= 0:
                             figures.add(f"{deployment}, {case}, {RATE}", column, done / seconds)
-                            if counted and column == OURS:
+                            if calls is not None:
                                 figures.add(f"{case}, {BATCH}", OURS, done / (acknowledgements(counted) - calls))
 
     prepare(options)
