@@ -2,11 +2,26 @@
 
 import asyncio
 import inspect
+import itertools
+import os
 import subprocess
 
 import pytest
 
 from mini_redis import Queue
+
+
+def pytest_collection_modifyitems(config, items):
+    """With SAMPLE=N, a test marked `sampled` runs every Nth of its cases. SEED decides which."""
+    step, seed = (int(os.environ.get(name, 1)) for name in ("SAMPLE", "SEED"))
+    sampled = [item for item in items if item.get_closest_marker("sampled")]
+    left_out = []
+    for _, group in itertools.groupby(sampled, lambda item: item.function):
+        cases = list(group)
+        first = seed % min(step, len(cases))
+        left_out += [case for index, case in enumerate(cases) if index % step != first]
+    items[:] = [item for item in items if item not in left_out]
+    config.hook.pytest_deselected(items=left_out)
 
 
 @pytest.hookimpl(tryfirst=True)

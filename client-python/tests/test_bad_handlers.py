@@ -35,6 +35,7 @@ def program(server, tmp_path):
     print(program.log.read_text())
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize(
     ("kind", "misbehavior", "error"),
     [

@@ -11,10 +11,10 @@ import redis
 
 from mini_redis.testing import MiniRedis
 
-RESETS = int(os.environ.get("RESETS", 200))
-ORDER = random.Random(int(os.environ.get("SEED", 1))).sample(range(200), RESETS)
+ORDER = random.Random(int(os.environ.get("SEED", 1))).sample(range(200), 200)
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize("number", ORDER)
 def test_each_test_finds_an_empty_server_with_real_time_and_no_faults(mini_redis, number):
     client = mini_redis.client()

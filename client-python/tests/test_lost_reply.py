@@ -83,6 +83,7 @@ async def resolved(value):
     return await value if inspect.isawaitable(value) else value
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize("kind, name", [*PUBLIC, (Queue, "flow")])
 async def test_the_result_is_true_or_unknown(server, mini_redis, kind, name):
     def prepare():

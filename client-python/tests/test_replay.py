@@ -79,6 +79,7 @@ class Resumed(Straight):
         return await self.job.steps.await_(name)
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize("case", range(8))
 async def test_a_random_handler_does_what_it_would_do_straight_through(server, case):
     block = program(random.Random(f"{os.environ.get('SEED', '1')} {case}"))

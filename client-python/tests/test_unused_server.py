@@ -17,6 +17,7 @@ def cache(mini_redis, monkeypatch):
 """
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize(
     ("setting", "arguments", "fails", "reaches_decoy"),
     [

@@ -51,7 +51,7 @@ class PythonClientTest {
   void itsTestsPass(String interpreter) {
     PythonPackage.python(interpreter, "-m", "pytest", "--quiet", "-p", "no:cacheprovider")
         .environment(Map.of("SEED", System.getProperty("seed", "1")))
-        .environment(Map.of("RESETS", Integer.toString(Sample.count(200))))
+        .environment(Map.of("SAMPLE", System.getProperty("sample", "1")))
         .directory(SOURCE)
         .timeout(Duration.ofMinutes(9))
         .run();
