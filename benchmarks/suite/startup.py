@@ -4,7 +4,7 @@ Redis writes the snapshot, and every server loads that same file. It holds keys 
 """
 import tempfile
 
-from harness import REDIS, Failure
+from harness import OURS, REDIS, Failure
 from harness.builds import programs
 from harness.load import strings
 from harness.servers import Server
@@ -14,6 +14,7 @@ OPTIONS = {
     "rounds": (5, 1, "rounds"),
 }
 USES_DISK = True
+EMPTY = "without data, ms"
 
 
 def measure(options, figures):
@@ -21,7 +22,7 @@ def measure(options, figures):
         with Server(REDIS, programs(options)[REDIS], folder=folder) as writer:
             writer.client.load(strings(options.keys))
             writer.client.call("SAVE")
-        cases = ("without data, ms", None, 0), (f"with a snapshot of {options.keys:,} strings, ms", folder, options.keys)
+        cases = (EMPTY, None, 0), (f"with a snapshot of {options.keys:,} strings, ms", folder, options.keys)
         for _ in range(options.rounds):
             for row, data, keys in cases:
                 for name, program in programs(options).items():
@@ -29,3 +30,8 @@ def measure(options, figures):
                         if (loaded := server.client.call("DBSIZE")) != keys:
                             raise Failure(f"{name} has loaded {loaded} of {keys} keys")
                         figures.add(row, name, server.start_seconds * 1000)
+
+
+def phrases(figures):
+    """For the conclusions of the page."""
+    return {server: f"{figures.cell(EMPTY, server)} ms" for server in (OURS, REDIS)}

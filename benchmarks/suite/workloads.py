@@ -260,6 +260,7 @@ def tables(figures):
         line("**geometric mean**", lambda values: f"**{statistics.geometric_mean(values):.2f}**"),
         line("workloads", len),
         line("of these, below 0.9", lambda values: sum(value < 0.9 for value in values)),
+        line("of these, above 1.1", lambda values: sum(value > 1.1 for value in values)),
         line("of these, above 1.3", lambda values: sum(value > 1.3 for value in values)),
         line("highest", lambda values: f"{max(values):.2f}")])
     worst = sorted(series[OURS], key=series[OURS].get, reverse=True)[:5]
