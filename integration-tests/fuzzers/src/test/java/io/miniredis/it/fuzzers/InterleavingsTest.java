@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class InterleavingsTest {
-  private static final int SCHEDULES = Integer.getInteger("schedules", Sample.count(40));
+  /** At least as many as the control needs to find its race. */
+  private static final int SCHEDULES =
+      Integer.getInteger("schedules", Math.max(7, Sample.count(40)));
 
   static volatile @Nullable Object escaped;
 
