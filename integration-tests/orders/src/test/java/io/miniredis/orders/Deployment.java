@@ -54,9 +54,9 @@ final class Deployment implements AutoCloseable {
       return runs.getLast();
     }
 
-    /** Returns the exit statuses of all runs before this one. */
-    Stream<Integer> exits() {
-      return runs.subList(0, runs.size() - 1).stream().map(ChildProcess::awaitExit);
+    /** Returns all runs before this one. */
+    Stream<ChildProcess> earlierRuns() {
+      return runs.subList(0, runs.size() - 1).stream();
     }
   }
 

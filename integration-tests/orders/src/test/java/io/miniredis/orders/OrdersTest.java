@@ -37,6 +37,8 @@ class OrdersTest {
   private static final int ROUNDS = Math.max(1, ORDERS / 1000);
   private static final boolean OUTBOX =
       Boolean.parseBoolean(System.getProperty("orders.outbox", "true"));
+  private static final String START_WITHOUT_DATABASE =
+      "(?s)Application run failed.*Caused by: org.postgresql.util.PSQLException";
 
   private final long start = System.nanoTime();
   private Deployment deployment;
@@ -206,8 +208,12 @@ class OrdersTest {
         .extracting(JobInfo::payload)
         .singleElement(STRING)
         .contains("\"id\":" + OrderListeners.POISON + ",");
-    List<Integer> exits = deployment.instances.stream().flatMap(Program::exits).toList();
-    assertThat(exits).contains(OrderListeners.POISONED_STATUS).doesNotContain(1);
+    List<ChildProcess> ended = deployment.instances.stream().flatMap(Program::earlierRuns).toList();
+    List<Integer> exits = ended.stream().map(ChildProcess::awaitExit).toList();
+    assertThat(exits).contains(OrderListeners.POISONED_STATUS);
+    assertThat(ended.stream().filter(run -> run.awaitExit() == 1).map(ChildProcess::output))
+        .as("an instance starts without the group, but not while the database is down")
+        .allSatisfy(log -> assertThat(log).containsPattern(START_WITHOUT_DATABASE));
     List<Long> cronSeconds =
         ticks.finished(0, 100_000).stream().map(job -> job.putAt().getEpochSecond()).toList();
     assertThat(cronSeconds).hasSizeGreaterThan(1).doesNotHaveDuplicates();
