@@ -1,4 +1,4 @@
-package io.miniredis.server.net.tls;
+package io.miniredis.server.tls;
 
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
