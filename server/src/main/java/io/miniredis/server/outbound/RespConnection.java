@@ -2,6 +2,7 @@ package io.miniredis.server.outbound;
 
 import io.miniredis.backport.Timeouts;
 import io.miniredis.protocol.ReplyParser;
+import io.miniredis.server.tls.ExpectedPeerNames;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsException;
 import java.io.BufferedInputStream;
@@ -19,6 +20,8 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,7 @@ public final class RespConnection implements AutoCloseable {
   private static final int MIN_SEND_MILLIS = 250;
 
   private final Socket tcp;
+  private final @Nullable SSLSession session;
   private final InputStream in;
   private final OutputStream out;
   private int timeoutMillis;
@@ -45,7 +49,7 @@ public final class RespConnection implements AutoCloseable {
    * Connects to an address of the server.
    *
    * @param timeoutMillis the maximum time of each wait, more than 0
-   * @throws TlsException if the settings for TLS are invalid
+   * @throws TlsException if the settings for TLS are invalid, or the server has an unexpected name
    */
   RespConnection(RemoteServer server, InetAddress address, long timeoutMillis)
       throws IOException, TlsException {
@@ -65,10 +69,12 @@ public final class RespConnection implements AutoCloseable {
           Math.max(MIN_SEND_MILLIS, this.timeoutMillis));
       tcp.setTcpNoDelay(true);
       tcp.setSoTimeout(this.timeoutMillis);
-      Socket socket = tls == null ? tcp : tls.connect(tcp, server.host(), server.port());
+      SSLSocket secure = tls == null ? null : tls.connect(tcp, server.host(), server.port());
+      Socket socket = secure == null ? tcp : secure;
+      session = secure == null ? null : secure.getSession();
       in = new BufferedInputStream(socket.getInputStream());
       out = new BufferedOutputStream(new TimedOutput(socket.getOutputStream()), PIECE);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | TlsException | RuntimeException e) {
       close();
       throw e;
     }
@@ -91,8 +97,15 @@ public final class RespConnection implements AutoCloseable {
     timeoutMillis = (int) Math.min(millis, Integer.MAX_VALUE);
   }
 
-  /** Prepares a cached connection for its next use. */
-  void reuse(long timeoutMillis) throws IOException {
+  /**
+   * Prepares a cached connection for its next use.
+   *
+   * @throws TlsException if the server's name is no longer expected
+   */
+  void reuse(RemoteServer server, long timeoutMillis) throws IOException, TlsException {
+    if (session != null && server.tls() != null) {
+      new ExpectedPeerNames(server.tls()).check(session);
+    }
     setTimeout(timeoutMillis);
     tcp.setSoTimeout(this.timeoutMillis);
     mayBeStale = true;

@@ -66,17 +66,21 @@ public final class RespConnectionCache {
    * it.
    *
    * @param timeoutMillis the maximum time of each wait, more than 0
-   * @throws TlsException if the settings for TLS are invalid
+   * @throws TlsException if the settings for TLS are invalid, or the server has an unexpected name
    */
   public RespConnection open(RemoteServer server, InetAddress address, long timeoutMillis)
       throws IOException, TlsException {
     CachedConnection found = idle.remove(server);
-    if (found == null) {
-      return new RespConnection(server, address, timeoutMillis);
+    if (found != null) {
+      timerQueue.remove(found.expiry);
+      try {
+        found.connection.reuse(server, timeoutMillis);
+        return found.connection;
+      } catch (TlsException outdated) {
+        found.connection.close(); // the server may have a new certificate by now
+      }
     }
-    timerQueue.remove(found.expiry);
-    found.connection.reuse(timeoutMillis);
-    return found.connection;
+    return new RespConnection(server, address, timeoutMillis);
   }
 
   /** Caches a connection over which every reply has come. */

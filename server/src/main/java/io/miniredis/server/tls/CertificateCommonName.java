@@ -2,6 +2,8 @@ package io.miniredis.server.tls;
 
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -11,7 +13,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the common name of a client's certificate. */
+/** Reads the common name of a peer's certificate. */
 public final class CertificateCommonName {
   private CertificateCommonName() {}
 
@@ -21,19 +23,28 @@ public final class CertificateCommonName {
    */
   public static @Nullable String of(SSLSession session) {
     try {
-      X509Certificate shown = (X509Certificate) session.getPeerCertificates()[0];
-      LdapName subject = new LdapName(shown.getSubjectX500Principal().getName());
-      for (Rdn part : subject.getRdns()) {
+      List<String> names = all((X509Certificate) session.getPeerCertificates()[0]);
+      return names.isEmpty() ? null : names.get(0);
+    } catch (SSLPeerUnverifiedException e) {
+      return null;
+    }
+  }
+
+  /** Returns all common names of a certificate, with one character for each UTF-8 byte. */
+  static List<String> all(X509Certificate certificate) {
+    List<String> names = new ArrayList<>();
+    try {
+      for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
         Attribute name = part.toAttributes().get("CN");
         if (name != null && name.get() instanceof String text) {
-          return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+          names.add(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
         }
       }
-    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
-      return null;
+    } catch (InvalidNameException e) {
+      return List.of();
     } catch (NamingException e) {
       throw new IllegalStateException("attributes in memory", e);
     }
-    return null;
+    return names;
   }
 }

@@ -43,6 +43,7 @@ public final class TlsContext {
   private final SSLContext server;
   private final SSLContext client;
   private final TrustManager[] trusted;
+  private final ExpectedPeerNames peerNames;
   private final SSLParameters parameters;
   private final boolean resumes;
 
@@ -71,6 +72,7 @@ public final class TlsContext {
             ? SelfSignedCertificate.ofThisJvm().keyManagers()
             : TlsKeyMaterial.load(cert, key, config.get(Settings.TLS_KEY_FILE_PASS));
     trusted = TrustedCertificates.load(caFile, caDirectory);
+    peerNames = new ExpectedPeerNames(config);
     try {
       server = SSLContext.getInstance("TLS");
       server.init(own, trusted, null);
@@ -212,6 +214,7 @@ public final class TlsContext {
 
   /**
    * Creates the engine of a connection to another server, which must have a trusted certificate.
+   * Call {@link #checkPeer} after the handshake.
    */
   public SSLEngine initiate() {
     SSLEngine engine = client.createSSLEngine();
@@ -220,8 +223,20 @@ public final class TlsContext {
     return engine;
   }
 
-  /** Whether this context trusts the peer of a connection, which an older one may have made. */
-  public boolean trusts(SSLEngine connection) {
+  /**
+   * Checks the authority and the name in the certificate of another server. An older context may
+   * have made the connection.
+   *
+   * @throws TlsException if this context does not trust the peer
+   */
+  public void checkPeer(SSLEngine connection) throws TlsException {
+    if (!isFromAuthority(connection)) {
+      throw new TlsException("its certificate is not from an authority of tls-ca-cert-file");
+    }
+    peerNames.check(connection.getSession());
+  }
+
+  private boolean isFromAuthority(SSLEngine connection) {
     if (trusted.length == 0 || !(trusted[0] instanceof X509TrustManager authorities)) {
       return false;
     }
@@ -248,12 +263,14 @@ public final class TlsContext {
    * Starts TLS as the client of another server, which must have a trusted certificate.
    *
    * @param tcp the connection; its read timeout limits the handshake
+   * @throws TlsException if the certificate lacks the expected name
    */
-  public SSLSocket connect(Socket tcp, String host, int port) throws IOException {
+  public SSLSocket connect(Socket tcp, String host, int port) throws IOException, TlsException {
     SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket(tcp, host, port, true);
     socket.setEnabledProtocols(parameters.getProtocols());
     socket.setEnabledCipherSuites(parameters.getCipherSuites());
     socket.startHandshake();
+    peerNames.check(socket.getSession());
     return socket;
   }
 }

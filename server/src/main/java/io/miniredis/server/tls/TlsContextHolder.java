@@ -35,6 +35,7 @@ public final class TlsContextHolder {
           Settings.TLS_AUTH_CLIENTS,
           Settings.TLS_REPLICATION,
           Settings.TLS_CLUSTER,
+          Settings.TLS_EXPECTED_PEER_NAME,
           Settings.TLS_PROTOCOLS,
           Settings.TLS_CIPHERS,
           Settings.TLS_CIPHERSUITES,

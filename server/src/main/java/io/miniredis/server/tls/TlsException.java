@@ -1,6 +1,8 @@
 package io.miniredis.server.tls;
 
-/** Invalid TLS settings. The message is one line with the reason. */
+/**
+ * Invalid TLS settings, or a peer that they do not trust. The message is one line with the reason.
+ */
 public final class TlsException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -419,6 +419,29 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
+  void aMasterWithAnUnexpectedNameGetsNoPassword(@TempDir Path dir) throws IOException {
+    MiniRedis secure = closing(builder().tls().password("secret").start());
+    MiniRedis replica =
+        closing(
+            builder(
+                    "replicaof 127.0.0.1 " + secure.tlsPort(),
+                    "tls-replication yes",
+                    "tls-expected-peer-name db.example",
+                    "masterauth secret")
+                .config(
+                    "tls-ca-cert-file",
+                    Files.writeString(dir.resolve("ca.pem"), secure.certificatePem()).toString())
+                .tls()
+                .start());
+    assertThat(awaitWarnings()).singleElement().asString().contains("certificate verify failed");
+    assertThat(run(secure, "INFO commandstats")).doesNotContain("cmdstat_auth");
+
+    replica.execute("CONFIG", "SET", "tls-expected-peer-name", "db.example localhost");
+
+    awaitInStep(replica, secure);
+  }
+
+  @Test
   void aReplicaAppendsFromTheMomentAtWhichItsLoadEnds(@TempDir Path dir) {
     MiniRedis source = server();
     run(source, "DEBUG POPULATE 100");

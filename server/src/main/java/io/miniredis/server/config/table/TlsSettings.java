@@ -4,6 +4,8 @@ import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 import static io.miniredis.server.config.table.Setting.Trait.NAMES_CONTENT;
 import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 
+import io.miniredis.server.config.type.SettingValidators;
+
 /** Rows of {@link Settings}: TLS. */
 public interface TlsSettings {
   SettingTable TLS = new SettingTable("TLS");
@@ -59,6 +61,18 @@ public interface TlsSettings {
 
   /** Use TLS between nodes, and for MIGRATE; a running node refuses a change. */
   Setting<Boolean> TLS_CLUSTER = TLS.bool("tls-cluster", false).with(EFFECTIVE);
+
+  /**
+   * Names, one of which the certificate of a master, a node or the target of MIGRATE must have;
+   * empty accepts any certificate of the authorities (Redis 8.10).
+   */
+  Setting<String> TLS_EXPECTED_PEER_NAME =
+      TLS.text(
+              "tls-expected-peer-name",
+              "",
+              "DNS names, separated by spaces",
+              SettingValidators::peerNames)
+          .with(EFFECTIVE);
 
   /** Allowed TLS versions; empty is TLSv1.2 and TLSv1.3. */
   Setting<String> TLS_PROTOCOLS = TLS.text("tls-protocols", "").with(EFFECTIVE);

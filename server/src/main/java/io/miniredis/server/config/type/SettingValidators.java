@@ -72,6 +72,19 @@ public final class SettingValidators {
     return source;
   }
 
+  public static String peerNames(String names) {
+    String hint = "; use an empty string to disable it";
+    if (!names.matches("[\\S ]*")) {
+      throw new ConfigException(
+          "tls-expected-peer-name must not contain whitespace other than spaces separating names"
+              + hint);
+    }
+    if (names.matches(" +")) {
+      throw new ConfigException("tls-expected-peer-name contains no usable name" + hint);
+    }
+    return names;
+  }
+
   public static String hostname(String name) {
     if (name.length() >= 256) {
       throw new ConfigException("Hostnames must be less than 256 characters");

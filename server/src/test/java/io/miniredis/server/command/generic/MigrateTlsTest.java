@@ -57,6 +57,35 @@ class MigrateTlsTest {
   }
 
   @Test
+  void aServerWithAnUnexpectedNameGetsNothingNotEvenOverACachedConnection() {
+    TestCertificates authority = new TestCertificates(directory);
+    try (TestServer from =
+            server(
+                authority,
+                authority.issue("from"),
+                "tls-cluster yes",
+                "tls-expected-peer-name localhost");
+        TestServer to = server(authority, authority.issue("to"), "tls-expected-peer-name other")) {
+      TestClient client = from.client();
+      String migrate = "MIGRATE 127.0.0.1 " + to.tlsPort() + " k 0 20000 REPLACE";
+      assertThat(client.pipeline("SET k first", migrate)).containsOnly("+OK");
+
+      client.pipeline("CONFIG SET tls-expected-peer-name db.example", "SET k second");
+      assertThat(client.send(migrate.split(" "))).startsWith("-IOERR");
+      assertThat(to.client().send("GET", "k")).isEqualTo("first");
+      assertThat(TestLogs.takeWarnings().toString())
+          .contains("is for [localhost], but tls-expected-peer-name is [db.example]");
+
+      assertThat(client.send("CONFIG", "SET", "tls-expected-peer-name", " "))
+          .contains("contains no usable name");
+      assertThat(client.send("CONFIG", "SET", "tls-expected-peer-name", "a\tb"))
+          .contains("must not contain whitespace");
+      client.send("CONFIG", "SET", "tls-expected-peer-name", "");
+      assertThat(client.send(migrate.split(" "))).isEqualTo("+OK");
+    }
+  }
+
+  @Test
   void aServerThatIsNotTrustedGetsNothing() {
     TestCertificates authority = new TestCertificates(directory);
     TestCertificates others = new TestCertificates(directory);

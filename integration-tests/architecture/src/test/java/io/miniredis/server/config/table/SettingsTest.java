@@ -87,6 +87,7 @@ class SettingsTest {
           "primaryuser",
           "rdb-version-check",
           "tls-auto-reload-interval",
+          "tls-expected-peer-name",
           "tls-groups",
           "key-memory-histograms",
           "lookahead",
