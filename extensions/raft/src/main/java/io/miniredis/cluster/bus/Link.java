@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 abstract class Link extends ByteToMessageDecoder {
   static final String PROTOCOL = "mini-redis-bus/1";
   static final String STRANGER = "it is not a node of this deployment, or its TLS settings differ";
-  static final String WRONG_SECRET = "its cluster-secret differs";
   private static final long KEEPALIVE_ID = Long.MIN_VALUE;
   private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES;
   private static final int MAX_HANDSHAKE_BYTES = 512;

@@ -2,11 +2,16 @@ package io.miniredis.cluster.bus;
 
 import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.tls.TlsContext;
+import io.miniredis.server.tls.TlsException;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
+import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The connector proves all its secrets. The acceptor proves only those that both sides have, so
  * an unauthenticated peer gets nothing from which to guess a secret. A side whose secrets change
  * sends its proofs again, so a connection survives a rotation. Each side closes it as soon as the
- * peer's latest proofs match none of its own secrets, or the peer's certificate is no longer signed
- * by a trusted CA.
+ * peer's latest proofs match none of its own secrets, or the peer's certificate is no longer
+ * trusted.
+ *
+ * <p>With TLS, a proof also covers the certificates of both ends, like the channel binding {@code
+ * tls-server-end-point} of RFC 5929. So a proxy that terminates TLS with its own certificate cannot
+ * relay it. A TLS exporter would bind it to the session itself, but needs Java 25.
  *
  * <p>Only the bus thread updates it; any thread may read the results.
  */
@@ -25,6 +34,7 @@ final class PeerTrust {
   private final BusSecurity security;
   private final Channel channel;
   private final boolean inbound;
+  private final @Nullable SslHandler tls;
   private final String transcript;
   private final String peer;
   private byte[] proofs = new byte[0];
@@ -35,12 +45,40 @@ final class PeerTrust {
   private volatile boolean peerIsOpen;
   private volatile boolean needsPreviousSecret;
 
-  PeerTrust(BusSecurity security, Channel channel, String transcript, String peer) {
+  /**
+   * Starts after the TLS handshake, if there is one.
+   *
+   * @param greetings the first frame of the connector, and that of the acceptor
+   * @throws IOException with the reason, if the peer's certificate is not trusted
+   */
+  PeerTrust(BusSecurity security, Channel channel, String greetings, String peer)
+      throws IOException {
     this.security = security;
     this.channel = channel;
     this.inbound = channel.parent() != null;
-    this.transcript = transcript;
+    this.tls = channel.pipeline().get(SslHandler.class);
+    this.transcript = tls == null ? greetings : greetings + certificates(tls.engine());
     this.peer = peer;
+    checkCertificate();
+  }
+
+  /** Returns the certificates of both ends of a connection as text, the acceptor's first. */
+  private static String certificates(SSLEngine connection) throws IOException {
+    Certificate[] own = connection.getSession().getLocalCertificates();
+    if (own == null) {
+      throw new IOException("it does not accept the authority of this node's certificate");
+    }
+    String local = encode(own[0]);
+    String remote = encode(connection.getSession().getPeerCertificates()[0]);
+    return connection.getUseClientMode() ? remote + local : local + remote;
+  }
+
+  private static String encode(Certificate certificate) throws IOException {
+    try {
+      return " " + Base64.getEncoder().encodeToString(certificate.getEncoded());
+    } catch (CertificateEncodingException e) {
+      throw new IOException(e);
+    }
   }
 
   /**
@@ -88,8 +126,7 @@ final class PeerTrust {
       needsPreviousSecret = !shared.contains(secrets.accepted().get(0));
     }
     if (shared.isEmpty()) {
-      throw new IOException(
-          peerIsOpen && sent.isEmpty() ? "it lacks the cluster-secret" : Link.WRONG_SECRET);
+      throw new IOException(whyNoSecretIsShared());
     }
     if (peerIsOpen) {
       checkOpenPeer();
@@ -97,6 +134,14 @@ final class PeerTrust {
     if (changed) {
       prove();
     }
+  }
+
+  private String whyNoSecretIsShared() {
+    if (peerIsOpen && sent.isEmpty()) {
+      return "it lacks the cluster-secret";
+    }
+    return "its cluster-secret differs"
+        + (tls == null ? "" : ", or a proxy between the nodes terminates TLS");
   }
 
   private void checkOpenPeer() throws IOException {
@@ -115,10 +160,11 @@ final class PeerTrust {
 
   private void checkCertificate() throws IOException {
     TlsContext context = security.tlsContext();
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (context != null && tls != null && !context.equals(verified)) {
-      if (!context.trusts(tls.engine())) {
-        throw new IOException("its certificate is not from an authority of tls-ca-cert-file");
+      try {
+        context.checkPeer(tls.engine());
+      } catch (TlsException e) {
+        throw new IOException(e.getMessage(), e);
       }
       verified = context;
     }

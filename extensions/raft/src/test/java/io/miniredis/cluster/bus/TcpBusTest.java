@@ -14,6 +14,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.admission.PreAuthBudget;
 import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.testkit.TcpProxy;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Tag("slow")
@@ -273,6 +276,65 @@ class TcpBusTest {
     assertThatThrownBy(() -> ask(tls(ours, authority("theirs")), MESSAGE))
         .hasCauseInstanceOf(IOException.class);
     assertThat(ask(tls(ours, ours), MESSAGE)).isEqualTo(MESSAGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodesTalkThroughAForwarderUnlessItTerminatesTls(boolean terminatesTls) throws Exception {
+    X509Bundle authority = authority("ours");
+    List<Config> nodes = List.of(tls(authority, authority), tls(authority, authority));
+    nodes.forEach(node -> node.put(Settings.CLUSTER_SECRET, "same"));
+    TcpBus acceptor = echo(address, nodes.get(0));
+    TcpBus connector = echo(Addresses.next(), nodes.get(1));
+
+    try (TcpProxy proxy =
+        terminatesTls
+            ? new TcpProxy(0, address.busPort(), terminatingTls(authority))
+            : new TcpProxy(address.busPort())) {
+      NodeAddress proxied = new NodeAddress(address.host(), address.port(), proxy.port());
+      CompletableFuture<byte[]> response = connector.requestByAnyName(proxied, MESSAGE);
+      if (terminatesTls) {
+        assertThatThrownBy(response::join).hasMessageContaining("compare cluster-secret");
+        assertThat(handled).hasValue(0);
+        until("the refusal is counted", () -> acceptor.refusedConnections() == 1);
+      } else {
+        assertThat(response.join()).isEqualTo(MESSAGE);
+      }
+    }
+  }
+
+  /** Decrypts both directions, with an application's certificate from the nodes' authority. */
+  private static TcpProxy.Relay terminatingTls(X509Bundle authority) throws Exception {
+    X509Bundle own = new CertificateBuilder().ecp256().subject("CN=app").buildIssuedBy(authority);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        own.toKeyManagerFactory().getKeyManagers(),
+        authority.toTrustManagerFactory().getTrustManagers(),
+        null);
+    return (client, server) -> {
+      Socket front = context.getSocketFactory().createSocket(client, null, true);
+      Socket back = context.getSocketFactory().createSocket(server, "node", 0, true);
+      return new TcpProxy.Directions(
+          () -> front.getInputStream().transferTo(back.getOutputStream()),
+          () -> back.getInputStream().transferTo(front.getOutputStream()));
+    };
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void eitherSideRefusesAPeerWithAnUnexpectedName(int side) throws Exception {
+    X509Bundle authority = authority("ours");
+    List<Config> nodes = List.of(tls(authority, authority), tls(authority, authority));
+    nodes.forEach(node -> node.put(Settings.TLS_EXPECTED_PEER_NAME, "other node"));
+    TcpBus acceptor = echo(address, nodes.get(0));
+    TcpBus connector = echo(Addresses.next(), nodes.get(1));
+    CompletableFuture<byte[]> open = hold(connector, acceptor, new CompletableFuture<>());
+
+    nodes.get(side).put(Settings.TLS_EXPECTED_PEER_NAME, "other");
+
+    assertThatThrownBy(open::join).hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(() -> ask(nodes.get(1), MESSAGE)).hasCauseInstanceOf(IOException.class);
+    assertThat(handled).hasValue(0);
   }
 
   @Test
