@@ -98,13 +98,15 @@ final class QueueRepeats {
     } else {
       throw QueueArguments.unexpected(call.arg(3));
     }
+    boolean hasZone = false;
     boolean runsMissed = false;
     String group = "";
     long priority = 0;
     for (int i = FIRST_OPTION; i < end; i += 2) {
       if (i + 1 == end) {
         throw QueueArguments.unexpected(call.arg(i));
-      } else if (call.argIs(i, "ZONE") && every == 0) {
+      } else if (call.argIs(i, "ZONE") && every == 0 && !hasZone) {
+        hasZone = true;
         cron = CronExpression.in(call.arg(i + 1).toString(), cron);
         if (CronExpression.parse(cron) == null) {
           throw QueueErrors.ZONE;

@@ -67,10 +67,10 @@ public final class CronExpression {
       return null;
     }
 
-    String expression = withoutZone(text).strip();
-    if (expression.length() > MAX_LENGTH) {
+    if (withoutZone(text).length() > MAX_LENGTH) {
       return null;
     }
+    String expression = withoutZone(text).strip();
     String[] words =
         MACROS.getOrDefault(expression.toLowerCase(Locale.ROOT), expression).split("[ \t]+");
     CronFields fields =

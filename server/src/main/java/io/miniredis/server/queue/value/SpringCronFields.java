@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAdjuster;
 import java.time.temporal.TemporalAdjusters;
 import java.util.Comparator;
@@ -105,33 +104,43 @@ final class SpringCronFields implements CronFields {
 
   @Override
   public long next(long after) {
-    Instant start = Instant.ofEpochMilli(after);
-    Instant end = start.plus(MAX_SEARCHED_DAYS, ChronoUnit.DAYS);
-    for (Instant from = start.plusNanos(1); from.isBefore(end); ) {
-      ZonedDateTime found = search(from.atZone(zone));
-      if (found != null && found.toInstant().isAfter(start)) {
-        return found.toInstant().toEpochMilli();
+    ZonedDateTime start = Instant.ofEpochMilli(after).atZone(zone);
+    ZonedDateTime end = start.plusDays(MAX_SEARCHED_DAYS);
+    for (ZonedDateTime from = start.plusNanos(1); from.isBefore(end); ) {
+      Search search = search(from);
+      if (search.matches && search.time.isAfter(start)) {
+        return search.time.toInstant().toEpochMilli();
       }
-      from = from.plus(1, found == null ? ChronoUnit.DAYS : ChronoUnit.MINUTES);
+      if (search.time.isAfter(end)) {
+        break; // a later start would only repeat this search
+      }
+      // A change of the clocks misleads a search for an hour or two, and L-30 for whole days.
+      from =
+          search.matches && search.time.isAfter(from.minusHours(2))
+              ? from.plusMinutes(1)
+              : from.toLocalDate().plusDays(1).atStartOfDay(zone);
     }
     return NEVER;
   }
 
-  private @Nullable ZonedDateTime search(ZonedDateTime start) {
+  /** Where a search has ended, and whether all fields allow that time. */
+  private record Search(ZonedDateTime time, boolean matches) {}
+
+  private Search search(ZonedDateTime start) {
     ZonedDateTime time = start;
     for (int round = 0; round < MAX_ROUNDS; round++) {
       ZonedDateTime before = time;
       for (Field field : fields) {
         time = field.from(time);
         if (time == null) {
-          return null;
+          return new Search(before, false);
         }
       }
       if (time.equals(before)) {
-        return time;
+        return new Search(time, true);
       }
     }
-    return null;
+    return new Search(time, false);
   }
 
   /**
@@ -165,7 +174,7 @@ final class SpringCronFields implements CronFields {
     if (!text.matches(".*[LW#].*")) {
       return parser.apply(text);
     }
-    List<Field> parts = Stream.of(text.split(",", -1)).map(parser).toList();
+    List<Field> parts = Stream.of(text.split(",", -1)).distinct().map(parser).toList();
     return time ->
         parts.stream()
             .map(part -> part.from(time))

@@ -1,11 +1,15 @@
 package io.miniredis.server.queue.value;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,6 +129,22 @@ class CronExpressionTest {
       })
   void invalidAndImpossibleExpressionsAreRejected(String expression) {
     assertThat(CronExpression.parse(expression)).isNull();
+  }
+
+  /** The work is measured in allocated bytes, which do not depend on the load of the machine. */
+  @Test
+  void aLongListOfDaysIsCheap() {
+    ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    String days = "L-30,".repeat(199) + "L-30";
+    String weekdays = IntStream.rangeClosed(1, 31).mapToObj(day -> day + "W").collect(joining(","));
+    long before = thread.getCurrentThreadAllocatedBytes();
+
+    assertThat(CronExpression.parse("0 0 0 " + days + " 2 *")).isNull();
+    assertThat(CronExpression.parse("0 0 0 " + weekdays + " * SAT")).isNull();
+    assertThat(next("0 0 0 " + days + " * *", "2031-01-29T00:00:00Z"))
+        .isEqualTo("2031-03-01T00:00:00Z");
+
+    assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(30 << 20);
   }
 
   @Test
