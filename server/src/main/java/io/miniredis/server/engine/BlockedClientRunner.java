@@ -187,7 +187,12 @@ public final class BlockedClientRunner {
       return;
     }
     try {
-      observedKeys.makeReady(blockedClient); // for the clients after it, if it is no longer blocked
+      if (blockedClient.awaitsLastRun) {
+        blockedClient.awaitsLastRun = false;
+        run(blockedClient, true);
+      } else {
+        observedKeys.makeReady(blockedClient); // for those after it, if it is no longer blocked
+      }
       locked = serve(locked);
     } finally {
       locks.unlock(locked);
@@ -230,12 +235,30 @@ public final class BlockedClientRunner {
       pausedCommands.onEnd(() -> busy.onIdle(() -> later.serveAgain(blockedClient)));
       return;
     }
+    run(blockedClient, false);
+  }
+
+  /**
+   * Runs a blocked client's command, and sends its reply unless it blocks again.
+   *
+   * @param hasTimedOut whether its wait has ended already
+   */
+  private void run(BlockedClient blockedClient, boolean hasTimedOut) {
     try {
       begin(blockedClient);
       call.block().setValueLost(blockedClient.lost);
       blockedClient.lost = false;
-      runner.runServed(call, commands.row(blockedClient.command.id()), reply);
-      if (call.block().isRequested()) {
+      if (hasTimedOut) {
+        call.block().setTimedOut();
+      }
+      if (hasTimedOut && loading.isOn()) {
+        blockedClient.onTimeout.reply(reply); // the data is incomplete
+      } else {
+        runner.runServed(call, commands.row(blockedClient.command.id()), reply);
+      }
+      if (hasTimedOut) {
+        sendReply(blockedClient);
+      } else if (call.block().isRequested()) {
         blockedClients.waitOn(blockedClient, call.block().request());
       } else if (blockedClient.tryComplete()) {
         blockedClients.leave(blockedClient);

@@ -31,6 +31,7 @@ public final class Blocking {
   private final BlockRequest request = new BlockRequest();
   private DeliveryUndo undo = DeliveryUndo.NOTHING;
   private boolean lost;
+  private boolean timedOut;
 
   Blocking(
       DeclaredKeys keys,
@@ -52,6 +53,7 @@ public final class Blocking {
     }
     forget();
     lost = false;
+    timedOut = false;
   }
 
   /** Drops the undo of the last command, which refers to the elements that it has removed. */
@@ -79,6 +81,7 @@ public final class Blocking {
     request.rank = 0;
     request.wakeOnValueLoss = false;
     request.againMillis = 0;
+    request.runsAtTimeout = false;
     request.awaited = null;
     return this;
   }
@@ -137,6 +140,25 @@ public final class Blocking {
   public Blocking part(byte[] part) {
     request.part = part;
     return this;
+  }
+
+  /**
+   * Runs the command once more at its timeout or CLIENT UNBLOCK, when {@link #hasTimedOut} is true.
+   * That is for a reply that contains data, which needs locks and a memory limit. The {@link
+   * TimeoutReply} is then sent only while the server is loading.
+   */
+  public Blocking runAtTimeout() {
+    request.runsAtTimeout = true;
+    return this;
+  }
+
+  /** Whether this is the {@linkplain #runAtTimeout last run}, which must not block again. */
+  public boolean hasTimedOut() {
+    return timedOut;
+  }
+
+  void setTimedOut() {
+    timedOut = true;
   }
 
   /**

@@ -2,11 +2,11 @@ package io.miniredis.stack.timeseries;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.stack.timeseries.value.SampleCursor;
 import io.miniredis.stack.timeseries.value.SeriesOptions;
 import io.miniredis.stack.timeseries.value.SeriesView;
 import io.miniredis.stack.timeseries.value.TimeSeriesValue;
@@ -78,19 +78,21 @@ final class TsRead {
         key == null || isPastEnd ? new TimeSeriesValue(SeriesOptions.DEFAULT) : key.series;
     long from = start(series);
     if (minCount == 0
+        || call.block().hasTimedOut()
         || (key == null && call.block().isValueLost())
         || series.countFrom(from) >= minCount) {
-      reply(call.reply(), series, from);
+      SampleCursor samples = new SeriesView(series).cursor(from, Long.MAX_VALUE, false);
+      SampleReply.rows(call.reply(), samples, maxCount, false);
       return;
     }
     if (call.isNested()) {
       throw CANNOT_BLOCK;
     }
-    TimeSeriesValue available = series.copy(); // the timeout replies without a lock
     call.block()
         .onKeys(1, 1, TimeSeriesValue.TYPE)
         .kind(0)
-        .until(timeoutMillis, reply -> reply(reply, available, from));
+        .runAtTimeout()
+        .until(timeoutMillis, reply -> reply.array(0));
     if (!isPastEnd) {
       call.block().replaceArg(2, Long.toString(from).getBytes(ISO_8859_1));
     }
@@ -103,10 +105,5 @@ final class TsRead {
       case "$" -> series.lastTimestamp() + 1;
       default -> integer(2, 0, "invalid timestamp");
     };
-  }
-
-  private void reply(ReplyWriter reply, TimeSeriesValue series, long from) {
-    SampleReply.rows(
-        reply, new SeriesView(series).cursor(from, Long.MAX_VALUE, false), maxCount, false);
   }
 }

@@ -167,6 +167,17 @@ class TimeSeriesCommandsTest extends TranscriptTest {
   }
 
   @Test
+  void anUnblockedReaderGetsTheSamplesSoFar() {
+    send("TS.ADD k 1 1");
+    TestClient reader = waiter("TS.READ k - BLOCK 0 5");
+    String id = send("CLIENT LIST").replaceAll("(?s).*\\bid=(\\d+) [^\n]*cmd=ts.read.*", "$1");
+    assertThat(send("CLIENT UNBLOCK " + id)).isEqualTo(":1");
+    server.tick();
+    assertThat(reader.read()).isEqualTo("[[:1 +1]]");
+    assertThat(send("INFO commandstats")).containsIgnoringCase("cmdstat_ts.read:calls=1,");
+  }
+
+  @Test
   void aReaderGetsNoneIfTheKeyIsDeleted() {
     send("TS.ADD k 1 1");
     TestClient reader = waiter("TS.READ k - BLOCK 0 5");

@@ -6,6 +6,7 @@ import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,12 @@ final class LaunchedServer implements AutoCloseable {
   Jedis connect() {
     process.awaitOutput("Ready to accept connections");
     return new Jedis("127.0.0.1", port, PATIENCE_MILLIS);
+  }
+
+  /** Waits until the data is loaded. */
+  TestClient client() {
+    process.awaitOutput("Ready to accept connections");
+    return new TestClient(port);
   }
 
   String log() {

@@ -27,6 +27,7 @@ public final class BlockRequest {
   public long timeoutMillis;
   public long againMillis; // when the command runs again without a change; 0: never
   public @Nullable ExternalEvent awaited; // ends the wait, too
+  public boolean runsAtTimeout; // the command replies itself then, since it reads data
   public TimeoutReply onTimeout = TimeoutReply.NIL_ARRAY;
 
   /**

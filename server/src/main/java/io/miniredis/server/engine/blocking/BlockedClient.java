@@ -28,6 +28,12 @@ public final class BlockedClient implements Session.BlockingState {
   /** Whether later clients must wait until this one has been served. */
   public final boolean strictFifo;
 
+  /** Whether its command runs once more at the timeout, to write the reply. */
+  final boolean runsAtTimeout;
+
+  /** Whether the wait has ended, and that last run is still to come. */
+  public volatile boolean awaitsLastRun;
+
   /** Its place in the line: clients of a lower rank are served first. */
   final long rank;
 
@@ -40,7 +46,7 @@ public final class BlockedClient implements Session.BlockingState {
   /** The client that was next in line when this one gave up its wait. It may be servable now. */
   @Nullable BlockedClient next;
 
-  TimeoutReply onTimeout; // of the command's last run
+  public TimeoutReply onTimeout; // of the command's last run
 
   /** The shards of all keys of the command: those it waits for, and others. */
   public final long shards;
@@ -64,6 +70,7 @@ public final class BlockedClient implements Session.BlockingState {
     this.database = session.database();
     this.wakeOnDelete = blockRequest.wakeOnDelete;
     this.strictFifo = blockRequest.strictFifo;
+    this.runsAtTimeout = blockRequest.runsAtTimeout;
     this.rank = blockRequest.rank;
     this.wakeOnValueLoss = blockRequest.wakeOnValueLoss;
     this.hasTimeout = blockRequest.timeoutMillis > 0;

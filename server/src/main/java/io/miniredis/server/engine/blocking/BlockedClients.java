@@ -183,7 +183,7 @@ public final class BlockedClients {
 
   private void timeOut(BlockedClient blockedClient) {
     if (end(blockedClient)) {
-      answer(blockedClient, blockedClient.timeoutReply());
+      answerTimeout(blockedClient);
       wakeNext(blockedClient);
     } else if (!blockedClient.isCompleted()) {
       busy.onIdle(() -> timeOut(blockedClient));
@@ -204,7 +204,11 @@ public final class BlockedClients {
     if (next != null) {
       observedKeys.makeReady(next); // the command serves it
     }
-    answer(blockedClient, error ? UNBLOCKED : blockedClient.timeoutReply());
+    if (error) {
+      answer(blockedClient, UNBLOCKED);
+    } else {
+      answerTimeout(blockedClient);
+    }
     return true;
   }
 
@@ -280,6 +284,15 @@ public final class BlockedClients {
     BlockedClient next = blockedClient.next;
     if (next != null) {
       serveAgain.accept(next);
+    }
+  }
+
+  private void answerTimeout(BlockedClient blockedClient) {
+    if (blockedClient.runsAtTimeout) {
+      blockedClient.awaitsLastRun = true;
+      busy.onIdle(() -> serveAgain.accept(blockedClient)); // the caller may hold locks
+    } else {
+      answer(blockedClient, blockedClient.timeoutReply());
     }
   }
 
