@@ -1,6 +1,7 @@
 package io.miniredis.server.queue;
 
 import io.miniredis.server.queue.value.QueueMetrics;
+import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -91,7 +92,7 @@ final class InfoQueues {
   private static String name(byte[] key) {
     String text = new String(key, StandardCharsets.UTF_8);
     boolean plain = text.chars().noneMatch(c -> c == '\\' || Character.isISOControl(c));
-    if (plain && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key)) {
+    if (plain && Slice.of(key).isUtf8()) {
       return text;
     }
     StringBuilder escaped = new StringBuilder();

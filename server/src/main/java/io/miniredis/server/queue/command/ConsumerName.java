@@ -52,6 +52,6 @@ final class ConsumerName {
     if (call.length(arg) == 0 || call.length(arg) > MAX_LENGTH) {
       throw CommandError.of("ERR CONSUMER must have from 1 to " + MAX_LENGTH + " bytes");
     }
-    return call.arg(arg);
+    return QueueArguments.text(call.arg(arg));
   }
 }

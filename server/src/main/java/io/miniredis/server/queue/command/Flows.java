@@ -469,7 +469,7 @@ final class Flows {
    */
   static void checkStep(Call call, QueueJob job, JobStep.Type type, long size) {
     try {
-      job.flow().check(call.arg(3), type, size);
+      job.flow().check(QueueArguments.text(call.arg(3)), type, size);
     } catch (IllegalArgumentException e) {
       throw CommandError.of("ERR " + e.getMessage());
     }

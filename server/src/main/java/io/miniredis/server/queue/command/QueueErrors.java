@@ -30,6 +30,8 @@ final class QueueErrors {
       CommandError.of("ERR PRIORITY requires a queue with ORDER PRIORITY");
   static final CommandError ID_LENGTH =
       CommandError.of("ERR an id or a name must have from 1 to 512 bytes");
+  static final CommandError NOT_TEXT =
+      CommandError.of("ERR an id or a name must be valid UTF-8: encode binary data, as with hex");
 
   static final CommandError KEYWORD_ID =
       CommandError.of("ERR ID must not be ALL, DELIVERY or RESULT, which are keywords");

@@ -128,6 +128,34 @@ public final class Slice {
     return target;
   }
 
+  /** Whether the bytes are well-formed UTF-8 (RFC 3629). */
+  public boolean isUtf8() {
+    for (int i = 0; i < length; ) {
+      int first = byteAt(i++);
+      if (first >= 0) {
+        continue;
+      }
+      int size = Integer.numberOfLeadingZeros(~first << 24); // the leading ones
+      if (size < 2 || size > 4 || i + size - 1 > length) {
+        return false;
+      }
+      int codePoint = first & (0x7f >> size);
+      for (int end = i + size - 1; i < end; i++) {
+        if ((byteAt(i) & 0xc0) != 0x80) {
+          return false;
+        }
+        codePoint = (codePoint << 6) | (byteAt(i) & 0x3f);
+      }
+      boolean isOverlong = codePoint < (size == 2 ? 0x80 : size == 3 ? 0x800 : 0x10000);
+      if (isOverlong
+          || codePoint > Character.MAX_CODE_POINT
+          || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   public boolean contentEquals(byte[] other) {
     return contentEquals(other, 0, other.length);
   }

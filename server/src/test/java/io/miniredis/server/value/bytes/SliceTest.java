@@ -1,8 +1,11 @@
 package io.miniredis.server.value.bytes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.SeededRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +19,22 @@ class SliceTest {
     array[1] = 'x';
     assertThat(slice).hasToString("xcd");
     assertThat(slice.toBytes()).containsExactly('x', 'c', 'd');
+  }
+
+  @Test
+  void utf8IsWhatSurvivesTheDecoderOfTheJdk() {
+    byte[] edges = HexFormat.of().parseHex("007f808f909fa0bfc0c1c2dfe0e1edeeeff0f1f4f5f8ff");
+    Random random = new Random(Long.getLong("seed", 1));
+    for (int round = 0; round < 200_000; round++) {
+      byte[] bytes = new byte[random.nextInt(6)];
+      for (int i = 0; i < bytes.length; i++) {
+        bytes[i] = edges[random.nextInt(edges.length)];
+      }
+      if (Slice.of(bytes).isUtf8()
+          != Arrays.equals(new String(bytes, UTF_8).getBytes(UTF_8), bytes)) {
+        throw new AssertionError(HexFormat.of().formatHex(bytes));
+      }
+    }
   }
 
   @Test
