@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.value.bytes.Slice;
 
 /**
  * Decides what a call writes to the change log: the command as it was sent, or other commands that
@@ -66,6 +67,14 @@ public final class Propagation {
   public Effects effect(String command) {
     effectsLogged = true;
     return changeLog.unit().begin(keys.database, command);
+  }
+
+  /** Like {@link #effect}, for one of many changes to a key: see {@link Effects#beginOrExtend}. */
+  public Effects effectOn(String command, Slice key) {
+    effectsLogged = true;
+    return changeLog
+        .unit()
+        .beginOrExtend(keys.database, command, key.array(), key.offset(), key.length());
   }
 
   /** Propagates the command although it has changed no key, as FUNCTION LOAD does. */

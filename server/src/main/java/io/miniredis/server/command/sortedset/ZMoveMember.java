@@ -8,12 +8,14 @@ import static io.miniredis.server.engine.spec.KeySpec.readWrite;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.SortedSetValue;
+import java.util.BitSet;
 
 /**
  * Moves members with their scores to another sorted set, and replies with an array of pairs, in the
@@ -24,6 +26,7 @@ import io.miniredis.server.value.sortedset.SortedSetValue;
  * members, type of the source, type of the destination.
  */
 final class ZMoveMember implements Command {
+  private static final long SCORE_BYTES = 48; // in the log, with the headers of its member
   private static final CommandError COUNT =
       CommandError.of("ERR Number of members must be a positive integer");
 
@@ -75,8 +78,9 @@ final class ZMoveMember implements Command {
   private static void move(Call call, int first, int end, int condition) {
     SortedSetValue source = call.find(1, SortedSetValue.TYPE);
     SortedSetValue destination = source == null ? null : call.find(2, SortedSetValue.TYPE);
+    call.memory().reserveEffects(2L * call.bytes() + SCORE_BYTES * (end - first));
     ReplyWriter reply = call.reply();
-    int moved = 0;
+    BitSet moved = new BitSet(); // by argument
     long token = 0;
     for (int i = first; i < end && source != null && source != destination; i++) {
       Slice member = call.arg(i);
@@ -86,7 +90,7 @@ final class ZMoveMember implements Command {
       if (Double.isNaN(score) || condition == excluded) {
         continue;
       }
-      if (moved++ == 0) {
+      if (moved.isEmpty()) {
         token = reply.beginArray();
       }
       if (destination == null) {
@@ -97,17 +101,26 @@ final class ZMoveMember implements Command {
       reply.doubleValue(score);
       destination.put(member, score, 0);
       source.remove(member);
-      if (call.propagation().isPropagated()) {
-        call.propagation().effect("ZREM").add(call.arg(1)).add(member).end();
-        call.propagation().effect("ZADD").add(call.arg(2)).add(score).add(member).end();
-      }
+      moved.set(i);
     }
-    if (moved == 0) {
+    if (destination == null || moved.isEmpty()) {
       reply.nilArray();
       return;
     }
-    reply.endArray(token, moved);
+    reply.endArray(token, moved.cardinality());
+    if (call.propagation().isPropagated()) {
+      propagate(call, moved, destination);
+    }
     call.changed(1, ZMove.REMOVED);
     call.changed(2, ZMove.ADDED);
+  }
+
+  private static void propagate(Call call, BitSet moved, SortedSetValue destination) {
+    Effects removal = call.propagation().effect("ZREM").add(call.arg(1));
+    moved.stream().forEach(i -> removal.add(call.arg(i)));
+    removal.end();
+    Effects addition = call.propagation().effect("ZADD").add(call.arg(2));
+    moved.stream().forEach(i -> addition.add(destination.score(call.arg(i))).add(call.arg(i)));
+    addition.end();
   }
 }

@@ -21,6 +21,7 @@ final class StreamGroupPropagation {
   private final StreamGroup state;
   private final StreamId stood;
   private final List<StreamId> first = new ArrayList<>(); // delivered for the first time
+  private final List<StreamId> acknowledged = new ArrayList<>();
   private boolean changed;
   private boolean reread;
 
@@ -77,7 +78,7 @@ final class StreamGroupPropagation {
   void acknowledged(StreamId id) {
     changed = true;
     if (call.propagation().isPropagated()) {
-      id(call.propagation().effect("XACK").add(call.arg(key)).add(call.arg(group)), id).end();
+      acknowledged.add(id);
     }
   }
 
@@ -89,6 +90,11 @@ final class StreamGroupPropagation {
       return;
     }
     call.changed(key, KeyspaceEvent.UNPUBLISHED, reread ? 0 : 1);
+    if (!acknowledged.isEmpty()) {
+      Effects effect = call.propagation().effect("XACK").add(call.arg(key)).add(call.arg(group));
+      acknowledged.forEach(id -> id(effect, id));
+      effect.end();
+    }
     if (!first.isEmpty()) {
       claim(call.time(), 1, first);
     }

@@ -166,7 +166,7 @@ public final class ChangeLog {
    * @param command the command to log, such as HDEL or SREM
    */
   public void elementRemoved(int database, String command, byte[] key, Slice element) {
-    unit().beginRemoval(database, command).add(key, 0, key.length).add(element).end();
+    unit().beginOrExtendRemoval(database, command, key).add(element).end();
   }
 
   /**

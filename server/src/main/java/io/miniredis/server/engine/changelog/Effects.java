@@ -51,7 +51,11 @@ public final class Effects {
 
   // the command that is being written: a gap for its header, then its arguments
   private int start;
+  private int arguments;
   private int count;
+  private @Nullable String extensible; // its name, if later changes of its key may be added to it
+  private int keyOffset; // of that key, from the arguments
+  private int keyLength;
   private boolean open;
   private boolean incomplete;
   private final LongConsumer onResize;
@@ -90,12 +94,51 @@ public final class Effects {
   }
 
   /**
+   * Starts recording a command with its key, for one of many changes to that key. In a large unit,
+   * it extends the previous such command instead, so that a long key is not repeated for each
+   * change. The command must mean the same either way, as HDEL does.
+   */
+  public Effects beginOrExtend(int database, String name, byte[] key, int offset, int size) {
+    if (length > KEPT
+        && name.equals(extensible)
+        && database == this.database
+        && length - start < KEPT + 2L * size
+        && isLastKey(key, offset, size)) {
+      open = true;
+      return this;
+    }
+    begin(database, name).add(key, offset, size);
+    extensible = name;
+    keyOffset = length - 2 - size - arguments;
+    keyLength = size;
+    return this;
+  }
+
+  private boolean isLastKey(byte[] key, int offset, int size) {
+    int from = arguments + keyOffset;
+    return !incomplete && Arrays.equals(bytes, from, from + keyLength, key, offset, offset + size);
+  }
+
+  /** Keeps {@link #beginOrExtend} from adding to the last command. */
+  public void seal() {
+    extensible = null;
+  }
+
+  /**
    * Starts recording a command that deletes expired or evicted data. Unlike with {@link #begin}, it
    * does not count for {@link #hasWrites}, since even a read can cause it.
    */
   Effects beginRemoval(int database, String name) {
     removals++;
     return begin(database, name);
+  }
+
+  /** Like {@link #beginRemoval}, for one of many elements: see {@link #beginOrExtend}. */
+  Effects beginOrExtendRemoval(int database, String name, byte[] key) {
+    int before = commands;
+    beginOrExtend(database, name, key, 0, key.length);
+    removals += commands - before;
+    return this;
   }
 
   /**
@@ -110,9 +153,11 @@ public final class Effects {
     open = true;
     start = length;
     count = 0;
+    extensible = null;
     if (hasRoom(MAX_HEADER)) {
       length += MAX_HEADER;
     }
+    arguments = length;
   }
 
   /** Adds an argument: text. A short ASCII word, such as a keyword, needs no allocation. */
@@ -165,20 +210,24 @@ public final class Effects {
     if (incomplete) {
       return;
     }
-    int arguments = start + MAX_HEADER;
+    int digits = Numbers.write(count, scratch, 0);
+    int at = start + 1 + digits + 2;
+    if (at != arguments) {
+      System.arraycopy(bytes, arguments, bytes, at, length - arguments);
+      length += at - arguments;
+      arguments = at;
+    }
     bytes[start] = '*';
-    int at = Numbers.write(count, bytes, start + 1);
-    bytes[at++] = '\r';
-    bytes[at++] = '\n';
-    System.arraycopy(bytes, arguments, bytes, at, length - arguments);
-    length -= arguments - at;
+    System.arraycopy(scratch, 0, bytes, start + 1, digits);
+    bytes[at - 2] = '\r';
+    bytes[at - 1] = '\n';
   }
 
   /** Adds a command as its client sent it. */
   public void repeat(int database, Arguments command) {
     begin(database, "");
     if (!incomplete) {
-      length = start + MAX_HEADER; // the arguments name it
+      length = arguments; // they name it
       count = 0;
     }
     for (int i = 0; i < command.argc(); i++) {
@@ -283,6 +332,7 @@ public final class Effects {
     length = FRONT;
     open = false;
     incomplete = false;
+    extensible = null;
     commands = 0;
     removals = 0;
     firstDatabase = NONE;

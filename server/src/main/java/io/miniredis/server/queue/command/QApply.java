@@ -12,9 +12,10 @@ import io.miniredis.server.queue.value.QueueOperations;
 
 /**
  * Replays a change of a queue, and replies OK: for the append-only file and replicas, not for
- * clients. {@link QueueOperations} lists the operations. An error leaves the queue as it was.
+ * clients. {@link QueueOperations} lists the operations. One without optional arguments may be
+ * followed by another. An operation that fails leaves the queue as it was, and ends the command.
  *
- * <p>Checked in this order: the right to put jobs (NOPERM), the operation, the number of its
+ * <p>Checked in this order: the right to put jobs (NOPERM), the operations and the numbers of their
  * arguments, the key's type, the arguments in their order.
  */
 final class QApply implements Command {
@@ -31,13 +32,24 @@ final class QApply implements Command {
   @Override
   public void execute(Call call) {
     call.permissions().require(Right.PUT_JOBS, call.arg(1));
-    QueueOperation operation = QueueOperations.named(call.arg(2));
+    for (int name = 2; name < call.argc(); ) {
+      name = operation(call, name).end(call, name + 1);
+    }
+    OperationReader reader = call.reusable(OperationReader.class, OperationReader::new);
+    for (int name = 2; name < call.argc(); ) {
+      QueueOperation operation = operation(call, name);
+      name = reader.replay(call, operation, name + 1);
+      call.changed(1, operation.event);
+    }
+    call.reply().simple("OK");
+  }
+
+  private static QueueOperation operation(Call call, int name) {
+    QueueOperation operation = QueueOperations.named(call.arg(name));
     if (operation == null) {
       throw CommandError.of(
-          "ERR Q.APPLY has no operation " + OperationReader.shortened(call.arg(2)));
+          "ERR Q.APPLY has no operation " + OperationReader.shortened(call.arg(name)));
     }
-    call.reusable(OperationReader.class, OperationReader::new).replay(call, operation);
-    call.reply().simple("OK");
-    call.changed(1, operation.event);
+    return operation;
   }
 }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * queue. All commands of a {@link Call} share one instance.
  */
 public final class OperationReader {
-  private static final int FIRST = 3;
   private static final int MAX_TEXTS = 4; // of one operation
   private static final int MAX_WORD_LENGTH = 32;
   private static final int KEPT_JOBS = 4096; // the longest list whose array is reused
@@ -68,7 +67,9 @@ public final class OperationReader {
   private @Nullable Call call;
   private @Nullable QueueValue queue;
   private @Nullable QueueOperation operation;
+  private int first;
   private int next;
+  private int end;
   private int textCount;
 
   public OperationReader() {
@@ -77,20 +78,25 @@ public final class OperationReader {
     }
   }
 
-  /** Replays an operation on the call's queue, which is created if absent. */
-  public void replay(Call applying, QueueOperation replayed) {
-    if (!replayed.accepts(applying.argc() - FIRST)) {
-      throw CommandError.of("ERR wrong number of arguments for Q.APPLY key " + replayed.usage);
-    }
+  /**
+   * Replays an operation on the call's queue, which is created if absent.
+   *
+   * @param firstArgument the index of the operation's first argument
+   * @return the index after its last argument
+   */
+  public int replay(Call applying, QueueOperation replayed, int firstArgument) {
+    first = firstArgument;
+    end = replayed.end(applying, first);
     queue = applying.findOrCreate(1, QueueValue.TYPE);
     call = applying;
     operation = replayed;
-    next = FIRST;
+    next = first;
     try {
       replayed.replay(this);
       if (queue().hasFlowWork()) {
         queue().flows().dropReports(); // what has come of them is logged too
       }
+      return end;
     } finally {
       release();
     }
@@ -128,7 +134,7 @@ public final class OperationReader {
   }
 
   boolean hasNext() {
-    return next < call().argc();
+    return next < end;
   }
 
   /** Reads the next argument into a slice that stays valid until the operation ends. */
@@ -239,7 +245,7 @@ public final class OperationReader {
 
   /** The error for the argument that was read last. */
   CommandError invalid(String problem) {
-    return error(Objects.requireNonNull(operation).argument(next - FIRST - 1) + " " + problem);
+    return error(Objects.requireNonNull(operation).argument(next - first - 1) + " " + problem);
   }
 
   CommandError error(String problem) {

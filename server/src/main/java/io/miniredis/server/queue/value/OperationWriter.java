@@ -23,7 +23,7 @@ final class OperationWriter {
     count = 0;
     effects =
         call.propagation().isPropagated()
-            ? call.propagation().effect("Q.APPLY").add(call.arg(key, view)).add(written.name)
+            ? call.propagation().effectOn("Q.APPLY", call.arg(key, view)).add(written.name)
             : null;
     return this;
   }
@@ -79,6 +79,9 @@ final class OperationWriter {
     }
     if (effects != null) {
       effects.end();
+      if (!written.hasFixedArity()) {
+        effects.seal();
+      }
       effects = null;
     }
   }

@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
 import java.util.List;
@@ -93,6 +94,25 @@ public abstract class QueueOperation {
       QueueOperations.CLOCK.apply(call, key, queue, now);
     }
     return now;
+  }
+
+  /** Whether it has no optional argument. Only then can another operation follow it in Q.APPLY. */
+  final boolean hasFixedArity() {
+    return required == allowed;
+  }
+
+  /**
+   * Returns the index after the arguments of this operation in Q.APPLY.
+   *
+   * @param first the index of its first argument
+   * @throws CommandError if arguments are missing, or too many
+   */
+  public final int end(Call call, int first) {
+    int end = hasFixedArity() ? Math.min(first + required, call.argc()) : call.argc();
+    if (!accepts(end - first)) {
+      throw CommandError.of("ERR wrong number of arguments for Q.APPLY key " + usage);
+    }
+    return end;
   }
 
   final boolean accepts(int argumentCount) {

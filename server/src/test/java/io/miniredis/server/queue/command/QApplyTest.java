@@ -28,7 +28,8 @@ class QApplyTest extends QueueTestBase {
           """
           NOTHING 1             | Q.APPLY has no operation NOTHING
           EXTEND 1              | wrong number of arguments for Q.APPLY key EXTEND id until
-          CANCEL 1 2            | wrong number of arguments for Q.APPLY key CANCEL id
+          CANCEL 1 2            | Q.APPLY has no operation 2
+          CANCEL 1 CANCEL       | wrong number of arguments for Q.APPLY key CANCEL id
           DONEAT 5              | wrong number of arguments for Q.APPLY key DONEAT at id [id ...]
           EXTEND 1 soon         | Q.APPLY EXTEND: until must be an integer
           PROGRESS 1 101 text   | Q.APPLY PROGRESS: percent must be from 0 to 100
@@ -44,6 +45,12 @@ class QApplyTest extends QueueTestBase {
     String before = send("DUMP q");
     assertThat(send("Q.APPLY q " + operation)).isEqualTo("-ERR " + error);
     assertThat(send("DUMP q")).isEqualTo(before);
+  }
+
+  @Test
+  void anOperationWithoutOptionalArgumentsMayBeFollowedByAnother() {
+    assertThat(send("Q.APPLY q CANCEL 3 CANCEL 4 DONE 1 2")).isEqualTo("+OK");
+    assertThat(send("Q.JOIN q")).isEqualTo("+OK");
   }
 
   @Test
