@@ -92,6 +92,17 @@ public final class CallMemory {
   }
 
   /**
+   * Checks the size of an element, with its key, that does not come from the arguments alone.
+   *
+   * @throws CommandError OOM if a full server could not load it again
+   */
+  public void admitElement(long bytes) {
+    if (!keys.isReplayed()) {
+      limiter.admission().admitElement(bytes);
+    }
+  }
+
+  /**
    * Checks that the heap has room for the client to keep each argument, such as a watched key, plus
    * the given overhead. Subscriptions are also checked against {@code maxmemory}.
    *

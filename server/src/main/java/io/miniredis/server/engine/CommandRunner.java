@@ -228,7 +228,8 @@ public final class CommandRunner {
     if (refusal == null) {
       long begin = clock.nanos();
       run(call, row, reply, reply.mark());
-      if (!call.block().isRequested()) {
+      if (!call.block().isRequested()
+          && !call.block().hasTimedOut()) { // a timeout has been counted
         long took = clock.nanos() - begin;
         unblockedStats.ran(row.id, took);
         slowCommandRecorder.served(call.session(), row.spec, call, took);
@@ -342,6 +343,7 @@ public final class CommandRunner {
 
   private Outcome attempt(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     reply.bounded(!row.spec.writes); // a write must not stop half-way
+    boolean isAdmitted = false;
     try {
       if (!call.isReplayed()) {
         version.check(call.session(), call.spec(), call);
@@ -349,6 +351,8 @@ public final class CommandRunner {
           return Outcome.HELD;
         }
         admit(call, row);
+        isAdmitted = true;
+        reserveGathered(call, row.spec);
       } else if (admission.limitsReplay() && row.spec.grows) {
         admitReplicated(call);
       }
@@ -358,7 +362,7 @@ public final class CommandRunner {
       }
       return call.block().isRequested() ? Outcome.BLOCKED : Outcome.DONE;
     } catch (CommandError e) {
-      if (e == CommandError.OUT_OF_HEAP || e.code().equals("OOM")) {
+      if (!isAdmitted && isShortage(e)) {
         abandonHalfUnit(call);
       }
       if (e != CommandError.OUT_OF_HEAP) {
@@ -403,6 +407,17 @@ public final class CommandRunner {
   }
 
   /**
+   * Whether the server lacks the memory for ordinary writes. If small requests have asked for too
+   * much instead, only the refused command fails, as with any other error: a client must not be
+   * able to make the leader reload its data at so little cost.
+   */
+  private boolean isShortage(CommandError refusal) {
+    return (refusal == CommandError.OUT_OF_HEAP || refusal.code().equals("OOM"))
+        && conditions.has(ServerConditions.RAFT_LOG)
+        && !credit.hadLargeEffects(changeLog.unit().length());
+  }
+
+  /**
    * Discards the logged writes of a transaction or script that has run out of memory halfway, so
    * that they are never committed. The leader then restores its data from the log, and sends no
    * reply. Does nothing on a server without a Raft log.
@@ -431,14 +446,14 @@ public final class CommandRunner {
         && loop.memory.waits().holdsForCopy(call.session(), bytesOfKeys(call));
   }
 
-  /**
-   * Reserves the memory that a command is estimated to need, or throws an OOM error. For a command
-   * that may copy whole values, the estimate includes their sizes.
-   */
+  /** Reserves the memory that a command's arguments need, or throws an OOM error. */
   private void admit(Call call, CommandTable.Row row) {
-    CommandSpec spec = row.spec;
     boolean usesReserve = CommandAdmission.isLarge(call) && row.command.mayUseReserve(call);
-    admission.admit(spec, call, call.isNested(), usesReserve);
+    admission.admit(row.spec, call, call.isNested(), usesReserve);
+  }
+
+  /** Reserves memory for the values that a command may copy whole, or throws an OOM error. */
+  private void reserveGathered(Call call, CommandSpec spec) {
     if (spec.gathers && budget.isTight()) {
       reservations.reserve(bytesOfKeys(call), MemoryUse.of(spec, call.isNested()));
     }

@@ -186,6 +186,26 @@ class GroupMemberTest {
     assertThat(TestLogs.takeWarnings().toString()).contains("its writes are undone");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {200_000, 3_000_000})
+  void smallRequestsWithLargeEffectsFailAloneAndCauseNoReload(int offset) {
+    MemoryBudget memory = server.engine().memory();
+    memory.takeAnyway(memory.room() - (8 << 20));
+    TestClient client = server.client();
+    client.send("MULTI");
+    for (int i = 0; i < 60; i++) {
+      client.send("SETRANGE", "{k}" + i, "" + offset, "x");
+    }
+    client.write("EXEC");
+    log.runUntil(member, client::hasInput);
+    assertThat(client.read()).startsWith("[:" + (offset + 1)).contains("-OOM");
+
+    assertThat(committed("FLUSHALL")).isEqualTo("+OK");
+    String script = "for i = 1, 60 do redis.call('setrange', '{k}' .. i, ARGV[1], 'x') end";
+    assertThat(committed("EVAL", script, "0", "" + offset)).startsWith("-OOM");
+    assertThat(member.reloads()).isZero();
+  }
+
   @Test
   void aReadWhoseLeadershipCheckFailsIsAnsweredOnlyIfTheNextEntryCommits() {
     TestClient lucky = begin("GET", "k");

@@ -83,6 +83,8 @@ final class GeoSearchExecution {
 
   private static void store(Call call, GeoQuery query, List<GeoPoint> places, KeyspaceEvent event) {
     int key = query.storeKey;
+    long bytes = places.stream().mapToLong(place -> place.member().length).sum();
+    StatePropagation.reserveSortedSet(call, key, places.size(), bytes);
     if (!places.isEmpty()) {
       SortedSetBuilder builder = new SortedSetBuilder(places.size());
       for (GeoPoint place : places) {

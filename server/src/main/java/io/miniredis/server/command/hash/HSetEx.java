@@ -21,6 +21,8 @@ import io.miniredis.server.value.hash.HashValue;
  * <p>Checked in this order: {@linkplain ElementOptions the options}; the type; the condition.
  */
 final class HSetEx implements Command {
+  private static final long EFFECT_BYTES = 80; // of a propagated command, without key and field
+
   static final CommandSpec HSETEX =
       CommandSpec.hash(
               "HSETEX",
@@ -44,11 +46,15 @@ final class HSetEx implements Command {
       return;
     }
     boolean emptied = found != null && found.isEmpty(); // a replay has deleted the key
-    HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     ElementsArgument fields = options.names();
     long expiry = options.expiry();
     long now = call.now();
-    boolean metExpired = emptied || hash.nextExpiry() <= now;
+    boolean metExpired = emptied || (found != null && found.nextExpiry() <= now);
+    if (metExpired && expiry == ElementOptions.KEEP) { // two commands for each field
+      long commands = fields.end() - fields.first();
+      call.memory().reserveEffects(2L * call.bytes() + commands * (call.length(1) + EFFECT_BYTES));
+    }
+    HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     Subkeys subkeys = call.subkeys();
     hash.announce((fields.end() - fields.first()) / 2);
     for (int i = fields.first(); i < fields.end(); i += 2) {

@@ -60,7 +60,7 @@ final class HashImport {
   /**
    * Creates a hash, in place of one with this key and its expiry, and replies OK.
    *
-   * <p>Checked in this order: the key's type, the fieldset, the number of values.
+   * <p>Checked in this order: the key's type, the fieldset, the number of values, memory.
    */
   static void set(Call call) {
     call.find(2, HashValue.TYPE);
@@ -72,9 +72,10 @@ final class HashImport {
     if (fieldset.fields().length != count) {
       throw WRONG_COUNT;
     }
+    Subkeys subkeys = call.subkeys();
+    reserve(call, fieldset, subkeys != Subkeys.IGNORED);
     HashValue hash = new HashValue(call.limits());
     hash.announce(count);
-    Subkeys subkeys = call.subkeys();
     Effects effect = null;
     if (call.propagation().isPropagated()) {
       call.propagation().effect("DEL").add(call.arg(2)).end();
@@ -96,6 +97,19 @@ final class HashImport {
     StatePropagation.ofProtection(call, 2);
     call.changed(2, HashFieldWriter.EVENT, subkeys);
     call.reply().simple(SharedReplies.OK);
+  }
+
+  /** Reserves memory for the fields, which are not among the command's arguments. */
+  private static void reserve(Call call, Fieldset fieldset, boolean notifiesFields) {
+    for (int i = 0; i < fieldset.fields().length; i++) {
+      long value = call.length(4 + fieldset.positions()[i]);
+      call.memory().admitElement(value + fieldset.fields()[i].length + call.length(2));
+    }
+    call.memory().reserve(fieldset.heapBytes());
+    if (notifiesFields) {
+      call.memory().reserveWorking(fieldset.heapBytes());
+    }
+    call.memory().reserveEffects(fieldset.heapBytes() + call.bytes() + 2L * call.length(2));
   }
 
   static final CommandSpec HIMPORT_DISCARD =

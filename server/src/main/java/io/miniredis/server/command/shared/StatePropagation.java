@@ -16,6 +16,7 @@ import io.miniredis.server.value.table.PackedRecord;
  */
 public final class StatePropagation {
   private static final int MEMBERS_PER_COMMAND = 64;
+  private static final long SCORE_BYTES = 48; // as text, with its own header and its member's
 
   private StatePropagation() {}
 
@@ -63,6 +64,16 @@ public final class StatePropagation {
     if (call.propagation().isPropagated() && call.has(key) && call.metadata().isProtected(key)) {
       call.propagation().effect("BLESS").add("SET").add(call.arg(key)).add("NO-EVICT").end();
     }
+  }
+
+  /**
+   * Reserves memory for {@link #ofSortedSet}, before the set is stored.
+   *
+   * @param bytes the total length of its members
+   */
+  public static void reserveSortedSet(Call call, int key, int members, long bytes) {
+    long keys = (members / MEMBERS_PER_COMMAND + 3L) * call.length(key);
+    call.memory().reserveEffects(bytes + members * SCORE_BYTES + keys);
   }
 
   /** Propagates a whole sorted set: another server may compute other distances. */

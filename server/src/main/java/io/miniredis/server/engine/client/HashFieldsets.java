@@ -20,8 +20,9 @@ public final class HashFieldsets {
    * Fields in the order in which a hash has them: by length, then by bytes.
    *
    * @param positions the position of each field in the list that the client gave
+   * @param heapBytes the estimated size of the fields, here or in a hash
    */
-  public record Fieldset(byte[][] fields, int[] positions) {
+  public record Fieldset(byte[][] fields, int[] positions, long heapBytes) {
     /** Sorts the given fields. Null if one is there twice. */
     public static @Nullable Fieldset of(byte[][] given) {
       int[] positions =
@@ -31,23 +32,19 @@ public final class HashFieldsets {
               .mapToInt(Integer::intValue)
               .toArray();
       byte[][] fields = new byte[given.length][];
+      long heapBytes = 0;
       for (int i = 0; i < fields.length; i++) {
         fields[i] = given[positions[i]];
+        heapBytes += HeapSize.ofContent(fields[i].length) + FIELD_BYTES;
         if (i > 0 && Arrays.equals(fields[i], fields[i - 1])) {
           return null;
         }
       }
-      return new Fieldset(fields, positions);
+      return new Fieldset(fields, positions, heapBytes);
     }
 
     private static int compare(byte[] a, byte[] b) {
       return a.length == b.length ? Arrays.compareUnsigned(a, b) : a.length - b.length;
-    }
-
-    long heapBytes() {
-      return Arrays.stream(fields)
-          .mapToLong(field -> HeapSize.ofContent(field.length) + FIELD_BYTES)
-          .sum();
     }
   }
 

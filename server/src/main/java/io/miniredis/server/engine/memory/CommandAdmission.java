@@ -152,14 +152,25 @@ public final class CommandAdmission {
       if (spec.group() == CommandGroup.HASH && i > 2) {
         loadedTogether += args.length(i - 1); // a field and its value
       }
-      if (loadedTogether > budget.limits().largestCopy() && !isString) {
-        throw CommandError.of(
-            budget.error(
-                "an element with its key may have " + budget.limits().largestCopy() + " bytes"));
+      if (!isString) {
+        admitElement(loadedTogether);
       }
       bytes += HeapSize.ofBytes(ELEMENT_BYTES + (long) args.length(i));
     }
     return bytes;
+  }
+
+  /**
+   * Checks that an element of a collection, with its key, is small enough to be loaded again.
+   *
+   * @throws CommandError OOM
+   */
+  public void admitElement(long bytes) {
+    if (bytes > budget.limits().largestCopy()) {
+      throw CommandError.of(
+          budget.error(
+              "an element with its key may have " + budget.limits().largestCopy() + " bytes"));
+    }
   }
 
   /**

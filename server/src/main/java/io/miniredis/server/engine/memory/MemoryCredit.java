@@ -13,6 +13,7 @@ public final class MemoryCredit {
   private static final long MAX_CREDIT = 64 * 1024;
   private static final long PACED_BYTES = 128 * 1024;
   private static final int UNCOUNTED = 16; // commands in a row
+  private static final int ORDINARY_FACTOR = 16; // what a small write stores and logs per byte
   static final long LARGE = 1024; // arguments of a command that is counted
 
   private final MemoryBudget budget;
@@ -22,6 +23,8 @@ public final class MemoryCredit {
   private long creditOf; // the maxmemory for which the credit was given
   private int uncounted; // commands that may still run without a count
   private boolean wroteSeveralKeys; // a command of the running script, which may copy much data
+  private long nestedArguments; // of the writes of the running transaction or script
+  private long nestedGrowth; // of the data, by those writes
   private long unpaced; // bytes written or freed
   private long buffered;
   private long unread;
@@ -143,11 +146,13 @@ public final class MemoryCredit {
       uncounted = 0;
     }
     wroteSeveralKeys = false;
+    nestedArguments = 0;
+    nestedGrowth = 0;
   }
 
   /**
    * Measures the heap size of the locked shards between the commands of a transaction or script,
-   * but only after a large command or several small ones.
+   * but only after several small commands, a large one, or one that copies whole values.
    *
    * @return whether the shards were measured
    */
@@ -155,19 +160,32 @@ public final class MemoryCredit {
     wroteSeveralKeys |= next.singleKey == 0;
     boolean counts = --uncounted < 0;
     if (counts) {
-      count(locked);
+      nestedGrowth += count(locked);
     }
-    if (bytesOfNext > LARGE) {
+    nestedArguments += bytesOfNext;
+    if (bytesOfNext > LARGE || next.gathers) {
       uncounted = 0;
     }
     return counts;
   }
 
   /**
+   * Whether the writes of the running transaction or script have stored or logged many times the
+   * size of their arguments, as COPY or SETRANGE can.
+   *
+   * @param logged the bytes of their effects
+   */
+  public boolean hadLargeEffects(long logged) {
+    return nestedGrowth + logged > MemoryBudget.LARGE + ORDINARY_FACTOR * nestedArguments;
+  }
+
+  /**
    * Measures how a command has changed the size of its shards, which are still locked, and charges
    * that to the credit. The caller then releases the command's reservations.
+   *
+   * @return the bytes by which the shards have grown
    */
-  public void count(long locked) {
+  public long count(long locked) {
     uncounted = UNCOUNTED;
     long bytes = 0;
     for (long rest = locked; rest != 0; rest &= rest - 1) {
@@ -175,6 +193,7 @@ public final class MemoryCredit {
     }
     unpaced += Math.max(0, -bytes);
     use(bytes);
+    return bytes;
   }
 
   /**

@@ -88,8 +88,7 @@ final class QMPut implements Command {
     if (options.blockIfFull(call, queue, n)) {
       return;
     }
-    options.reserveAttributes(call, n);
-    options.reserveIds(call, n);
+    options.reserveBatch(call, n);
     if (options.dryRun) {
       call.reply().simple("OK");
       return;

@@ -23,6 +23,7 @@ final class QPutOptions {
       CommandError.of(
           "ERR the headers of a job must have at most " + JobHeaders.MAX_BYTES + " bytes");
 
+  private static final int PUT_BYTES = 64; // of a put in the log, without payload and id
   private static final int MAX_PREFIX_LENGTH = 500;
   private static final CommandError PREFIX =
       CommandError.of(
@@ -218,16 +219,16 @@ final class QPutOptions {
     JobHeaders.pack(headers, call.arg(name + 1));
   }
 
-  /** Reserves memory for the headers, the limits and the group of each job of a batch. */
-  void reserveAttributes(Call call, long jobs) {
+  /** Reserves memory for what each job of a batch has besides its payload, such as its headers. */
+  void reserveBatch(Call call, long jobs) {
     int headerBytes = headers == null ? 0 : headers.position();
     int attributes = (headerBytes > 0 ? 1 : 0) + (maxDeliveries > 0 || timeLimit > 0 ? 1 : 0);
-    attributes += group > 0 ? 1 : 0;
-    if (attributes > 0) {
-      long bytes = jobs * (attributes * ATTRIBUTE_OVERHEAD + headerBytes);
-      call.memory().reserve(bytes);
-      call.memory().reserveEffects(bytes + (group > 0 ? jobs * call.length(group) : 0));
-    }
+    attributes += (group > 0 ? 1 : 0) + (ttl > 0 ? 1 : 0);
+    long idBytes = id == 0 ? 0 : call.length(id);
+    long each = attributes * ATTRIBUTE_OVERHEAD + headerBytes + idBytes;
+    call.memory().reserve(jobs * (each + idBytes)); // DEDUP keeps a copy of the id
+    long logged = each + PUT_BYTES + attributes * idBytes + (group > 0 ? call.length(group) : 0);
+    call.memory().reserveEffects(call.bytes() + jobs * logged);
   }
 
   private static void checkId(Call call, int arg) {
@@ -240,6 +241,7 @@ final class QPutOptions {
   }
 
   private static void checkPrefix(Slice prefix) {
+    QueueArguments.text(prefix);
     if (prefix.length() > MAX_PREFIX_LENGTH || Slice.of(prefix + "1").isLong()) {
       throw PREFIX;
     }
@@ -248,14 +250,6 @@ final class QPutOptions {
   /** The id of a job of a batch with IDPREFIX. */
   Slice idInBatch(Call call, int index) {
     return Slice.of((call.arg(id).toString() + index).getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  /** Reserves memory for the ids of a batch, which may be much longer than its payloads. */
-  void reserveIds(Call call, long jobs) {
-    if (id != 0) {
-      call.memory().reserve(2 * jobs * call.length(id)); // DEDUP keeps a copy
-      call.memory().reserveEffects(jobs * call.length(id));
-    }
   }
 
   /** Checks that the queue accepts jobs. */

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QRetry implements Command {
   private static final int MAX_DEPTH = 32; // of the descendants that are looked at
+  private static final long EFFECT_BYTES = 40; // of a logged command, without key and id
 
   static final CommandSpec Q_RETRY =
       CommandSpec.queue("Q.RETRY", -3, "key <id [FROM step] [PAYLOAD payload] | ALL [FROM step]>")
@@ -97,6 +98,7 @@ final class QRetry implements Command {
     if (payload != null && job != null) {
       call.memory().admitGrowth(payload.length());
     }
+    reserveEffects(call, jobs, step);
     int n = 0;
     for (QueueJob each : jobs) {
       if (retry(call, queue, each, payload, step)) {
@@ -234,6 +236,18 @@ final class QRetry implements Command {
         DeadLetters.requireRightAtOrigin(call, job);
       }
     }
+  }
+
+  /** Reserves memory to log the retries. Each is a command of its own, with the queue's key. */
+  private static void reserveEffects(Call call, List<QueueJob> jobs, @Nullable Slice step) {
+    long bytes = 0;
+    for (QueueJob job : jobs) {
+      long retry = EFFECT_BYTES + call.length(1) + job.id(call.scratch()).length();
+      JobOrigin origin = job.origin();
+      bytes += step == null ? retry : 2 * retry + step.length();
+      bytes += origin == null ? 0 : EFFECT_BYTES + origin.queue().length();
+    }
+    call.memory().reserveEffects(bytes);
   }
 
   private static void addLetter(QueueJob job, List<QueueJob> letters) {

@@ -1,0 +1,163 @@
+package io.miniredis.it.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Small requests that would store or log more than the heap holds. Each is refused before it
+ * changes anything, or takes little memory after all. Either way the append-only file stays intact.
+ *
+ * <p>In a command, {@code @} is a text of 50 KB, and <code>3{a #}</code> repeats words with the
+ * numbers from 1 for {@code #}.
+ */
+@Tag("slow")
+class LargeEffectsTest {
+  private static final Pattern REPEAT = Pattern.compile("(\\d+)\\{([^}]*)}");
+  private static final String LONG = "k".repeat(50_000);
+  private static final int TRANSACTION = 30;
+
+  @TempDir private static Path directory;
+  private static LaunchedServer server;
+  private static TestClient client;
+
+  @BeforeAll
+  static void start() throws IOException {
+    LaunchedServer.install(directory);
+    server = new LaunchedServer(directory, directory, "-Xmx64m", false).start();
+    client = server.client();
+  }
+
+  @AfterAll
+  static void close() {
+    client.close();
+    server.close();
+  }
+
+  @AfterEach
+  void theLogHasEveryChange() {
+    assertThat(client.send("SET", "other", "write")).isEqualTo("+OK");
+    String digest = client.send("DEBUG", "DIGEST");
+    assertThat(client.send("DEBUG", "LOADAOF")).isEqualTo("+OK");
+    assertThat(client.send("DEBUG", "DIGEST")).isEqualTo(digest);
+    assertThat(server.log()).doesNotContain("lost");
+    server.assertHealthy();
+
+    client.pipeline("FLUSHALL", "BGREWRITEAOF");
+    Await.until(
+        "the file is empty again",
+        () -> client.send("INFO", "persistence").contains("aof_rewrite_in_progress:0"));
+  }
+
+  /** {@code %} is the number of the command in the transaction. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          HIMPORT PREPARE f 80{#@}  | HIMPORT SET % f 80{v}
+          HIMPORT PREPARE f 80{#@}  | HIMPORT SET same f 80{v}
+          SADD s 100{#@}            | SUNIONSTORE % s
+          ZADD s 100{# #@}          | ZUNIONSTORE % 1 s
+          ZADD s 100{# #@}          | ZRANGESTORE % s 0 -1
+          GEOADD s 80{1 1 #@}       | GEOSEARCHSTORE same s FROMLONLAT 1 1 BYRADIUS 1 km
+          RPUSH s 80{#@}            | SORT s ALPHA STORE same
+          SETRANGE s 5000000 x      | COPY s %
+          PING                      | SETRANGE % 5000000 x
+          """)
+  void inATransactionOnlyTheCommandsThatDoNotFitAreRefused(String setUp, String command) {
+    run(setUp);
+    client.send("MULTI");
+    for (int i = 0; i < TRANSACTION; i++) {
+      run(command.replace("%", "" + i));
+    }
+    assertThat(client.send("EXEC")).matches("(?s)\\[(\\+OK|:\\d+) .*-OOM .*");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          GEOADD s 60000{1 1 #}     | GEOSEARCHSTORE @ s FROMLONLAT 1 1 BYRADIUS 1 km
+          Q.CREATE q MAXDELIVERIES 1 LEASE 1; Q.MPUT q VALUES 2000 2000{#}; Q.GET q COUNT 2000; UNTIL Q.LEN q; RENAME q @ | Q.RETRY @ ALL
+          """)
+  void aCommandThatWouldLogItsKeyTooOftenIsRefused(String setUp, String command) {
+    run(setUp);
+    String digest = client.send("DEBUG", "DIGEST");
+    assertThat(run(command)).startsWith("-OOM");
+    assertThat(client.send("DEBUG", "DIGEST")).isEqualTo(digest);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Q.MPUT @ GROUP g VALUES 2000 2000{#}; Q.LEN @                                | :2000
+          Q.MPUT @ VALUES 2000 2000{#}; Q.CANCEL @ 2000{#}                             | :2000
+          Q.MPUT @ TTL 1 VALUES 2000 2000{#}; UNTIL Q.LEN @                            | :0
+          ZADD @ 2000{# #}; ZMOVEMEMBER @ d MEMBERS 2000 2000{#}; ZCARD d              | :2000
+          HSETEX @ PX 20 FIELDS 2000 2000{# #}; UNTIL HSTRLEN @ 1; HKEYS @             | []
+          SADDEX @ PX 20 MEMBERS 2000 2000{#}; UNTIL SISMEMBER @ 1; SMEMBERS @         | []
+          """)
+  void aLongKeyIsNotLoggedForEachElement(String commands, String reply) {
+    assertThat(run(commands)).isEqualTo(reply);
+  }
+
+  @Test
+  void deletedEntriesOfAStreamAreAcknowledgedTogether() {
+    run("XGROUP CREATE s g 0 MKSTREAM");
+    client.call("EVAL", "for i = 1, 2000 do redis.call('XADD', 's', i, 'f', 'v') end", 0);
+    run("XREADGROUP GROUP g c STREAMS s >; XTRIM s MAXLEN 0; RENAME s @");
+
+    assertThat(run("XCLAIM @ g c 0 2000{#}; XPENDING @ g")).startsWith("[:0 ");
+  }
+
+  /**
+   * Runs commands, and returns the last reply; only that may be an error. UNTIL repeats a command
+   * until it replies 0.
+   */
+  private static String run(String commands) {
+    String reply = "";
+    for (String command : commands.split("; ", -1)) {
+      assertThat(reply).doesNotStartWith("-");
+      if (command.startsWith("UNTIL ")) {
+        Await.until(command, () -> run(command.substring("UNTIL ".length())).equals(":0"));
+        reply = ":0";
+      } else {
+        reply =
+            client.send(
+                REPEAT
+                    .matcher(command)
+                    .replaceAll(LargeEffectsTest::repeat)
+                    .replace("@", LONG)
+                    .split(" ", -1));
+      }
+    }
+    return reply;
+  }
+
+  private static String repeat(MatchResult words) {
+    List<String> all = new ArrayList<>();
+    for (int i = 1; i <= Integer.parseInt(words.group(1)); i++) {
+      all.add(words.group(2).replace("#", "" + i));
+    }
+    return String.join(" ", all);
+  }
+}
