@@ -1,5 +1,5 @@
 # A tag such as v1.2.3 runs all tests and distribution/release. Only if everything has passed, the last job
-# uploads the files that were checked. A maintainer then publishes them: see RELEASING.md.
+# signs and uploads the files that were checked. A maintainer then publishes them: see RELEASING.md.
 name: Release
 on:
   push:
@@ -44,10 +44,7 @@ jobs:
         run: |
           micromamba create -q -y -p "$RUNNER_TEMP/helm" -c conda-forge kubernetes-helm=4
           echo "$RUNNER_TEMP/helm/bin" >>"$GITHUB_PATH"
-      - run: distribution/release --real-key "${GITHUB_REF_NAME#v}"
-        env:
-          RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
-          RELEASE_GPG_PASSPHRASE: ${{ secrets.RELEASE_GPG_PASSPHRASE }}
+      - run: distribution/release --official "${GITHUB_REF_NAME#v}"
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: ${{ matrix.arch }}
@@ -84,6 +81,7 @@ jobs:
           mv packages/* files
       - name: Start the server from the packages for pip and npm
         run: |
+          # shellcheck disable=SC1090  # bin on macOS, Scripts on Windows
           python -m venv venv && source venv/*/activate
           python -m pip install files/*.whl amd64/files/mini_redis_client-*.whl
           python -c 'from mini_redis.testing import MiniRedis; s = MiniRedis(); s.client().ping(); s.close()'
@@ -95,41 +93,45 @@ jobs:
           path: files
           if-no-files-found: error
 
-  # It builds nothing. The image and the chart come last, since they alone are public at once.
+  # Only this job has secrets or may write. Any of its steps could read them, so it builds nothing, runs
+  # nothing that the other jobs have made, and pins by hash whatever the runner does not come with.
+  # The image and the chart come last, since they alone are public at once.
   upload:
     needs: [test, scan, linux, other-systems]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    environment: release # which only the tags v* may use: see RELEASING.md
     permissions:
       contents: write
       packages: write
-    env:
-      GH_TOKEN: ${{ github.token }}
-      GH_REPO: ${{ github.repository }}
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          path: source
+          persist-credentials: false
+      # In a directory of their own, so that no artifact can replace a script.
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+        with:
+          path: built
       - name: Install Helm
+        env:
+          VERSION: v4.3.0
+          SHA256: 86584a54def73570558f66f5111cc53dfed56689637ae32c1201205d494f54fb
         run: |
-          micromamba create -q -y -p "$RUNNER_TEMP/helm" -c conda-forge kubernetes-helm=4
-          echo "$RUNNER_TEMP/helm/bin" >>"$GITHUB_PATH"
+          curl --silent --show-error --fail --output helm.tar.gz "https://get.helm.sh/helm-$VERSION-linux-amd64.tar.gz"
+          sha256sum --check <<<"$SHA256  helm.tar.gz"
+          tar -xzf helm.tar.gz --strip-components 1 linux-amd64/helm
       - name: Collect the files
         run: |
-          cmp amd64/files/mini-redis.jar arm64/files/mini-redis.jar
+          cmp built/{amd64,arm64}/files/mini-redis.jar
           mkdir files
-          cp amd64/files/mini[-_]redis* arm64/files/*linux[-_]* macos/* windows/* files
+          cp built/amd64/files/mini[-_]redis* built/arm64/files/*linux[-_]* built/{macos,windows}/* files
           (cd files && sha256sum mini[-_]redis* >SHA256SUMS)
-      - name: Sign the checksums
+      - name: Sign the libraries and the checksums
         env:
           RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
           RELEASE_GPG_PASSPHRASE: ${{ secrets.RELEASE_GPG_PASSPHRASE }}
-        run: |
-          GNUPGHOME=$(mktemp -d)
-          export GNUPGHOME
-          trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
-          gpg --batch --import <<<"$RELEASE_GPG_KEY"
-          gpg --batch --pinentry-mode loopback --passphrase-fd 0 --armor --detach-sign files/SHA256SUMS <<<"$RELEASE_GPG_PASSPHRASE"
-          gpg --verify files/SHA256SUMS.asc files/SHA256SUMS
+        run: source/distribution/sign built/amd64/repository files/SHA256SUMS central-bundle.zip
       - name: Upload the libraries to Maven Central, and wait for its validation
         env:
           CENTRAL_TOKEN: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}
@@ -139,7 +141,7 @@ jobs:
               --header "Authorization: Bearer $(printf %s "$CENTRAL_TOKEN" | base64 --wrap 0)" \
               "https://central.sonatype.com/api/v1/publisher/$1" "${@:2}"
           }
-          id=$(central "upload?name=mini-redis-$GITHUB_REF_NAME&publishingType=USER_MANAGED" --form bundle=@amd64/central-bundle.zip)
+          id=$(central "upload?name=mini-redis-$GITHUB_REF_NAME&publishingType=USER_MANAGED" --form bundle=@central-bundle.zip)
           while :; do
             status=$(central "status?id=$id")
             case $(jq -r .deploymentState <<<"$status") in
@@ -149,19 +151,26 @@ jobs:
             esac
           done
       - name: Draft the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
         run: gh release create "$GITHUB_REF_NAME" --draft --generate-notes files/*
       - name: Push the image
+        env:
+          GH_TOKEN: ${{ github.token }}
         run: |
           version=${GITHUB_REF_NAME#v}
           image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           for arch in amd64 arm64; do
-            docker load --input "$arch/image.tar"
+            docker load --input "built/$arch/image.tar"
             docker tag "mini-redis-release:$version" "$image-$arch"
             docker push "$image-$arch"
           done
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
       - name: Push the Helm chart
+        env:
+          GH_TOKEN: ${{ github.token }}
         run: |
-          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          helm push "files/mini-redis-chart-${GITHUB_REF_NAME#v}.tgz" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
+          ./helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          ./helm push "files/mini-redis-chart-${GITHUB_REF_NAME#v}.tgz" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
