@@ -1,10 +1,14 @@
 """The tests never sleep for an outcome: they wait for a state of the server, or move its clock."""
 
 import asyncio
+import contextlib
 import inspect
 import itertools
 import os
+import socket
 import subprocess
+import threading
+import time
 
 import pytest
 
@@ -73,6 +77,78 @@ class Server:
 @pytest.fixture
 def server(mini_redis):
     return Server(mini_redis)
+
+
+class Network:
+    """A proxy that can delay replies. It has threads of its own, so it outlives an event loop."""
+
+    def __init__(self, port):
+        self.latency = 0
+        #: If false, a blocking command cannot be interrupted, as with TLS.
+        self.passes_half_close = True
+        self.connections = set()
+        self.is_holding = False
+        self._marker, self._gate = None, threading.Event()
+        self._port = port
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.url = f"redis://127.0.0.1:{self._listener.getsockname()[1]}"
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def hold(self, marker=b""):
+        """Keeps back the replies that have the marker, until `let_through`."""
+        self._marker, self._gate, self.is_holding = marker, threading.Event(), False
+
+    def let_through(self):
+        self._marker = None
+        self._gate.set()
+
+    def close(self):
+        self.let_through()
+        for each in (self._listener, *self.connections):
+            _shut_down(each, socket.SHUT_RDWR)
+        self._listener.close()
+
+    def _accept(self):
+        with contextlib.suppress(OSError):
+            while True:
+                client, _ = self._listener.accept()
+                threading.Thread(target=self._serve, args=[client], daemon=True).start()
+
+    def _serve(self, client):
+        with client, socket.create_connection(("127.0.0.1", self._port)) as server:
+            for each in (client, server):
+                each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            self.connections.add(server)
+            requests = threading.Thread(target=self._pass_requests, args=[client, server])
+            requests.start()
+            with contextlib.suppress(OSError):
+                while reply := server.recv(1 << 16):
+                    if (marker := self._marker) is not None and marker in reply:
+                        self.is_holding = True
+                        self._gate.wait()
+                    time.sleep(self.latency)
+                    client.sendall(reply)
+            _shut_down(client, socket.SHUT_RDWR)
+            requests.join()
+            self.connections.remove(server)
+
+    def _pass_requests(self, client, server):
+        with contextlib.suppress(OSError):
+            while request := client.recv(1 << 16):
+                server.sendall(request)
+        if self.passes_half_close:
+            _shut_down(server, socket.SHUT_WR)
+
+
+def _shut_down(sock, how):
+    with contextlib.suppress(OSError):
+        sock.shutdown(how)
+
+
+@pytest.fixture
+def network(mini_redis):
+    with contextlib.closing(Network(mini_redis.port)) as network:
+        yield network
 
 
 @pytest.fixture(scope="session")

@@ -10,7 +10,7 @@ import asyncio
 import contextlib
 import math
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from typing import Any, NamedTuple, TypeVar
 
 import redis
@@ -25,7 +25,7 @@ from ._errors import (
 )
 from ._failures import fail_words, postponement, release_words
 from ._link import Link
-from ._protocol import LOG, Command, text
+from ._protocol import HANDLED, LOG, Command, text
 from ._threads import stack_of
 
 R = TypeVar("R")
@@ -54,7 +54,7 @@ class Holder:
         """The job's work is no longer wanted."""
 
     def is_stopping(self) -> bool:
-        """Whether the worker itself is being cancelled, as at the end of asyncio.run."""
+        """Whether the worker itself is being cancelled, or its queue closed."""
         return False
 
     def stall(self) -> None:
@@ -73,7 +73,18 @@ class Leases:
         self.held: dict[Lease, None] = {}  # in the order of their delivery
         #: Of an outcome that no worker is responsible for.
         self.refusal: Exception | None = None
+        #: One for each running worker.
+        self.workers: set[asyncio.Future[None]] = set()
+        #: The leases of the handlers that have closed the queue.
+        self.closers: set[Lease] = set()
         self._watching = False
+
+    def give_back(self, but: Container["Lease"] = ()) -> None:
+        """Returns the jobs that have no outcome to the queue, and interrupts their handlers."""
+        for lease in reversed(list(self.held)):
+            if lease not in but:
+                lease.release()
+                lease.interrupt("its queue was closed")
 
     def add(self, lease: "Lease") -> None:
         self.held[lease] = None
@@ -148,6 +159,9 @@ class Lease:
     def track(self, work: asyncio.Future[R]) -> asyncio.Future[R]:
         """Makes the outcome wait for it."""
         return _keep_until_done(self.work, work)
+
+    def in_thread(self, function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
+        return self.track(self.link.threads.run(function, *args))
 
     async def idle(self) -> None:
         while self.work:
@@ -343,6 +357,12 @@ class Lease:
                 LOG.error("the lease of %s cannot be renewed: %s", self, error)
         if not self.ended.done():
             self._renew_later(latest)
+
+
+def calling_handler() -> Lease | None:
+    """The lease of the running handler that the caller is a part of, or was started by."""
+    lease: Lease | None = HANDLED.get()
+    return lease if lease and lease.holder and (lease.holder.task or lease.work) else None
 
 
 def _is_cancellation(error: BaseException) -> bool:

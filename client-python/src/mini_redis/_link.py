@@ -5,12 +5,15 @@ cancellation does not reach, so no reply is dropped halfway. A blocking command 
 closing the sending half of its socket: the server then ends the wait, but a reply that is already
 on its way still arrives. Unlike CLIENT UNBLOCK, that needs no permission. TLS cannot do it, and
 waits for the command's own short timeout.
+
+The end of asyncio.run cancels every task, also those of the link. So one that has sent its command
+refuses to be cancelled: the reply may carry jobs, which would otherwise stay leased to nobody.
 """
 
 import asyncio
 import contextlib
 import math
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Iterator
 from typing import Any
 
 import redis.asyncio
@@ -18,11 +21,25 @@ import redis.asyncio
 from ._connection import without_default_pool
 from ._errors import QueueConnectionError
 from ._protocol import POLL, REPLY_TIMEOUT, Command, Retries, millis, with_wait
+from ._threads import Threads
 from ._url import connection_pool
 
 _MAX_CONCURRENT = 32
 #: These commands have a limit of their own, so that they never wait behind those of handlers.
 _OF_LEASES = ("Q.EXTEND", "Q.CHECK", "Q.DONE", "Q.FAIL")
+
+
+class GuardedTask(asyncio.Task[None]):
+    """A task that is cancelled only if `on_cancel` returns true."""
+
+    def __init__(
+        self, work: Coroutine[Any, Any, None], on_cancel: Callable[[], bool], name: str
+    ) -> None:
+        self._on_cancel = on_cancel
+        super().__init__(work, name=name)
+
+    def cancel(self, msg: Any = None) -> bool:
+        return self._on_cancel() and super().cancel(msg)
 
 
 class Request:
@@ -34,9 +51,18 @@ class Request:
         self.was_sent = False  # in the last attempt
         self.retries = Retries(command, patience)
         self.blocking = blocking
+        self.is_fetch = command[0] == "Q.GET"
         self.abandoned = False
         self.interrupted = False
+        self.awaits_reply = False
+        self.is_overdue = False  # the current attempt waits no longer for its reply
         self.connection: Any = None
+        # Not in its task, whose exception asyncio.run would log, and whose repr shows its result.
+        self.reply: Any = None
+        self.error: Exception | None = None
+
+    def may_be_cancelled(self) -> bool:
+        return self.is_overdue or not self.awaits_reply
 
     def interrupt(self) -> None:
         writer = getattr(self.connection, "_writer", None)  # redis-py has no method for this
@@ -44,10 +70,6 @@ class Request:
             self.interrupted = True
             with contextlib.suppress(OSError):
                 writer.write_eof()
-
-    def abandon(self) -> None:
-        self.abandoned = True
-        self.interrupt()
 
 
 class Link:
@@ -65,9 +87,14 @@ class Link:
         self._idle: list[Any] = []
         self._slots = asyncio.Semaphore(_MAX_CONCURRENT)
         self._lease_slots = asyncio.Semaphore(_MAX_CONCURRENT)
-        self._running: dict[asyncio.Task[Any], Request] = {}
+        self._running: dict[asyncio.Task[None], Request] = {}
         self.loop = asyncio.get_running_loop()
+        self.threads = Threads()
+        #: Done once the queue begins to close. From then on, no command fetches jobs or blocks.
+        self.closing: asyncio.Future[None] = self.loop.create_future()
         self.closed = False
+        #: One for each Q.GET, until its caller has the reply or has left it to a chore.
+        self.fetches: set[asyncio.Future[None]] = set()
         self._tasks: set[asyncio.Task[None]] = set()
         #: What the program has started, and no longer waits for.
         self.chores: set[asyncio.Future[None]] = set()
@@ -80,36 +107,57 @@ class Link:
         patience: float = math.inf,
         blocking: bool = False,
         prelude: Command = (),
-        unwanted: Callable[[Any], None] = lambda reply: None,
+        unwanted: Callable[[Any], None] | None = lambda reply: None,
     ) -> Any:
         """Returns the reply. If the caller is cancelled, `unwanted` gets it instead.
 
+        Without `unwanted`, a cancelled caller waits for a reply that is on its way, and gets it.
         `prelude` is sent first in the same round trip, and its reply is ignored.
         """
-        self._require_open()
         request = Request(command, patience, blocking, prelude)
-        task = self.loop.create_task(self._repeat(request))
+        if self.closed or (self.closing.done() and (blocking or request.is_fetch)):
+            raise closed_error()
+        task = GuardedTask(self._perform(request), request.may_be_cancelled, command[0])
         self._running[task] = request
         task.add_done_callback(self._running.pop)
+        with registered(self.fetches) if request.is_fetch else contextlib.nullcontext():
+            await self._wait(task, request, unwanted)
+        if request.error:
+            raise request.error
+        if self.closed and request.abandoned and request.reply is None:
+            raise closed_error()
+        if task.cancelled() and not request.abandoned:
+            raise asyncio.CancelledError
+        return request.reply
+
+    async def _wait(
+        self, task: asyncio.Task[None], request: Request, unwanted: Callable[[Any], None] | None
+    ) -> None:
         try:
             await asyncio.wait([task])
         except asyncio.CancelledError:
-            request.abandon()
+            _abandon(task, request)
+            if unwanted is None:
+                while not task.done():
+                    with contextlib.suppress(asyncio.CancelledError):
+                        await asyncio.wait([task])
+                if request.reply:
+                    return
+                raise
 
             async def finish() -> None:
                 await asyncio.wait([task])
-                if not task.cancelled() and task.exception() is None and task.result():
-                    unwanted(task.result())
+                if request.reply:
+                    unwanted(request.reply)
 
             self.spawn(finish)
             raise
-        if task.cancelled():
-            self._require_open()
-        return task.result()
 
-    def _require_open(self) -> None:
-        if self.closed:
-            raise QueueConnectionError("the queue is closed")
+    def abandon(self, which: Callable[[Request], bool]) -> None:
+        """Ends these calls early. They return None, or the reply that is on its way."""
+        for task, request in self._running.items():
+            if which(request):
+                _abandon(task, request)
 
     def failure(self, *commands: str) -> QueueConnectionError | None:
         """Why a command with one of these names is being repeated, if one is."""
@@ -151,6 +199,12 @@ class Link:
 
         self.background(run)
 
+    async def _perform(self, request: Request) -> None:
+        try:
+            request.reply = await self._repeat(request)
+        except Exception as error:
+            request.error = error
+
     async def _repeat(self, request: Request) -> Any:
         slots = self._lease_slots if request.command[0] in _OF_LEASES else self._slots
         while not request.abandoned:
@@ -169,11 +223,19 @@ class Link:
 
     async def _attempt(self, request: Request) -> Any:
         connection = self._idle.pop() if self._idle else self._connection_class(**self._settings)
-        reusable = request.interrupted = request.was_sent = False
-        # The command's own timeout never comes while a test has frozen the server's clock.
-        timer = self.loop.call_later(3 * POLL, request.interrupt)
+        reusable = request.interrupted = request.was_sent = request.is_overdue = False
+        limit = asyncio.timeout(None)
+
+        def time_out() -> None:
+            request.is_overdue = True  # first, since a timeout works by cancelling the task
+            limit.reschedule(self.loop.time())
+
+        wait = 3 * POLL if request.blocking else 0
+        timers = [self.loop.call_later(self._timeout + wait, time_out)]
+        if wait:  # the command's own timeout never comes while a test has frozen the server's clock
+            timers.append(self.loop.call_later(wait, request.interrupt))
         try:
-            async with asyncio.timeout(self._timeout + (3 * POLL if request.blocking else 0)):
+            async with limit:
                 if request.retries.reconnects or _is_closed(connection):
                     await _disconnect(connection)
                 await connection.connect()
@@ -182,7 +244,7 @@ class Link:
                     return None
                 commands = filter(None, (request.prelude, request.command))
                 packed = connection.pack_commands(commands)
-                request.was_sent = True
+                request.was_sent = request.awaits_reply = True
                 await connection.send_packed_command(packed)
                 request.connection = connection
                 if request.abandoned:
@@ -198,28 +260,46 @@ class Link:
                 reusable = True
                 return reply
         finally:
-            timer.cancel()
+            for timer in timers:
+                timer.cancel()
             request.connection = None
             if reusable and not request.interrupted and not self.closed:
                 self._idle.append(connection)
             else:
                 await _disconnect(connection)
+            request.awaits_reply = False
 
     async def _drop_idle(self) -> None:
         while self._idle:
             await _disconnect(self._idle.pop())
 
-    def interrupt_all(self) -> None:
-        for request in self._running.values():
-            request.interrupt()
+    def begin_closing(self) -> None:
+        if not self.closing.done():
+            self.closing.set_result(None)
+            self.abandon(lambda request: request.blocking or request.is_fetch)
 
     async def close(self) -> None:
+        """Drops whatever is still running."""
         self.closed = True
-        tasks = [*self._running, *self._tasks, *self.chores]
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        for task, request in self._running.items():
+            request.is_overdue = True
+            _abandon(task, request)
+        others = [*self._tasks, *self.chores]
+        for other in others:
+            other.cancel()
+        await asyncio.gather(*self._running, *others, return_exceptions=True)
         await self._drop_idle()
+
+
+def closed_error() -> QueueConnectionError:
+    return QueueConnectionError("the queue is closed")
+
+
+def _abandon(task: asyncio.Task[None], request: Request) -> None:
+    """Ends a request at once if it is not sent, and otherwise with its reply."""
+    request.abandoned = True
+    request.interrupt()
+    task.cancel()
 
 
 def _is_closed(connection: Any) -> bool:
@@ -234,6 +314,18 @@ async def _disconnect(connection: Any) -> None:
         writer.transport.abort()  # an orderly close would wait for a peer that may be gone
     with contextlib.suppress(redis.RedisError, OSError):
         await connection.disconnect()
+
+
+@contextlib.contextmanager
+def registered(futures: set[asyncio.Future[None]]) -> Iterator[None]:
+    """Adds a future to the set while the block runs, so that others can wait for its end."""
+    future = asyncio.get_running_loop().create_future()
+    futures.add(future)
+    try:
+        yield
+    finally:
+        futures.remove(future)
+        future.set_result(None)
 
 
 async def drain(tasks: set[asyncio.Future[None]]) -> None:

@@ -25,7 +25,8 @@ REPLY_TIMEOUT = 10.0
 #: How long a command is repeated. The server remembers the token of a put for two minutes.
 PATIENCE = 60.0
 
-IN_HANDLER = ContextVar("mini_redis_in_handler", default=False)
+#: In a worker's handler and in whatever that starts, the Lease of its job.
+HANDLED = ContextVar[Any]("mini_redis_handled", default=None)
 
 Command = tuple[Any, ...]
 
@@ -159,7 +160,7 @@ def put_all_command(queue: str, payloads: list[bytes], options: JobOptions) -> C
 
 def _put_words() -> Command:
     """Makes a put safe to repeat. That of a handler may use a full server's reserve."""
-    return ("TOKEN", os.urandom(16).hex(), *(["FOLLOWUP"] if IN_HANDLER.get() else []))
+    return ("TOKEN", os.urandom(16).hex(), *(["FOLLOWUP"] if HANDLED.get() else []))
 
 
 def with_wait(command: Command, *wait: Any) -> Command:

@@ -16,8 +16,8 @@ from ._codecs import JSON, Codec, encode_value
 from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown
 from ._failures import is_interruption
 from ._job import Job
-from ._lease import Leases
-from ._link import Link, drain
+from ._lease import Leases, calling_handler
+from ._link import GuardedTask, Link, closed_error, drain
 from ._protocol import (
     DEFAULT_URL,
     LOG,
@@ -45,6 +45,8 @@ from ._url import connection_pool
 T = TypeVar("T")
 
 _CLOSE_TIMEOUT = 10.0
+#: How long a closing queue waits for interrupted handlers, and for its threads.
+_EXIT_TIMEOUT = 5.0
 
 
 class Queue(Generic[T]):
@@ -302,11 +304,19 @@ class Queue(Generic[T]):
     async def aclose(self) -> None:
         """Returns the jobs that are still held, waits until everything is sent, and disconnects.
 
-        Raises QueueConnectionError if the server has not confirmed that within ten seconds.
+        That includes jobs that are on their way. It ends the queue's workers and cancels their
+        handlers, and calls that wait raise QueueConnectionError. Raises that too if the server has
+        not confirmed everything within ten seconds. Cancelling the call does not stop the close.
+
+        In a handler of this queue it returns at once, and that handler's job ends as usual.
         """
         self._closed = True
-        if self._link is not None and not self._link.closed and not self._link.loop.is_closed():
-            self._closing.set()
+        link = self._link
+        if link is not None and not self._keeper.done() and not link.loop.is_closed():
+            link.begin_closing()
+            if (lease := calling_handler()) and lease.link is link:
+                self._leases.closers.add(lease)
+                return
             await asyncio.wait([self._keeper])
         self._raise_failure()
 
@@ -319,44 +329,17 @@ class Queue(Generic[T]):
     def _connect(self) -> Link:
         """The link for the running event loop."""
         if self._closed:
-            raise QueueConnectionError("the queue is closed")
+            raise closed_error()
         link = self._link
         if link is None or link.closed or link.loop.is_closed():
             link = self._link = Link(self._url)
             self._leases = Leases(self.name, link)
             self._getting, self._putting = asyncio.Lock(), asyncio.Lock()
             self._declaring, self._ordering = asyncio.Lock(), asyncio.Lock()
-            self._closing = asyncio.Event()
-            self._keeper = link.loop.create_task(self._keep(link, self._leases), name=f"{self!r}")
+            self._keeper = _close_in_the_end(link, self._leases, name=f"{self!r}")
         elif link.loop is not asyncio.get_running_loop():
             raise RuntimeError(f"{self!r} is bound to a different event loop")
         return link
-
-    async def _keep(self, link: Link, leases: Leases) -> None:
-        """Closes the link after `aclose`, or when asyncio.run cancels the remaining tasks."""
-        try:
-            await self._closing.wait()
-        except asyncio.CancelledError:
-            await asyncio.sleep(0)  # the other cancelled tasks end their jobs first
-        try:
-            link.interrupt_all()
-            async with asyncio.timeout(_CLOSE_TIMEOUT):
-                while leases.held or link.chores:
-                    for lease in reversed(list(leases.held)):
-                        lease.release()
-                        lease.interrupt("its queue was closed")
-                    await drain({lease.ended for lease in leases.held})
-                    await drain(link.chores)
-        except TimeoutError:
-            leases.refusal = QueueConnectionError(
-                f"queue {self.name} was closed before the server confirmed everything: jobs may run"
-                " again, and those of put_nowait may be missing"
-            )
-            LOG.error("%s", leases.refusal)
-        finally:
-            for lease in list(leases.held):
-                lease.drop()
-            await link.close()
 
     async def _declare(self, link: Link, patience: float) -> None:
         """Sets the options once. Later, `_create` restores them if the server loses the queue."""
@@ -379,8 +362,6 @@ class Queue(Generic[T]):
     ) -> Any:
         if not self._declared:
             await self._declare(link, patience)
-        if how.get("blocking") and self._closed:
-            raise QueueConnectionError("the queue is closed")
         return await link.call(*command, patience=patience, prelude=self._create, **how)
 
     async def _call(self, *command: Any) -> Any:
@@ -403,7 +384,7 @@ class Queue(Generic[T]):
             except asyncio.CancelledError:
                 if not link.closed:
                     raise  # it starts again
-                sending.error = QueueConnectionError("the queue is closed")
+                sending.error = closed_error()
             sending.ended.set()
 
         link.spawn(send)
@@ -418,28 +399,35 @@ class Queue(Generic[T]):
             if sending.error is not None and not sending.awaited:
                 raise sending.error
 
-    async def _fetch(self, count: int, blocking: bool, consumer: str | None = None) -> list[Job[T]]:
-        """One Q.GET. It leaves out jobs that cannot be decoded, or were paused on their way."""
+    async def _fetch(self, count: int, blocking: bool, worker: str | None = None) -> list[Job[T]]:
+        """One Q.GET. It leaves out jobs that cannot be decoded, or were paused on their way.
+
+        A worker gets the jobs that are on their way even if the call is cancelled.
+        """
         link, leases = self._connect(), self._leases
 
         def release(reply: list[Any]) -> None:
             for each in reversed(reply):
-                Job(leases, self.result_codec, each).release()
+                job: Job[T] = Job(leases, self.result_codec, each)
+                job.release()
+                if not job._lease.millis:
+                    LOG.warning("%s is lost: it has no lease, and its get was cancelled", job)
 
         await drain(link.barriers)
-        command = ("Q.GET", self.name, "COUNT", count, *optional("CONSUMER", consumer), "FULL")
-        reply = None
+        command = ("Q.GET", self.name, "COUNT", count, *optional("CONSUMER", worker), "FULL")
+        reply, unwanted = None, None if worker else release
         with _ignoring("NOQUEUE"), self._noting_pauses() as paused:
             if blocking:
-                reply = await self._send(link, command, math.inf, blocking=True, unwanted=release)
+                reply = await self._send(link, command, math.inf, blocking=True, unwanted=unwanted)
             else:
-                reply = await self._send(link, (*command, "NOWAIT"), unwanted=release)
+                reply = await self._send(link, (*command, "NOWAIT"), unwanted=unwanted)
         if not reply and not blocking:
-            raise QueueEmpty
+            raise closed_error() if link.closing.done() else QueueEmpty
         jobs, withheld = [], []
         for each in reply or []:
             job: Job[T] = Job(leases, self.result_codec, each)
-            if paused & {None, job.group} and job._lease.millis:  # without one, it would be lost
+            is_unwanted = link.closing.done() or paused & {None, job.group}
+            if is_unwanted and job._lease.millis:  # without one, it would be lost
                 withheld.append(job)
                 continue
             try:
@@ -515,6 +503,50 @@ class _Sending:
         if self.error is not None:
             raise self.error
         return job_id(self.reply)
+
+
+def _close_in_the_end(link: Link, leases: Leases, name: str) -> asyncio.Task[None]:
+    """A task that closes the link after `aclose`, or when asyncio.run cancels the remaining tasks.
+
+    A cancellation only begins the close, so that one during `aclose` cannot cut it short.
+    """
+
+    def on_cancel() -> bool:
+        link.begin_closing()
+        return False
+
+    async def close() -> None:
+        await link.closing
+        await asyncio.sleep(0)  # the other cancelled tasks end their jobs first
+        try:
+            leases.give_back(but=leases.closers)
+            if leases.closers and leases.workers:  # which end after their grace period
+                await asyncio.wait(leases.workers)
+            await _flush(link, leases)
+        finally:
+            for lease in list(leases.held):
+                lease.drop()
+            await link.close()
+        if leases.workers:
+            await asyncio.wait(leases.workers, timeout=_EXIT_TIMEOUT)
+        await link.threads.close(_EXIT_TIMEOUT)
+
+    return GuardedTask(close(), on_cancel, name)
+
+
+async def _flush(link: Link, leases: Leases) -> None:
+    """Waits until the server has the outcome of every job, and every command of `put_nowait`."""
+    deadline = link.loop.time() + _CLOSE_TIMEOUT
+    while pending := {*link.fetches, *link.chores, *(lease.ended for lease in leases.held)}:
+        if link.loop.time() >= deadline:
+            leases.refusal = QueueConnectionError(
+                f"queue {leases.queue} was closed before the server confirmed everything: jobs may"
+                " run again, and those of put_nowait may be missing"
+            )
+            LOG.error("%s", leases.refusal)
+            return
+        leases.give_back()
+        await asyncio.wait(pending, timeout=deadline - link.loop.time())
 
 
 @contextlib.contextmanager

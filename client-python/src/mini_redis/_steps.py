@@ -27,7 +27,7 @@ from ._failures import final_failure
 from ._lease import Lease
 from ._protocol import LOG, Command, GatherOptions, fields, millis, option_words, text
 from ._replay import Order
-from ._threads import in_thread, is_async, user_code
+from ._threads import is_async, user_code
 
 _CHILDREN_PER_READ = 1000
 _MAX_NAME_BYTES = 512
@@ -136,7 +136,7 @@ class Steps:
         if is_async(work):
             task = start(lambda: work(*args))
         else:  # a thread cannot be cancelled, so its outcome is stored in any case
-            value = await asyncio.shield(start(lambda: self._lease.track(in_thread(work, *args))))
+            value = await asyncio.shield(start(lambda: self._lease.in_thread(work, *args)))
             if isinstance(value, bytes):
                 return value
             task = start(lambda: value)

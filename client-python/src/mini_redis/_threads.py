@@ -10,6 +10,7 @@ import os
 import queue
 import sys
 import threading
+import time
 import traceback
 import weakref
 from collections.abc import Callable, Iterator
@@ -17,11 +18,9 @@ from typing import Any
 
 _MAX_FRAMES = 40
 
+_Call = tuple[Callable[[], Any], concurrent.futures.Future[Any]]
+
 _threads = weakref.WeakKeyDictionary[asyncio.Future[Any], threading.Thread]()
-#: The threads that wait for a call, the most recently used one last.
-_idle: list["_Thread"] = []
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_idle.clear)  # a child does not have them
 
 
 def is_async(function: Callable[..., Any]) -> bool:
@@ -36,40 +35,66 @@ def is_running(loop: asyncio.AbstractEventLoop) -> bool:
         return False
 
 
-def in_thread(function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
-    """Unlike asyncio.to_thread, it never waits for a pool, and does not keep the process alive."""
-    outcome: concurrent.futures.Future[Any] = concurrent.futures.Future()
-    outcome.set_running_or_notify_cancel()
-    future = asyncio.wrap_future(outcome)  # first, so that it overtakes no call of the thread
-    try:
-        thread = _idle.pop()
-    except IndexError:
-        thread = _Thread()
-        thread.start()
-    _threads[future] = thread
-    context = contextvars.copy_context()
-    thread.calls.put((functools.partial(context.run, _call, function, args), outcome))
-    return future
+class Threads:
+    """Unlike asyncio's pool, it never makes a call wait, and does not keep the process alive.
 
-
-class _Thread(threading.Thread):
-    """Runs one call after the other.
-
-    It stays when it is idle, since a thread-local connection, such as Django's, would outlive it
-    until a garbage collection. So there are as many threads as calls have ever run at once.
+    An idle thread stays until `close`, since a thread-local connection, such as Django's, would
+    outlive it until a garbage collection. So there are as many as calls have ever run at once.
     """
 
     def __init__(self) -> None:
+        self._all: list[_Thread] = []
+        #: The threads that wait for a call, the most recently used one last.
+        self._idle: list[_Thread] = []
+        self._closed = False
+
+    def run(self, function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
+        outcome: concurrent.futures.Future[Any] = concurrent.futures.Future()
+        outcome.set_running_or_notify_cancel()
+        future = asyncio.wrap_future(outcome)  # first, so that it overtakes no call of the thread
+        thread = _threads[future] = self._take()
+        context = contextvars.copy_context()
+        thread.calls.put((functools.partial(context.run, _call, function, args), outcome))
+        if self._closed:
+            thread.calls.put(None)
+        return future
+
+    def _take(self) -> "_Thread":
+        if not self._closed:
+            with contextlib.suppress(IndexError):
+                return self._idle.pop()
+        thread = _Thread(self._idle)
+        thread.start()
+        self._all.append(thread)
+        return thread
+
+    async def close(self, timeout: float) -> None:
+        """Waits until the idle threads have exited. A busy one exits after its call."""
+        self._closed = True
+        idle, deadline = list(self._idle), time.monotonic() + timeout
+        while self._all:
+            self._all.pop().calls.put(None)
+        # Thread.join would block the event loop while a thread closes its connections.
+        while any(thread.is_alive() for thread in idle) and time.monotonic() < deadline:
+            await asyncio.sleep(0.001)
+
+
+class _Thread(threading.Thread):
+    """Runs one call after the other, until it gets None."""
+
+    def __init__(self, idle: list["_Thread"]) -> None:
         super().__init__(name="mini-redis-handler", daemon=True)
-        self.calls = queue.SimpleQueue[tuple[Callable[[], Any], concurrent.futures.Future[Any]]]()
+        self._idle = idle
+        self.calls = queue.SimpleQueue[_Call | None]()
 
     def run(self) -> None:
         try:
-            while True:
-                self._serve(*self.calls.get())
-        finally:  # as without memory
+            while call := self.calls.get():
+                self._serve(*call)
+                del call  # an idle thread keeps no job alive
+        finally:  # also without memory
             with contextlib.suppress(ValueError):
-                _idle.remove(self)
+                self._idle.remove(self)
 
     def _serve(self, call: Callable[[], Any], outcome: concurrent.futures.Future[Any]) -> None:
         report: Callable[[Any], None] = outcome.set_result
@@ -77,7 +102,7 @@ class _Thread(threading.Thread):
             value = call()
         except BaseException as error:
             value, report = error, outcome.set_exception
-        _idle.append(self)  # first, so that the next job of this slot finds it
+        self._idle.append(self)  # first, so that the next job of this slot finds it
         report(value)
 
 
@@ -116,7 +141,7 @@ def user_code() -> Iterator[None]:
 
 
 def fail_if_dead(work: asyncio.Future[Any]) -> None:
-    """Fails a future of `in_thread` whose thread has died without an outcome, as without memory."""
+    """Fails a future of Threads.run whose thread has died without an outcome, as without memory."""
 
     def fail() -> None:
         if not work.done():
@@ -127,7 +152,7 @@ def fail_if_dead(work: asyncio.Future[Any]) -> None:
 
 
 def stack_of(work: asyncio.Future[Any]) -> str:
-    """Where a task, or a future of `in_thread`, is now, without the frames of this package."""
+    """Where a task, or a future of Threads.run, is now, without the frames of this package."""
     frames = []
     if (thread := _threads.get(work)) and (top := sys._current_frames().get(thread.ident or 0)):
         frames = list(traceback.walk_stack(top))[::-1]

@@ -1,25 +1,26 @@
 """Runs a handler for the jobs of a queue, by docs/reference/worker-rules.md."""
 
 import asyncio
+import contextlib
 import inspect
 import itertools
 import os
 import socket
 import threading
 import weakref
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
 from typing import Any, Generic, Self, TypeVar
 
 from . import _signals
-from ._errors import DoNotRetry, QueueError, QueueShutDown
+from ._errors import DoNotRetry, QueueError, QueueShutDown, RetryLater
 from ._failures import postponement
 from ._health import Wait, Watchdog
 from ._job import Job
-from ._lease import Holder, Lease
-from ._link import drain
-from ._protocol import IN_HANDLER, LOG
+from ._lease import Holder, Lease, calling_handler
+from ._link import Link, closed_error, drain, registered
+from ._protocol import HANDLED, LOG
 from ._queue import Queue
-from ._threads import fail_if_dead, in_thread, is_async, user_code
+from ._threads import fail_if_dead, is_async, user_code
 
 T = TypeVar("T")
 
@@ -28,6 +29,7 @@ _CLEANUP_TIMEOUT = 5.0
 _MAX_STALLED = 1000
 #: The isolation level of a job that runs beside no other suspect.
 _ALONE = 2
+_STOPPED = "its worker has stopped"
 _ALL_SLOTS_HELD = (
     "all slots are held by handlers that have not returned, although their jobs have timed out or"
     " ended: give their socket calls a timeout, and restart the process"
@@ -47,7 +49,8 @@ class Worker(Generic[T]):
     time limit, after `time_limit` seconds, and `grace` seconds after `stop`. A handler that is not
     async runs in a thread, and sees that as `job.interrupted`.
 
-    The server lists the worker under `name`, by default host:pid:number.
+    The server lists the worker under `name`, by default host:pid:number. A worker runs only once:
+    a second `run` or `async with` raises RuntimeError.
     """
 
     def __init__(
@@ -72,7 +75,12 @@ class Worker(Generic[T]):
         self._slots = _Slots(concurrency)
         #: Each task lasts until its handler has ended, and the server has the outcome.
         self._running: dict[asyncio.Task[None], Lease] = {}
-        self._stopping = asyncio.Event()
+        self._unbegun: set[_Run] = set()  # those whose task has not taken its first step
+        self._has_started = False
+        self._link: Link | None = None
+        self._is_stopped = False  # by `stop`, in any thread
+        self._is_ending = False  # for any reason
+        self._wake_up = asyncio.Event()
         self._refusal: QueueError | None = None
         self._on_signal: Callable[[], object] | None = None
         self._awaits_jobs = False  # whether the next fetch waits for a running job to end
@@ -98,7 +106,7 @@ class Worker(Generic[T]):
             fail_if_dead(work)
         active = [lease for lease in leases if lease.holder in self._slots.wanted]
         aborted = sum(lease.is_interrupted for lease in active)
-        if self._stopping.is_set():
+        if self._is_stopping():
             return None
         if aborted >= self._concurrency:
             return _ALL_SLOTS_HELD, self._fetches
@@ -112,92 +120,142 @@ class Worker(Generic[T]):
         """Works until `stop`, or until the queue is shut down and drained.
 
         It outlasts outages and refusals: see `fetch_failure`. Cancelling it cancels the handlers at
-        once, and returns their jobs to the queue. A closed queue raises QueueConnectionError.
+        once, and returns their jobs to the queue. So does closing the queue, after which it raises
+        QueueConnectionError, unless `stop` came first.
         """
+        self._claim()
+        await self._work()
+
+    def _claim(self) -> None:
+        if self._has_started:
+            raise RuntimeError(f"worker {self.name} has already been started: create a new Worker")
+        self._has_started = True
+
+    async def _work(self) -> None:
         if task := asyncio.current_task():
             earlier = task.cancelling()
             self._is_cancelled = lambda: task.cancelling() > earlier
-        fetcher = asyncio.create_task(self._fetch())
-        stopped = asyncio.create_task(self._stopping.wait())
-        self._watchdog.start()
         try:
-            await asyncio.wait([fetcher, stopped], return_when=asyncio.FIRST_COMPLETED)
-            if fetcher.done():
-                self._note_failure(fetcher)
-            fetcher.cancel()
-            await asyncio.wait([fetcher])
-            if self._running:
-                await asyncio.wait(self._running, timeout=self._grace)
+            if not self._is_stopped:
+                link = self._link = self._queue._connect()
+                with registered(self._queue._leases.workers):
+                    await self._supervise(link)
         finally:
-            fetcher.cancel()
-            stopped.cancel()
-            self._watchdog.stop()
-            if self._on_signal:
+            if self._on_signal:  # last, or a signal would end the process before jobs are returned
                 _signals.forget(self._on_signal)
                 self._on_signal = None
-            await self._abandon_handlers(fetcher)
-        if not fetcher.cancelled():
-            fetcher.result()
 
-    async def _abandon_handlers(self, fetcher: asyncio.Task[None]) -> None:
+    async def _supervise(self, link: Link) -> None:
+        fetcher = asyncio.create_task(self._fetch(link))
+        for end in (fetcher, link.closing):
+            end.add_done_callback(self._wake)
+        self._watchdog.start()
+        try:
+            if not self._is_stopped:  # by a thread or a signal that did not see the link yet
+                await self._wake_up.wait()
+            self._is_ending = True
+            error = fetcher.exception() if fetcher.done() and not fetcher.cancelled() else None
+            if link.closing.done() and not self._is_stopped:
+                error = error or closed_error()
+            self._note_failure(error)
+            fetcher.cancel()
+            deadline = link.loop.time() + self._grace
+            await asyncio.wait([fetcher], timeout=min(self._grace, _CLEANUP_TIMEOUT))
+            if self._running:
+                await asyncio.wait(self._running, timeout=deadline - link.loop.time())
+        finally:
+            self._is_ending = True
+            fetcher.cancel()
+            link.closing.remove_done_callback(self._wake)
+            self._watchdog.stop()
+            await self._abandon_handlers(link, fetcher)
+        if error:
+            raise error
+
+    def _wake(self, _: object = None) -> None:
+        self._wake_up.set()
+
+    async def _abandon_handlers(self, link: Link, fetcher: asyncio.Task[None]) -> None:
         leases = list(self._running.values())
         for lease in leases:
-            lease.interrupt("its worker has stopped")
+            if lease.millis or lease.holder not in self._unbegun:  # otherwise it would be lost
+                lease.interrupt(_STOPPED)
         try:
-            await asyncio.wait([fetcher, *self._running], timeout=_CLEANUP_TIMEOUT)
+            async with _at_most(_CLEANUP_TIMEOUT):
+                await asyncio.wait([fetcher])
+                while self._running:
+                    await asyncio.wait(self._running)
         finally:
             for task, lease in self._running.items():
+                lease.interrupt(_STOPPED)
                 lease.release()
                 task.cancel()
-        try:
-            async with asyncio.timeout(_CLEANUP_TIMEOUT):
-                await drain({lease.ended for lease in leases})
-                if self._queue._link:
-                    await drain(self._queue._link.chores)
-        except TimeoutError:
-            LOG.warning("the worker of %s stops with unsent acknowledgements", self._queue.name)
+        async with _at_most(_CLEANUP_TIMEOUT):
+            await drain({lease.ended for lease in leases})
+            await drain(link.chores)
+            return
+        LOG.warning("the worker of %s stops with unsent acknowledgements", self._queue.name)
 
     def stop(self) -> None:
-        """Takes no more jobs. `run` returns when the running ones have ended, or after `grace`."""
-        self._stopping.set()
+        """Starts no more handlers, and returns the jobs that have not started to the queue.
+
+        It does not wait, so a handler may call it, in any thread. `run` returns when the running
+        jobs have ended, or after `grace`.
+        """
+        self._is_stopped = True
+        if self._link:
+            with contextlib.suppress(RuntimeError):  # the event loop is closed
+                self._link.loop.call_soon_threadsafe(self._wake)
+
+    def _is_stopping(self) -> bool:
+        """For any thread. It is true from the first moment, before the worker's tasks notice."""
+        return self._is_stopped or self._is_ending or self._is_aborting()
+
+    def _is_aborting(self) -> bool:
+        """Whether its handlers are cancelled at once, without a grace period."""
+        return self._is_cancelled() or (self._link is not None and self._link.closing.done())
+
+    def _must_return(self, lease: Lease) -> bool:
+        """Whether a job goes back instead of starting. Without a lease, it would be lost."""
+        return lease.millis > 0 and self._is_stopping()
 
     def stop_on_signals(self) -> Self:
         """Makes SIGTERM and Ctrl-C call `stop`, of each worker that has asked for that.
 
         For a coroutine in the main thread.
         """
-        loop = asyncio.get_running_loop()
         if self._on_signal is None:
-
-            def on_signal() -> None:
-                if not loop.is_closed():
-                    loop.call_soon_threadsafe(self.stop)
-
-            _signals.listen(on_signal)
-            self._on_signal = on_signal
+            _signals.listen(self.stop)
+            self._on_signal = self.stop
         return self
 
     async def __aenter__(self) -> Self:
         """Runs the worker in the background until the block ends."""
-        self._background = asyncio.create_task(self.run())
-        self._background.add_done_callback(self._note_failure)
+        self._claim()
+        self._entered_by = calling_handler()
+        self._background = asyncio.create_task(self._work())
+        self._background.add_done_callback(
+            lambda task: self._note_failure(
+                asyncio.CancelledError() if task.cancelled() else task.exception()
+            )
+        )
         return self
 
     async def __aexit__(self, *_: object) -> None:
+        """Stops it and waits, unless a handler ends another's block, as through an exit stack."""
         self.stop()
-        await self._background
+        if calling_handler() in (None, self._entered_by):
+            await self._background
 
-    def _note_failure(self, task: asyncio.Task[None]) -> None:
-        error = asyncio.CancelledError() if task.cancelled() else task.exception()
+    def _note_failure(self, error: BaseException | None) -> None:
         message = f"the worker of {self._queue.name} has stopped: {error!r}"
-        if error and not self._stopping.is_set() and message != str(self._refusal):
+        if error and not self._is_stopped and message != str(self._refusal):
             self._refusal = QueueError(message)
             LOG.error("%s", message)
 
-    async def _fetch(self) -> None:
+    async def _fetch(self, link: Link) -> None:
         pause = 0.05
-        while not self._stopping.is_set():
-            link = self._queue._connect()
+        while not self._is_stopping():
             self._slots.changed.clear()
             taken = max(len(self._slots.wanted), len(self._running) - _MAX_STALLED)
             if taken >= self._concurrency:
@@ -214,14 +272,15 @@ class Worker(Generic[T]):
                     await self._await_jobs()
                 await drain(link.chores)
             except QueueError as error:
-                self._queue._connect()  # raises if it is closed
+                if self._is_stopping():
+                    return
                 if str(error) != str(self._refusal):
                     LOG.error("cannot fetch jobs from %s, retrying: %s", self._queue.name, error)
                 self._refusal = error
                 await asyncio.sleep(pause := min(2 * pause, 2))
             else:
                 self._refusal, pause = None, 0.05
-                for job in reversed(jobs) if self._stopping.is_set() else jobs:
+                for job in reversed(jobs) if self._is_stopping() else jobs:
                     self._start(job)
 
     async def _await_jobs(self) -> None:
@@ -233,16 +292,23 @@ class Worker(Generic[T]):
 
     def _start(self, job: Job[T]) -> None:
         lease = job._lease
-        if self._stopping.is_set() and lease.millis:  # without a lease, it would be lost
+        if self._must_return(lease):
             lease.release()
         elif job._isolation and lease.millis and not _admit_suspect(lease, job._isolation):
             lease.release(1)
         else:
-            run = lease.holder = _Run(self._slots, self._is_cancelled)
+            run = lease.holder = _Run(self._slots, self._is_aborting)
+
+            self._unbegun.add(run)
 
             def ended(task: asyncio.Task[None]) -> None:
-                self._running.pop(task).release()  # in case it was cancelled before it began
+                del self._running[task]
                 run.end()
+                if run in self._unbegun:  # it was cancelled before its first step
+                    self._unbegun.remove(run)
+                    if not lease.millis and not lease.is_interrupted:
+                        return self._start(job)
+                lease.release()
 
             task = asyncio.create_task(self._run(job, run), name=repr(job))
             task.add_done_callback(ended)
@@ -250,11 +316,12 @@ class Worker(Generic[T]):
 
     async def _run(self, job: Job[T], run: "_Run") -> None:
         lease, timer = job._lease, None
+        self._unbegun.remove(run)
         try:
             run.task = job._steps._handler = asyncio.current_task()
             await run.resume()
             # If the event loop was blocked meanwhile, the job may be running elsewhere.
-            if not lease.is_interrupted and not lease.may_have_expired():
+            if not (lease.is_interrupted or lease.may_have_expired() or self._must_return(lease)):
                 if self._time_limit is not None:
                     limit = f"its time limit of {self._time_limit} s"
                     timer = lease.link.loop.call_later(self._time_limit, lease.time_out, limit)
@@ -270,13 +337,13 @@ class Worker(Generic[T]):
         await asyncio.wait([lease.ended])
 
     async def _handle(self, job: Job[T]) -> None:
-        IN_HANDLER.set(True)
+        HANDLED.set(job._lease)
         try:
             with job:
                 if self._is_async:
                     result = self._handler(job)
                 else:
-                    result = await asyncio.shield(job._lease.track(in_thread(self._handler, job)))
+                    result = await asyncio.shield(job._lease.in_thread(self._handle_in_thread, job))
                 if inspect.isawaitable(result):
                     with user_code():
                         result = await result
@@ -285,7 +352,7 @@ class Worker(Generic[T]):
                 except Exception as error:
                     raise DoNotRetry("cannot encode the result") from error
         except asyncio.CancelledError:
-            if not job.interrupted and not self._is_cancelled():
+            if not job.interrupted and not self._is_aborting():
                 LOG.warning("%s was cancelled, but not by its worker", job, exc_info=True)
             raise
         except (KeyboardInterrupt, GeneratorExit):
@@ -294,6 +361,11 @@ class Worker(Generic[T]):
             job.fail(type(error).__name__)  # counts only if the error could not be described
             if postponement(error) is None:
                 LOG.warning("%s has failed in delivery %d", job, job.deliveries, exc_info=True)
+
+    def _handle_in_thread(self, job: Job[T]) -> Any:
+        if self._must_return(job._lease):  # the stop has begun while the thread was waking up
+            raise RetryLater(0)
+        return self._handler(job)
 
 
 class _Slots:
@@ -309,9 +381,9 @@ class _Slots:
 class _Run(Holder):
     """A job in a worker. While it repeats a store, it leaves its slot to jobs that free memory."""
 
-    def __init__(self, slots: _Slots, is_worker_cancelled: Callable[[], bool]) -> None:
+    def __init__(self, slots: _Slots, is_worker_aborting: Callable[[], bool]) -> None:
         self._slots = slots
-        self._is_worker_cancelled = is_worker_cancelled
+        self._is_worker_aborting = is_worker_aborting
         self._has_slot = False
         self._resuming = asyncio.Lock()
         slots.wanted.add(self)
@@ -321,7 +393,7 @@ class _Run(Holder):
             self.task.cancel()
 
     def is_stopping(self) -> bool:
-        return self._is_worker_cancelled()
+        return self._is_worker_aborting()
 
     def stall(self) -> None:
         if self._has_slot:
@@ -342,6 +414,13 @@ class _Run(Holder):
             self._slots.free.release()
         self._slots.wanted.discard(self)
         self._slots.changed.set()
+
+
+@contextlib.asynccontextmanager
+async def _at_most(seconds: float) -> AsyncIterator[None]:
+    with contextlib.suppress(TimeoutError):
+        async with asyncio.timeout(seconds):
+            yield
 
 
 def _admit_suspect(lease: Lease, isolation: int) -> bool:
