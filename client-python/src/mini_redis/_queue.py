@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import math
 import sys
+import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Generator, Iterable, Iterator
 from typing import Any, Generic, Self, TypeVar, Unpack, overload
@@ -87,8 +88,9 @@ class Queue(Generic[T]):
         # With each job, the exception that its task was already handling when it called get.
         self._owned: dict[asyncio.Task[Any], deque[tuple[Job[T], BaseException | None]]] = {}
         self._unawaited: list[_Sending] = []  # those that have failed
-        # For each running Q.GET, the groups that were paused meanwhile. None is the whole queue.
-        self._paused_during_fetch: dict[object, set[str | None]] = {}
+        # For each running Q.GET, the groups that were paused meanwhile, with the end of each pause
+        # by time.monotonic. None is the whole queue.
+        self._paused_during_fetch: dict[object, dict[str | None, float]] = {}
 
     def __repr__(self) -> str:
         return f"<Queue {self.name!r} maxsize={self._maxsize}>"
@@ -274,13 +276,28 @@ class Queue(Generic[T]):
 
     async def pause(self, seconds: float | None = None, *, group: str | None = None) -> None:
         """Stops the deliveries of the queue or of one job group, for a time or until `resume`."""
-        time = () if seconds is None else ("FOR", millis(seconds))
-        await self._call("Q.PAUSE", self.name, *optional("GROUP", group), *time)
+        duration = None if seconds is None else millis(seconds)
+        link = self._connect()
+        await drain(link.chores)
+        end = math.inf if duration is None else time.monotonic() + duration / 1000
+        command = ("Q.PAUSE", self.name, *optional("GROUP", group), *optional("FOR", duration))
+        await self._send(link, command)
         for paused in self._paused_during_fetch.values():
-            paused.add(group)
+            paused[group] = max(end, paused.get(group, end))
+        # A fetch that went on waiting would withhold the first job after another program's resume.
+        link.abandon(lambda request: request.is_fetch and request.blocking)
 
     async def resume(self, *, group: str | None = None) -> None:
-        await self._call("Q.RESUME", self.name, *optional("GROUP", group))
+        """Ends the pause of the queue or of one job group."""
+        # First, since the next job can arrive before the reply.
+        fetches = self._paused_during_fetch.values()
+        forgotten = [(paused, paused.pop(group)) for paused in fetches if group in paused]
+        try:
+            await self._call("Q.RESUME", self.name, *optional("GROUP", group))
+        except BaseException:
+            for paused, end in forgotten:
+                paused[group] = max(end, paused.get(group, end))
+            raise
 
     async def repeat(self, name: str, item: T, **options: Unpack[RepeatOptions]) -> None:
         """Creates or replaces a schedule that puts this job, by `every` or by `cron`."""
@@ -416,13 +433,14 @@ class Queue(Generic[T]):
         await drain(link.barriers)
         command = ("Q.GET", self.name, "COUNT", count, *optional("CONSUMER", worker), "FULL")
         reply, unwanted = None, None if worker else release
-        with _ignoring("NOQUEUE"), self._noting_pauses() as paused:
+        with _ignoring("NOQUEUE"), self._noting_pauses() as pauses:
             if blocking:
                 reply = await self._send(link, command, math.inf, blocking=True, unwanted=unwanted)
             else:
                 reply = await self._send(link, (*command, "NOWAIT"), unwanted=unwanted)
         if not reply and not blocking:
             raise closed_error() if link.closing.done() else QueueEmpty
+        paused = {group for group, end in pauses.items() if time.monotonic() < end}
         jobs, withheld = [], []
         for each in reply or []:
             job: Job[T] = Job(leases, self.result_codec, each)
@@ -441,10 +459,10 @@ class Queue(Generic[T]):
         return jobs
 
     @contextlib.contextmanager
-    def _noting_pauses(self) -> Iterator[set[str | None]]:
+    def _noting_pauses(self) -> Iterator[dict[str | None, float]]:
         key = object()
         try:
-            yield self._paused_during_fetch.setdefault(key, set())
+            yield self._paused_during_fetch.setdefault(key, {})
         finally:
             del self._paused_during_fetch[key]
 
