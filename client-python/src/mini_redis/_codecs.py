@@ -24,6 +24,17 @@ JSON: Codec[Any] = Codec(_to_json, json.loads)
 TEXT: Codec[str] = Codec(str.encode, bytes.decode)
 BYTES: Codec[bytes] = Codec(lambda value: memoryview(value).tobytes(), bytes)
 
+
+def describe_failure(codec: Codec[Any], error: Exception) -> str:
+    """A codec's exception for a message, without the value that has caused it.
+
+    The texts of our own codecs give only a position or a type. Any other may quote the value, and
+    so does the repr of a UnicodeError. So do not make the exception a cause or a context either.
+    """
+    name = type(error).__name__
+    return f"{name}: {error}" if codec in (JSON, TEXT, BYTES) else name
+
+
 #: Stands for None in steps and sent values. A value that looks like it has a further zero byte.
 _NULL = b"\0null"
 

@@ -1,5 +1,6 @@
 """The exceptions. Those that asyncio has are asyncio's own."""
 
+import re
 import sys
 from asyncio import QueueEmpty as QueueEmpty
 from asyncio import QueueFull as QueueFull
@@ -13,6 +14,15 @@ else:
 
     class QueueShutDown(Exception):
         """A put to a queue that is shut down, or a get from one that is also empty."""
+
+
+#: Control characters, line separators, changes of the text's direction, and lone surrogates.
+_UNSAFE = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
+
+
+def escape(text: str) -> str:
+    """For a message: text that a producer may have chosen, which must not forge a line of a log."""
+    return _UNSAFE.sub(lambda match: ascii(match[0])[1:-1], text)
 
 
 class QueueError(Exception):
@@ -60,14 +70,14 @@ class StepFailed(Exception):
         self._original: BaseException | None = None  # no __cause__, since a replay has none
 
     def __str__(self) -> str:
-        return f"step {self.step} has failed with {self._error}"
+        return escape(f"step {self.step} has failed with {self._error}")
 
 
 class WaitFailed(DoNotRetry):
     """A wait has ended badly, and would do so again in every delivery."""
 
     def __init__(self, message: str, step: str) -> None:
-        super().__init__(message)
+        super().__init__(escape(message))
         self.step = step
 
 

@@ -11,8 +11,13 @@ _MAX_SUMMARY = 1000
 _MAX_REPORT = 8192
 
 
-def fail_words(error: BaseException | str, step: str | None = None) -> Command:
-    """The arguments of Q.FAIL. `step` is the one whose work has raised the error."""
+def fail_words(
+    error: BaseException | str, step: str | None = None, summary: str | None = None
+) -> Command:
+    """The arguments of Q.FAIL. `step` is the one whose work has raised the error.
+
+    `summary` replaces the first line, which reaches the job's parent and callers of `result`.
+    """
     if isinstance(error, str):
         return ("ERROR", error.encode(errors="replace")[:_MAX_REPORT])
     if (delay := postponement(error)) is not None:
@@ -23,7 +28,8 @@ def fail_words(error: BaseException | str, step: str | None = None) -> Command:
     steps = [step] if step else []
     steps += [each.step for each in reversed(causes) if isinstance(each, StepFailed)]
     steps += [each.step for each in causes if isinstance(each, WaitFailed)]
-    report = _summary((fatal or chains)[0]) + "\n" + "".join(traceback.format_exception(error))
+    summary = summary or _summary((fatal or chains)[0])
+    report = summary + "\n" + "".join(traceback.format_exception(error))
     return (
         *fail_words(report),
         *(["DEAD"] if fatal else []),

@@ -22,6 +22,7 @@ from ._errors import (
     QueueError,
     QueueShutDown,
     StepCancelled,
+    escape,
 )
 from ._failures import fail_words, postponement, release_words
 from ._link import Link
@@ -148,7 +149,7 @@ class Lease:
             self.drop()
 
     def __repr__(self) -> str:
-        return f"job {text(self.id)} of queue {self.queue}"
+        return escape(f"job {text(self.id)} of queue {self.queue}")
 
     def command(self, name: str, *words: Any) -> Command:
         return (name, self.queue, self.id, *words, "DELIVERY", self.delivery)
@@ -179,7 +180,7 @@ class Lease:
 
     def condemn(self, reason: str) -> DoNotRetry:
         """Makes the job dead when its handler ends, even if that catches the returned exception."""
-        error = DoNotRetry(reason)
+        error = DoNotRetry(escape(reason))
         self.fatal = self.fatal or error
         return error
 
@@ -193,7 +194,7 @@ class Lease:
         if first is None or (_is_cancellation(first.error) and not _is_cancellation(error)):
             self.failed_step = FailedStep(error, name)
             if postponement(error) is None:
-                LOG.warning("%s has failed in step %s", self, name, exc_info=error)
+                LOG.warning("%s has failed in step %s", self, escape(name), exc_info=error)
 
     async def call(self, subject: str, command: Command) -> Any:
         """Sends a command of a running handler. A cancellation of the caller does not stop it."""
@@ -211,8 +212,10 @@ class Lease:
                 self._sent = self.link.expect(barrier)
             self.link.background(lambda: self._finish(command))
 
-    def fail(self, error: BaseException | str, step: str | None = None) -> None:
-        words = fail_words(error, step)
+    def fail(
+        self, error: BaseException | str, step: str | None = None, summary: str | None = None
+    ) -> None:
+        words = fail_words(error, step, summary)
         self.end(self.command("Q.FAIL", *words), barrier=words[0] == "RELEASE")
 
     def release(self, delay: float = 0) -> None:
@@ -298,7 +301,8 @@ class Lease:
             except (QueueError, QueueShutDown, TypeError) as error:
                 self._raise_unless_passing(subject, command, error, ends)
                 if attempts % 60 == 0:
-                    LOG.warning("%s repeats %s until the server takes it: %s", self, subject, error)
+                    message = "%s repeats %s until the server takes it: %s"
+                    LOG.warning(message, self, escape(subject), error)
             finally:
                 self._is_sending = False
             _resolve(self._sent)

@@ -13,7 +13,7 @@ from typing import Any, Literal, TypedDict
 
 from redis import exceptions
 
-from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown
+from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown, escape
 
 LOG = logging.getLogger("mini_redis")
 DEFAULT_URL = "redis://localhost:6379"
@@ -239,7 +239,7 @@ class Retries:
     """
 
     def __init__(self, command: Command, patience: float) -> None:
-        self._subject = f"{command[0]} {command[1]}"
+        self._subject = escape(f"{command[0]} {command[1]}")
         self._deadline = time.monotonic() + patience
         self._pause = 0.02
         self._command = command
@@ -269,8 +269,8 @@ class Retries:
     def pause_after(self, failure: Exception, was_sent: bool) -> float:
         """Returns the time until the next attempt, or raises our exception if there is none."""
         if isinstance(failure, exceptions.RedisError):
-            # A server that lacks AUTH or HELLO quotes their arguments.
-            failure.args = (str(failure).partition(", with args beginning with")[0],)
+            # A server that lacks AUTH or HELLO quotes their arguments. Other errors quote IDs.
+            failure.args = (escape(str(failure).partition(", with args beginning with")[0]),)
         code = _CODES.get(type(failure).__name__)
         message = f"{code} {failure}" if code else str(failure) or type(failure).__name__
         if code or isinstance(failure, exceptions.ResponseError):

@@ -13,7 +13,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis.asyncio
 
-from ._codecs import JSON, Codec, encode_value
+from ._codecs import JSON, Codec, describe_failure, encode_value
 from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown
 from ._failures import is_interruption
 from ._job import Job
@@ -396,7 +396,8 @@ class Queue(Generic[T]):
             except Exception as error:
                 sending.error = error
                 if not sending.awaited:
-                    LOG.error("%s %s has failed: %r", command[0], self.name, error)
+                    reason = f"{type(error).__name__}: {error}"  # a repr may have the payload
+                    LOG.error("%s %s has failed: %s", command[0], self.name, reason)
                     self._unawaited.append(sending)
             except asyncio.CancelledError:
                 if not link.closed:
@@ -452,8 +453,9 @@ class Queue(Generic[T]):
                 job.payload = self.codec.decode(job._raw)
                 jobs.append(job)
             except Exception as error:
-                LOG.warning("cannot decode %s: %r", job, error)
-                job.fail(error)
+                reason = describe_failure(self.codec, error)
+                LOG.warning("cannot decode %s: %s", job, reason)
+                job._lease.fail(error, summary=f"cannot decode the payload: {reason}")
         for job in reversed(withheld):
             job.release()
         return jobs

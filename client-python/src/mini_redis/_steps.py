@@ -10,18 +10,20 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, Literal, NoReturn, Protocol, TypeVar, Unpack, cast, overload
 
-from ._codecs import JSON, Codec, decode_value
+from ._codecs import JSON, Codec, decode_value, describe_failure
 from ._errors import (
     ChildFailed,
     DoNotRetry,
     GatherTimeout,
     NotLeased,
+    RetryLater,
     StepCancelled,
     StepFailed,
     StepTimeout,
     Suspension,
     UndecodableValue,
     WaitFailed,
+    escape,
 )
 from ._failures import final_failure
 from ._lease import Lease
@@ -122,7 +124,7 @@ class Steps:
         if step["outcome"] == b"failed":
             raise StepFailed(name, text(step["value"]))
         if step["outcome"] != b"done":
-            raise ValueError(f"step {name} is {text(step['outcome'])}: upgrade this client")
+            raise ValueError(f"step {escape(name)} is {text(step['outcome'])}: upgrade this client")
         return decode_value(JSON, step["value"])
 
     async def _compute(
@@ -192,7 +194,8 @@ class Steps:
         except asyncio.CancelledError:
             if not self._lease.is_interrupted and not self._suspended:
                 advice = "put a timeout inside the work, and catch StepFailed inside a group's task"
-                self._end_delivery(name, StepCancelled(f"step {name} was cancelled: {advice}"))
+                message = f"step {escape(name)} was cancelled: {advice}"
+                self._end_delivery(name, StepCancelled(message))
             raise
 
     def _end_delivery(self, name: str, error: BaseException) -> None:
@@ -224,11 +227,12 @@ class Steps:
         try:
             return decode_value(codec, step["value"])
         except Exception as error:
-            advice = "to send another one, retry the dead job from that step"
-            message = f"cannot decode the value of step {name}: {advice}"
-            if self._order.is_last(name):
-                raise UndecodableValue(message, name) from error
-            raise ValueError(message) from error  # it did decode once, before a deployment
+            reason = describe_failure(codec, error)
+        advice = "to send another one, retry the dead job from that step"
+        message = f"cannot decode the value of step {escape(name)} ({reason}): {advice}"
+        if self._order.is_last(name):
+            raise UndecodableValue(message, name)
+        raise ValueError(message)  # it did decode once, before a deployment
 
     async def gather(
         self,
@@ -339,7 +343,8 @@ class Steps:
         step = self._stored.get(name)
         if step is not None and text(step["type"]) != kind:
             raise ValueError(
-                f"step {name} was stored with the type {text(step['type'])}: give it a new name"
+                f"step {escape(name)} was stored with the type {text(step['type'])}: give it a new"
+                " name"
             )
         if kind != "value":
             self._warn_if_held_up(name, is_new=step is None)
@@ -379,7 +384,7 @@ class Steps:
             LOG.warning(
                 "step %s of %s begins only after the wait of another task has ended: a job has one"
                 " wait at a time",
-                name,
+                escape(name),
                 self._lease,
             )
 
@@ -419,7 +424,8 @@ class Steps:
         try:
             return codec.encode(value)
         except Exception as error:
-            raise self._lease.condemn(f"cannot encode a value of step {name}") from error
+            reason = describe_failure(codec, error)
+        raise self._lease.condemn(f"cannot encode a value of step {name}: {reason}")
 
 
 def _digest(codec: Codec[Any], payload: Any) -> bytes:
@@ -439,4 +445,11 @@ def _outcome(reply: list[Any], target: ChildQueue) -> ChildOutcome:
         return ChildOutcome(target.name, child, state, error=text(value) if value else None)
     codec = target.result_codec
     absent = value is None or (not value and codec is JSON)
-    return ChildOutcome(target.name, child, state, None if absent else codec.decode(value))
+    try:
+        return ChildOutcome(target.name, child, state, None if absent else codec.decode(value))
+    except (DoNotRetry, RetryLater):  # the codec's own verdict
+        raise
+    except Exception as error:
+        reason = describe_failure(codec, error)
+    job = escape(f"job {child} of queue {target.name}")
+    raise ValueError(f"cannot decode the result of {job}: {reason}")

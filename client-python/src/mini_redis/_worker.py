@@ -12,6 +12,7 @@ from collections.abc import AsyncIterator, Callable
 from typing import Any, Generic, Self, TypeVar
 
 from . import _signals
+from ._codecs import describe_failure
 from ._errors import DoNotRetry, QueueError, QueueShutDown, RetryLater
 from ._failures import postponement
 from ._health import Wait, Watchdog
@@ -347,10 +348,7 @@ class Worker(Generic[T]):
                 if inspect.isawaitable(result):
                     with user_code():
                         result = await result
-                try:
-                    job.done(result)
-                except Exception as error:
-                    raise DoNotRetry("cannot encode the result") from error
+                _acknowledge(job, result)
         except asyncio.CancelledError:
             if not job.interrupted and not self._is_aborting():
                 LOG.warning("%s was cancelled, but not by its worker", job, exc_info=True)
@@ -414,6 +412,14 @@ class _Run(Holder):
             self._slots.free.release()
         self._slots.wanted.discard(self)
         self._slots.changed.set()
+
+
+def _acknowledge(job: Job[Any], result: Any) -> None:
+    try:
+        return job.done(result)
+    except Exception as error:
+        reason = describe_failure(job._result_codec, error)
+    raise DoNotRetry(f"cannot encode the result: {reason}")
 
 
 @contextlib.asynccontextmanager
