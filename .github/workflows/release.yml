@@ -109,9 +109,11 @@ jobs:
         with:
           path: source
           persist-credentials: false
-      # In a directory of their own, so that no artifact can replace a script.
+      # Only these, and in a directory of their own, so that no artifact can replace a script: any job of
+      # this run can add one, and its name becomes a path.
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
+          pattern: '{amd64,arm64,macos,windows}'
           path: built
       - name: Install Helm
         env:
