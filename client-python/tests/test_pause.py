@@ -84,7 +84,7 @@ async def test_after_a_pause_the_next_job_starts_and_uses_the_rate_once(
         else:
             await server.until(lambda: len(mini_redis.journal.entries("Q.GET")) > fetches)
             server.send(f"Q.RESUME jobs GROUP {group}" if group else "Q.RESUME jobs")
-        network.passes_half_close = True
         await queue.put("next", group="a")
         await server.until(lambda: started or mini_redis.journal.entries("Q.FAIL"))
+        network.passes_half_close = True
         assert started

@@ -143,7 +143,6 @@ class Scenario:
         await self.queue.aclose()
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("moment", MOMENTS)
 @pytest.mark.parametrize(
     ("consumer", "way"),
@@ -390,3 +389,31 @@ async def test_a_worker_runs_only_once(server):
             await assert_refused()
             assert await queue.result(await queue.put("job")) == "done"
         await assert_refused()
+
+
+async def test_a_thread_that_closes_its_queue_finishes_its_job(server):
+    queue, loop = server.queue(), asyncio.get_running_loop()
+
+    def handle(job):
+        asyncio.run_coroutine_threadsafe(queue.aclose(), loop).result()
+
+    await queue.put("job")
+    with pytest.raises(QueueConnectionError, match="closed"):
+        await Worker(queue, handle).run()
+    assert server.map("Q.JOB jobs 1")["state"] == "done"
+
+
+async def test_a_stop_outlasts_an_outage_that_begins_after_it(server, mini_redis, caplog):
+    async def handle(job):
+        worker.stop()
+        await job.progress(50)
+        outages.append(mini_redis.outage())
+
+    async with server.queue() as queue:
+        await queue.put("job")
+        worker, outages = Worker(queue, handle), []
+        running = asyncio.create_task(worker.run())
+        await server.until(lambda: "repeats the acknowledgement" in caplog.text)
+        outages[0].close()
+        await running
+    assert server.map("Q.JOB jobs 1")["state"] == "done"
