@@ -10,7 +10,7 @@ import asyncio
 import contextlib
 import math
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from typing import Any, NamedTuple, TypeVar
 
 import redis
@@ -22,10 +22,11 @@ from ._errors import (
     QueueError,
     QueueShutDown,
     StepCancelled,
+    escape,
 )
 from ._failures import fail_words, postponement, release_words
 from ._link import Link
-from ._protocol import LOG, Command, text
+from ._protocol import HANDLED, LOG, Command, text
 from ._threads import stack_of
 
 R = TypeVar("R")
@@ -54,7 +55,7 @@ class Holder:
         """The job's work is no longer wanted."""
 
     def is_stopping(self) -> bool:
-        """Whether the worker itself is being cancelled, as at the end of asyncio.run."""
+        """Whether the worker itself is being cancelled, or its queue closed."""
         return False
 
     def stall(self) -> None:
@@ -73,7 +74,18 @@ class Leases:
         self.held: dict[Lease, None] = {}  # in the order of their delivery
         #: Of an outcome that no worker is responsible for.
         self.refusal: Exception | None = None
+        #: One for each running worker.
+        self.workers: set[asyncio.Future[None]] = set()
+        #: The leases of the handlers that have closed the queue.
+        self.closers: set[Lease] = set()
         self._watching = False
+
+    def give_back(self, but: Container["Lease"] = ()) -> None:
+        """Returns the jobs that have no outcome to the queue, and interrupts their handlers."""
+        for lease in reversed(list(self.held)):
+            if lease not in but:
+                lease.release()
+                lease.interrupt("its queue was closed")
 
     def add(self, lease: "Lease") -> None:
         self.held[lease] = None
@@ -137,7 +149,7 @@ class Lease:
             self.drop()
 
     def __repr__(self) -> str:
-        return f"job {text(self.id)} of queue {self.queue}"
+        return escape(f"job {text(self.id)} of queue {self.queue}")
 
     def command(self, name: str, *words: Any) -> Command:
         return (name, self.queue, self.id, *words, "DELIVERY", self.delivery)
@@ -148,6 +160,9 @@ class Lease:
     def track(self, work: asyncio.Future[R]) -> asyncio.Future[R]:
         """Makes the outcome wait for it."""
         return _keep_until_done(self.work, work)
+
+    def in_thread(self, function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
+        return self.track(self.link.threads.run(function, *args))
 
     async def idle(self) -> None:
         while self.work:
@@ -165,7 +180,7 @@ class Lease:
 
     def condemn(self, reason: str) -> DoNotRetry:
         """Makes the job dead when its handler ends, even if that catches the returned exception."""
-        error = DoNotRetry(reason)
+        error = DoNotRetry(escape(reason))
         self.fatal = self.fatal or error
         return error
 
@@ -179,7 +194,7 @@ class Lease:
         if first is None or (_is_cancellation(first.error) and not _is_cancellation(error)):
             self.failed_step = FailedStep(error, name)
             if postponement(error) is None:
-                LOG.warning("%s has failed in step %s", self, name, exc_info=error)
+                LOG.warning("%s has failed in step %s", self, escape(name), exc_info=error)
 
     async def call(self, subject: str, command: Command) -> Any:
         """Sends a command of a running handler. A cancellation of the caller does not stop it."""
@@ -197,8 +212,10 @@ class Lease:
                 self._sent = self.link.expect(barrier)
             self.link.background(lambda: self._finish(command))
 
-    def fail(self, error: BaseException | str, step: str | None = None) -> None:
-        words = fail_words(error, step)
+    def fail(
+        self, error: BaseException | str, step: str | None = None, summary: str | None = None
+    ) -> None:
+        words = fail_words(error, step, summary)
         self.end(self.command("Q.FAIL", *words), barrier=words[0] == "RELEASE")
 
     def release(self, delay: float = 0) -> None:
@@ -284,7 +301,8 @@ class Lease:
             except (QueueError, QueueShutDown, TypeError) as error:
                 self._raise_unless_passing(subject, command, error, ends)
                 if attempts % 60 == 0:
-                    LOG.warning("%s repeats %s until the server takes it: %s", self, subject, error)
+                    message = "%s repeats %s until the server takes it: %s"
+                    LOG.warning(message, self, escape(subject), error)
             finally:
                 self._is_sending = False
             _resolve(self._sent)
@@ -343,6 +361,12 @@ class Lease:
                 LOG.error("the lease of %s cannot be renewed: %s", self, error)
         if not self.ended.done():
             self._renew_later(latest)
+
+
+def calling_handler() -> Lease | None:
+    """The lease of the running handler that the caller is a part of, or was started by."""
+    lease: Lease | None = HANDLED.get()
+    return lease if lease and lease.holder and (lease.holder.task or lease.work) else None
 
 
 def _is_cancellation(error: BaseException) -> bool:

@@ -13,7 +13,7 @@ from typing import Any, Literal, TypedDict
 
 from redis import exceptions
 
-from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown
+from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown, escape
 
 LOG = logging.getLogger("mini_redis")
 DEFAULT_URL = "redis://localhost:6379"
@@ -25,7 +25,8 @@ REPLY_TIMEOUT = 10.0
 #: How long a command is repeated. The server remembers the token of a put for two minutes.
 PATIENCE = 60.0
 
-IN_HANDLER = ContextVar("mini_redis_in_handler", default=False)
+#: In a worker's handler and in whatever that starts, the Lease of its job.
+HANDLED = ContextVar[Any]("mini_redis_handled", default=None)
 
 Command = tuple[Any, ...]
 
@@ -159,7 +160,7 @@ def put_all_command(queue: str, payloads: list[bytes], options: JobOptions) -> C
 
 def _put_words() -> Command:
     """Makes a put safe to repeat. That of a handler may use a full server's reserve."""
-    return ("TOKEN", os.urandom(16).hex(), *(["FOLLOWUP"] if IN_HANDLER.get() else []))
+    return ("TOKEN", os.urandom(16).hex(), *(["FOLLOWUP"] if HANDLED.get() else []))
 
 
 def with_wait(command: Command, *wait: Any) -> Command:
@@ -238,7 +239,7 @@ class Retries:
     """
 
     def __init__(self, command: Command, patience: float) -> None:
-        self._subject = f"{command[0]} {command[1]}"
+        self._subject = escape(f"{command[0]} {command[1]}")
         self._deadline = time.monotonic() + patience
         self._pause = 0.02
         self._command = command
@@ -268,8 +269,8 @@ class Retries:
     def pause_after(self, failure: Exception, was_sent: bool) -> float:
         """Returns the time until the next attempt, or raises our exception if there is none."""
         if isinstance(failure, exceptions.RedisError):
-            # A server that lacks AUTH or HELLO quotes their arguments.
-            failure.args = (str(failure).partition(", with args beginning with")[0],)
+            # A server that lacks AUTH or HELLO quotes their arguments. Other errors quote IDs.
+            failure.args = (escape(str(failure).partition(", with args beginning with")[0]),)
         code = _CODES.get(type(failure).__name__)
         message = f"{code} {failure}" if code else str(failure) or type(failure).__name__
         if code or isinstance(failure, exceptions.ResponseError):
