@@ -99,7 +99,7 @@ public final class Effects {
    * change. The command must mean the same either way, as HDEL does.
    */
   public Effects beginOrExtend(int database, String name, byte[] key, int offset, int size) {
-    if (length > KEPT
+    if (isLarge()
         && name.equals(extensible)
         && database == this.database
         && length - start < KEPT + 2L * size
@@ -112,6 +112,11 @@ public final class Effects {
     keyOffset = length - 2 - size - arguments;
     keyLength = size;
     return this;
+  }
+
+  /** Whether so much is recorded that {@link #beginOrExtend} extends commands. */
+  public boolean isLarge() {
+    return length > KEPT;
   }
 
   private boolean isLastKey(byte[] key, int offset, int size) {

@@ -12,8 +12,8 @@ import io.miniredis.server.queue.value.QueueOperations;
 
 /**
  * Replays a change of a queue, and replies OK: for the append-only file and replicas, not for
- * clients. {@link QueueOperations} lists the operations. One without optional arguments may be
- * followed by another. An operation that fails leaves the queue as it was, and ends the command.
+ * clients. {@link QueueOperations} lists the operations. One that omits no argument may be followed
+ * by another. An operation that fails leaves the queue as it was, and ends the command.
  *
  * <p>Checked in this order: the right to put jobs (NOPERM), the operations and the numbers of their
  * arguments, the key's type, the arguments in their order.

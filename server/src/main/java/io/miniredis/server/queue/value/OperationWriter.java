@@ -28,6 +28,11 @@ final class OperationWriter {
     return this;
   }
 
+  /** Whether the next operation on this queue will join this one, if it omits no argument. */
+  boolean isBatching() {
+    return effects != null && effects.isLarge();
+  }
+
   OperationWriter number(long number) {
     count++;
     if (effects != null) {
@@ -79,7 +84,7 @@ final class OperationWriter {
     }
     if (effects != null) {
       effects.end();
-      if (!written.hasFixedArity()) {
+      if (!written.isComplete(count)) {
         effects.seal();
       }
       effects = null;

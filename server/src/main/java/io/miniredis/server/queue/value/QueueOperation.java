@@ -96,19 +96,19 @@ public abstract class QueueOperation {
     return now;
   }
 
-  /** Whether it has no optional argument. Only then can another operation follow it in Q.APPLY. */
-  final boolean hasFixedArity() {
-    return required == allowed;
+  /** Whether no further argument is allowed. Only then can another operation follow in Q.APPLY. */
+  final boolean isComplete(int argumentCount) {
+    return argumentCount == allowed;
   }
 
   /**
    * Returns the index after the arguments of this operation in Q.APPLY.
    *
    * @param first the index of its first argument
-   * @throws CommandError if arguments are missing, or too many
+   * @throws CommandError if arguments are missing
    */
   public final int end(Call call, int first) {
-    int end = hasFixedArity() ? Math.min(first + required, call.argc()) : call.argc();
+    int end = first + Math.min(allowed, call.argc() - first);
     if (!accepts(end - first)) {
       throw CommandError.of("ERR wrong number of arguments for Q.APPLY key " + usage);
     }

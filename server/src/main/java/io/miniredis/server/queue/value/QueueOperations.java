@@ -73,7 +73,7 @@ public final class QueueOperations {
      * @param id null for the next free number
      * @param putAt the wall-clock time
      * @param due the tick at which the job becomes ready; 0 for at once
-     * @param at the tick of the put, which is logged only if it differs from {@code putAt}
+     * @param at the tick of the put, which the log may omit if it equals {@code putAt}
      */
     public QueueJob apply(
         Call call,
@@ -88,7 +88,7 @@ public final class QueueOperations {
       QueueJob job = queue.put(id, payload, priority, due, at, putAt);
       OperationWriter out = (id == null ? PUT : PUTID).begin(call, 1).id(job).payload(job);
       out.number(job.putAt()).number(due).number(job.priority());
-      (at == job.putAt() ? out : out.number(at)).end();
+      (at == job.putAt() && !out.isBatching() ? out : out.number(at)).end();
       return job;
     }
 

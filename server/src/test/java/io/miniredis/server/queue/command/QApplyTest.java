@@ -48,7 +48,7 @@ class QApplyTest extends QueueTestBase {
   }
 
   @Test
-  void anOperationWithoutOptionalArgumentsMayBeFollowedByAnother() {
+  void anOperationThatOmitsNoArgumentMayBeFollowedByAnother() {
     assertThat(send("Q.APPLY q CANCEL 3 CANCEL 4 DONE 1 2")).isEqualTo("+OK");
     assertThat(send("Q.JOIN q")).isEqualTo("+OK");
   }
