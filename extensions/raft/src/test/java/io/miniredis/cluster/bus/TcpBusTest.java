@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -312,7 +313,8 @@ class TcpBusTest {
         authority.toTrustManagerFactory().getTrustManagers(),
         null);
     return (client, server) -> {
-      Socket front = context.getSocketFactory().createSocket(client, null, true);
+      SSLSocket front = (SSLSocket) context.getSocketFactory().createSocket(client, null, true);
+      front.setNeedClientAuth(true);
       Socket back = context.getSocketFactory().createSocket(server, "node", 0, true);
       return new TcpProxy.Directions(
           () -> front.getInputStream().transferTo(back.getOutputStream()),

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +27,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BlockedClientsOnASmallHeapTest {
   private static final int CLIENTS = 200;
   private static final int TIMEOUT_MILLIS = 50;
+  private static final Pattern AT_TIMEOUT =
+      Pattern.compile("\\*?nil|:0|\\[:[01] :0]|\\[\\[:\\d+ \\S+]]");
+  private static final Pattern BLOCK_OPTION =
+      Pattern.compile("type (?!pure-token)\\S+ (display_text \\S+ )?token BLOCK\\b");
 
   /** {@code $s} is the timeout in seconds, and {@code $ms} in milliseconds. */
   private static final List<String> WAITS =
@@ -96,14 +101,14 @@ class BlockedClientsOnASmallHeapTest {
     return WAITS;
   }
 
-  /** A command blocks if it has that flag, or the option BLOCK. */
+  /** A command blocks if it has that flag, or an option BLOCK with a value. */
   @Test
   void everyBlockingCommandHasACase() {
     List<String> blocking = new ArrayList<>();
     for (Object row : (List<?>) other.call("COMMAND")) {
       String name = (String) ((List<?>) row).get(0);
       if (((List<?>) ((List<?>) row).get(2)).contains("blocking")
-          || other.send("COMMAND", "DOCS", name).matches("(?s).*\\btoken BLOCK\\b.*")) {
+          || BLOCK_OPTION.matcher(other.send("COMMAND", "DOCS", name)).find()) {
         blocking.add(name.toUpperCase(Locale.ROOT));
       }
     }
@@ -116,11 +121,9 @@ class BlockedClientsOnASmallHeapTest {
   void theirWaitsEndWhileAnotherClientIsServed(String command) {
     waiters.forEach(waiter -> waiter.write(withTimeout(command, TIMEOUT_MILLIS)));
     assertOtherIsServed();
-    String atTimeout = waiters.get(0).read();
-    assertThat(atTimeout).doesNotStartWith("-").isNotEqualTo("closed");
-    assertThat(waiters.stream().skip(1).map(TestClient::read)).containsOnly(atTimeout);
+    assertThat(waiters.stream().map(TestClient::read)).allMatch(AT_TIMEOUT.asMatchPredicate());
 
-    assertThat(blockAndUnblock(waiters, command)).containsOnly(atTimeout);
+    assertThat(blockAndUnblock(waiters, command)).allMatch(AT_TIMEOUT.asMatchPredicate());
     server.assertHealthy();
   }
 

@@ -51,14 +51,14 @@ class LargeEffectsTest {
 
   @AfterEach
   void theLogHasEveryChange() {
-    assertThat(client.send("SET", "other", "write")).isEqualTo("+OK");
+    assertThat(client.send("DEL", "other")).isEqualTo(":0");
     String digest = client.send("DEBUG", "DIGEST");
     assertThat(client.send("DEBUG", "LOADAOF")).isEqualTo("+OK");
     assertThat(client.send("DEBUG", "DIGEST")).isEqualTo(digest);
     assertThat(server.log()).doesNotContain("lost");
     server.assertHealthy();
 
-    client.pipeline("FLUSHALL", "BGREWRITEAOF");
+    client.pipeline("FLUSHALL", "DEBUG SET-ACTIVE-EXPIRE 1", "BGREWRITEAOF");
     Await.until(
         "the file is empty again",
         () -> client.send("INFO", "persistence").contains("aof_rewrite_in_progress:0"));
@@ -94,8 +94,9 @@ class LargeEffectsTest {
       delimiter = '|',
       textBlock =
           """
-          GEOADD s 60000{1 1 #}     | GEOSEARCHSTORE @ s FROMLONLAT 1 1 BYRADIUS 1 km
-          Q.CREATE q MAXDELIVERIES 1 LEASE 1; Q.MPUT q VALUES 2000 2000{#}; Q.GET q COUNT 2000; UNTIL Q.LEN q; RENAME q @ | Q.RETRY @ ALL
+          GEOADD s 30000{1 1 #}                    | GEOSEARCHSTORE @@@ s FROMLONLAT 1 1 BYRADIUS 1 km
+          Q.MPUT q VALUES 2000 2000{#}; Q.GET q COUNT 2000; Q.APPLY q 2000{DIE # FAIL}; RENAME q @ | Q.RETRY @ ALL
+          DEBUG SET-ACTIVE-EXPIRE 0; HSET @ a v b v; HPEXPIRE @ 1 FIELDS 1 a; DEBUG SLEEP 0.005 | HSETEX @ KEEPTTL FIELDS 2000 2000{# v}
           """)
   void aCommandThatWouldLogItsKeyTooOftenIsRefused(String setUp, String command) {
     run(setUp);
@@ -113,8 +114,8 @@ class LargeEffectsTest {
           Q.MPUT @ VALUES 2000 2000{#}; Q.CANCEL @ 2000{#}                             | :2000
           Q.MPUT @ TTL 1 VALUES 2000 2000{#}; UNTIL Q.LEN @                            | :0
           ZADD @ 2000{# #}; ZMOVEMEMBER @ d MEMBERS 2000 2000{#}; ZCARD d              | :2000
-          HSETEX @ PX 20 FIELDS 2000 2000{# #}; UNTIL HSTRLEN @ 1; HKEYS @             | []
-          SADDEX @ PX 20 MEMBERS 2000 2000{#}; UNTIL SISMEMBER @ 1; SMEMBERS @         | []
+          DEBUG SET-ACTIVE-EXPIRE 0; HSETEX @ PX 1 FIELDS 2000 2000{# #}; DEBUG SLEEP 0.005; HRANDFIELD @; DBSIZE | :0
+          SADDEX @ PX 1 MEMBERS 2000 2000{#}; UNTIL DBSIZE                             | :0
           """)
   void aLongKeyIsNotLoggedForEachElement(String commands, String reply) {
     assertThat(run(commands)).isEqualTo(reply);
