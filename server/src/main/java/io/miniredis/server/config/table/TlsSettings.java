@@ -62,10 +62,7 @@ public interface TlsSettings {
   /** Use TLS between nodes, and for MIGRATE; a running node refuses a change. */
   Setting<Boolean> TLS_CLUSTER = TLS.bool("tls-cluster", false).with(EFFECTIVE);
 
-  /**
-   * Names, one of which the certificate of a master, a node or the target of MIGRATE must have;
-   * empty accepts any certificate of the authorities (Redis 8.10).
-   */
+  /** Accepted names in the certificates of other servers; empty accepts any (Redis 8.10). */
   Setting<String> TLS_EXPECTED_PEER_NAME =
       TLS.text(
               "tls-expected-peer-name",
