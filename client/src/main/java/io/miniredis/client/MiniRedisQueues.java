@@ -142,8 +142,19 @@ public interface MiniRedisQueues extends AutoCloseable {
   <T> CompletableFuture<Job<T>> getFromAsync(List<Queue<T>> queues);
 
   /**
-   * Closes all connections. Waiting calls fail with a {@link QueueConnectionException}. Leased jobs
-   * are delivered again after their leases have expired; close workers first to avoid that.
+   * Stops all workers of this client, then closes its connections and ends its threads.
+   *
+   * <p>The workers stop together, as by {@link Worker#close}. No further handler starts, and
+   * running ones may finish within the {@linkplain WorkerBuilder#grace grace period} of their
+   * worker; they can use the client meanwhile. After that period, or at once if the calling thread
+   * is interrupted, they are interrupted and their jobs released. The interrupt stays set.
+   *
+   * <p>Waiting calls then fail with a {@link QueueConnectionException}. A job that was on its way
+   * to one of them is released, if the server answers within three seconds. A job that {@link
+   * Queue#get()} has returned stays leased until its lease expires.
+   *
+   * <p>Called from the thread of a handler or a callback, this method stops the workers from
+   * starting jobs and returns. The rest happens in the background.
    */
   @Override
   void close();

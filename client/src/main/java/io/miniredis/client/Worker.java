@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
  * interrupted if the job is cancelled, if its lease is lost, or if it exceeds a time limit. {@link
  * RetryPolicy} decides about failed jobs. A worker survives lost connections and restarts of the
  * server. If the server refuses a step or a result for now, the worker keeps the lease and repeats
- * the command, not the work. It ends by itself when its queue is shut down and empty, and by {@link
- * #stop}.
+ * the command, not the work. It ends by itself when its queue is shut down and empty, by {@link
+ * #stop}, and when its client is {@linkplain MiniRedisQueues#close closed}.
  */
 public interface Worker extends AutoCloseable {
 
@@ -94,8 +94,8 @@ public interface Worker extends AutoCloseable {
   Optional<QueueException> fetchFailure();
 
   /**
-   * Completes when the worker has ended: after {@link #stop}, or because its queue is shut down and
-   * empty.
+   * Completes when the worker has ended: after {@link #stop} or the close of its client, or because
+   * its queue is shut down and empty.
    */
   CompletableFuture<Void> terminated();
 
@@ -107,13 +107,21 @@ public interface Worker extends AutoCloseable {
   void join() throws InterruptedException;
 
   /**
-   * Stops the worker. Fetched jobs that have not started are released, running handlers may finish.
-   * Handlers that exceed {@code grace} are interrupted and their jobs released; the attempt does
-   * not count. If such a handler still finishes, its job runs twice. A job whose step or result a
-   * full server still refuses is dead instead.
+   * Stops the worker. Fetched jobs that have not started are released, unless they have no lease
+   * and must still run. Running handlers may finish. Handlers that exceed {@code grace} are
+   * interrupted and their jobs released; the attempt does not count. If such a handler still
+   * finishes, its job runs twice. A job whose step or result a full server still refuses is dead
+   * instead.
+   *
+   * <p>If the server does not answer, the worker ends one second after the grace period. If it is
+   * stopped several times, the grace period that ends first applies.
+   *
+   * <p>Called from the thread of a handler or a callback, of any worker or client, this method does
+   * not wait. The worker stops in the background with the same grace period, and the caller's job
+   * ends as usual.
    *
    * @param grace time limit for running handlers
-   * @return whether all handlers finished in time
+   * @return whether all handlers finished in time; false if the call did not wait for them
    * @throws InterruptedException if interrupted during the wait; the handlers are then interrupted,
    *     too
    */

@@ -82,7 +82,10 @@ public interface WorkerBuilder<T> {
    */
   WorkerBuilder<T> onDead(BiConsumer<Job<T>, Throwable> hook);
 
-  /** Sets how long {@link Worker#close} waits for running handlers; default 25 seconds. */
+  /**
+   * Sets how long {@link Worker#close} and {@link MiniRedisQueues#close} wait for running handlers;
+   * default 25 seconds.
+   */
   WorkerBuilder<T> grace(Duration grace);
 
   /**
@@ -101,6 +104,10 @@ public interface WorkerBuilder<T> {
   /** Sets the listener for metrics and logs. */
   WorkerBuilder<T> listener(WorkerListener listener);
 
-  /** Starts the worker. It keeps the JVM alive until it has ended, or its client is closed. */
+  /**
+   * Starts the worker. It keeps the JVM alive until it has ended.
+   *
+   * @throws QueueConnectionException if the client is closed
+   */
   Worker start();
 }

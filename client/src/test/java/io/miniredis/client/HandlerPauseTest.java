@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.faults.Fault;
 import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -252,6 +253,61 @@ class HandlerPauseTest {
     try (Worker worker = Worker.builder(queue, handler).concurrency(1).prefetch(4).start()) {
       Await.until("all jobs", () -> started.size() == 5);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"resume", "resume of a group", "resume by another client", "expiry"})
+  void afterAPauseTheNextJobStartsAtOnceAndUsesTheRateOnce(String end) throws Exception {
+    server.call("Q.CREATE", "q", "RATE", "1", "RATEWINDOW", HOUR.toMillis());
+    try (Worker worker = Worker.builder(queue, job -> started.add(job.payload())).start()) {
+      server.awaitWaiting(1);
+      Fault nextFetch = server.faults().on("Q.GET").replyInPieces(1024);
+      switch (end) {
+        case "resume" -> {
+          queue.admin().pause();
+          queue.admin().resume();
+        }
+        case "resume of a group" -> {
+          queue.admin().pauseGroup("g");
+          queue.admin().resumeGroup("g");
+        }
+        case "resume by another client" -> {
+          queue.admin().pause();
+          Await.until("a new fetch", () -> nextFetch.hits() > 0);
+          server.call("Q.RESUME", "q");
+        }
+        default -> {
+          queue.admin().pause(LONG);
+          Await.until("a new fetch", () -> nextFetch.hits() > 0);
+          server.clock.advance(LONG);
+        }
+      }
+      queue.put("next", PutOptions.defaults().withGroup("g"));
+
+      Await.until("the next job", () -> started.contains("next"));
+    }
+    assertThat(queue.admin().info().totalDelivered()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobOnItsWayStartsOnlyIfItsOwnPauseWasResumed(boolean isResumed) throws Exception {
+    queue.put("late");
+    Fault slow = server.faults().on("Q.GET").once().replySlowly(1, HOUR);
+    try (Worker worker = Worker.builder(queue, job -> started.add(job.payload())).start()) {
+      Await.until("the delivery", () -> queue.admin().info().leased() == 1);
+      queue.admin().pause();
+      if (isResumed) {
+        queue.admin().resume();
+      } else {
+        queue.admin().pauseGroup("other");
+        queue.admin().resumeGroup("other");
+      }
+      slow.close();
+      Await.until("the job has ended or is back", () -> queue.admin().info().leased() == 0);
+    }
+    assertThat(started).hasSize(isResumed ? 1 : 0);
+    assertThat(queue.admin().info().totalDelivered()).isLessThanOrEqualTo(1);
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Finds all IP addresses of a node, and makes Lettuce connect to a chosen one. The URI keeps its
@@ -32,14 +33,18 @@ final class Addresses extends SocketAddressResolver {
    * Returns one URI for each address, in the order in which to try them, with current credentials.
    */
   CompletableFuture<List<RedisURI>> of(RedisURI uri, Seeds seeds) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          List<RedisURI> all = uri.getSocket() != null ? List.of(uri) : lookUp(uri);
-          RedisURI login = seeds.loginFor(uri);
-          all.forEach(address -> address.applyAuthentication(login));
-          return all;
-        },
-        lookups);
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            List<RedisURI> all = uri.getSocket() != null ? List.of(uri) : lookUp(uri);
+            RedisURI login = seeds.loginFor(uri);
+            all.forEach(address -> address.applyAuthentication(login));
+            return all;
+          },
+          lookups);
+    } catch (RejectedExecutionException closed) {
+      return CompletableFuture.failedFuture(new RedisConnectionException("the client is closed"));
+    }
   }
 
   private List<RedisURI> lookUp(RedisURI uri) {
@@ -84,7 +89,7 @@ final class Addresses extends SocketAddressResolver {
   }
 
   void close() {
-    lookups.shutdown();
+    lookups.shutdownNow(); // a supplier of credentials may block
   }
 
   /** Chooses addresses in turn, although each DNS answer may have other ones, or another order. */

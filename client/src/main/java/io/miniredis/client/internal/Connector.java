@@ -42,6 +42,7 @@ import java.util.function.IntFunction;
  */
 final class Connector implements AutoCloseable {
   private static final int FLUSHES_TOGETHER = 256;
+  private static final long SHUTDOWN_SECONDS = 2;
 
   /**
    * How many connection attempts a topology lookup gets beyond one per address. Few suffice, since
@@ -62,11 +63,17 @@ final class Connector implements AutoCloseable {
 
   private final Map<StatefulConnection<?, ?>, Node> open = new ConcurrentHashMap<>();
 
+  /** Lettuce's running attempts to connect. They need the event loops until they have ended. */
+  private final Set<CompletableFuture<?>> connecting = ConcurrentHashMap.newKeySet();
+
+  private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+
   Connector(Seeds seeds, SslOptions tls) {
     this.seeds = seeds;
     resources =
         ClientResources.builder()
-            .nettyCustomizer(new ChannelTuning())
+            .threadFactoryProvider(Threads::network)
+.nettyCustomizer(new ChannelSetup())
             .socketAddressResolver(addresses)
             .build();
     client = RedisClient.create(resources);
@@ -171,8 +178,8 @@ final class Connector implements AutoCloseable {
                 result.completeExceptionally(cause(problem));
                 return null;
               });
-    } catch (RuntimeException closed) {
-      result.completeExceptionally(closed);
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
     }
     return result;
   }
@@ -193,6 +200,18 @@ final class Connector implements AutoCloseable {
 
   private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> attempt(
       RedisURI address, boolean forLookup) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    connecting.add(ended); // first, so that close() either sees this attempt or prevents it
+    ended.thenRun(() -> connecting.remove(ended));
+    return startAttempt(address, forLookup)
+        .whenComplete((connection, problem) -> ended.complete(null));
+  }
+
+  private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> startAttempt(
+      RedisURI address, boolean forLookup) {
+    if (closing) {
+      return CompletableFuture.failedFuture(new RedisConnectionException("the client is closed"));
+    }
     try {
       return client
           .connectAsync(ByteArrayCodec.INSTANCE, address)
@@ -293,12 +312,20 @@ final class Connector implements AutoCloseable {
     closing = true;
   }
 
+  /** Closes all connections, and ends the threads. An interrupt does not cut that short. */
   @Override
   public void close() {
     opening.forEach(each -> each.fail.accept(new RedisConnectionException("the client is closed")));
     addresses.close();
-    client.shutdown(0, 2, TimeUnit.SECONDS);
-    resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+    delayedExecutor.close();
+    channels.forEach(Channel::close);
+    long limit = TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
+    Threads.awaitUninterruptibly(
+        CompletableFuture.allOf(connecting.toArray(CompletableFuture<?>[]::new)), limit);
+    Threads.awaitUninterruptibly(
+        client.shutdownAsync(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
+    Threads.awaitUninterruptibly(
+        resources.shutdown(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
   }
 
   /** Closes lost connections, because Lettuce returns their pending commands only then. */
@@ -333,16 +360,24 @@ final class Connector implements AutoCloseable {
     }
   }
 
-  private static final class ChannelTuning implements NettyCustomizer {
+  private final class ChannelSetup implements NettyCustomizer {
     @Override
     public void afterBootstrapInitialized(Bootstrap bootstrap) {
       bootstrap.option(ChannelOption.ALLOCATOR, new HeapAllocator());
     }
 
-    /** Combines the writes of concurrent threads to one socket write. */
+    /**
+     * Combines the writes of concurrent threads to one socket write. Also registers the channel,
+     * since closing it is the only way to end its handshake.
+     */
     @Override
     public void afterChannelInitialized(Channel channel) {
       channel.pipeline().addFirst(new FlushConsolidationHandler(FLUSHES_TOGETHER, true));
+      channels.add(channel);
+      channel.closeFuture().addListener(closed -> channels.remove(channel));
+      if (closing) {
+        channel.eventLoop().execute(channel::close); // after Lettuce has set it up
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.lettuce.core.SslOptions;
 import io.miniredis.client.Codec;
 import io.miniredis.client.Job;
@@ -23,11 +24,16 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
   private static final int OPEN_SECONDS = 5;
 
+  /** How long a close waits for the server to take back jobs, after all workers have ended. */
+  private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final Connector connector;
   private final Topology topology;
   private final SharedConnection link;
   private final BlockingConnectionPool pool;
   private final PendingCalls pendingCalls;
+  private final AtomicBoolean closing = new AtomicBoolean();
+  private boolean disconnected;
 
   private DefaultMiniRedisQueues(Seeds seeds, SslOptions tls) {
     connector = new Connector(seeds, tls);
@@ -130,6 +136,27 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
 
   @Override
   public void close() {
+    boolean isFirst = !closing.getAndSet(true);
+    pendingCalls.workers().stopAll();
+    if (!Threads.isInCallback()) {
+      pendingCalls.workers().awaitAll();
+      Threads.runCallback(this::disconnect);
+    } else if (isFirst) {
+      Thread closer = new Thread(this::close, "mini-redis-close");
+      closer.setDaemon(false);
+      closer.start();
+    }
+  }
+
+  /** A concurrent call returns only when the first has finished. */
+  private synchronized void disconnect() {
+    if (disconnected) {
+      return;
+    }
+    disconnected = true;
+    Threads.awaitUninterruptibly(
+        CompletableFuture.allOf(pendingCalls.closeGets(), pendingCalls.workers().whenAnswered()),
+        RELEASE_NANOS);
     pendingCalls.durabilityWarning().awaitAnswer();
     connector.closing();
     pool.close();

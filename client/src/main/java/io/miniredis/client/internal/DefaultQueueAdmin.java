@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +60,22 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   private void sendPause(@Nullable String group, @Nullable Duration duration) {
     Request<String> request = QueueCommands.pause(key, group, duration);
-    workers.beforePause(queueName, group, duration, request.result);
-    DefaultQueue.await(link.send(request));
+    CompletableFuture<?> handled = workers.beforePause(queueName, group, duration, request.result);
+    link.send(request);
+    DefaultQueue.await(handled);
   }
 
   @Override
   public void resume() {
-    DefaultQueue.await(link.send(QueueCommands.text(Keyword.RESUME, arguments())));
+    sendResume(null, arguments());
+  }
+
+  private void sendResume(@Nullable String group, CommandArgs<byte[], byte[]> arguments) {
+    Request<String> request = QueueCommands.text(Keyword.RESUME, arguments);
+    CompletableFuture<?> handled =
+        request.result.thenRun(() -> workers.afterResume(queueName, group));
+    link.send(request);
+    DefaultQueue.await(handled);
   }
 
   @Override
@@ -233,7 +243,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public void resumeGroup(String name) {
-    DefaultQueue.await(link.send(QueueCommands.text(Keyword.RESUME, ofGroup(name))));
+    sendResume(name, ofGroup(name));
   }
 
   @Override

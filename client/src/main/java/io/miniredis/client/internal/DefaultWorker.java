@@ -10,6 +10,7 @@ import io.miniredis.client.internal.WorkerHealth.Wait;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -37,12 +38,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>slot</em> is one unit of the worker's concurrency. Threads start on demand and end when
  * no job waits, so an idle worker has none. One lock guards the mutable fields; commands are sent
  * and threads are started outside of it.
+ *
+ * <p>Every way to end a worker begins with {@link #stopFetching}. It then ends in {@link
+ * #endIfNothingLeft}, or in {@link #abandonHandlers} at the earliest end of a grace period.
  */
 final class DefaultWorker implements Worker {
   private static final long THREAD_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a worker waits for the server to take jobs back. */
-  private static final long RELEASE_SECONDS = 1;
+  private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * How long the worker stops prefetching jobs after a job was suspended, or the server refused a
@@ -105,7 +109,7 @@ final class DefaultWorker implements Worker {
   private boolean releaseScheduled;
   private boolean batchScheduled; // a timer ends the wait for a batch
   private boolean stopping;
-  private boolean drained; // the queues are shut down and empty, or the client is closed
+  private volatile boolean abandoned; // the grace period has ended before the worker
   private long turns; // how often a thread has asked for its next jobs
   private boolean threadStartFailed;
   private boolean threadRetryScheduled;
@@ -130,7 +134,7 @@ final class DefaultWorker implements Worker {
             options,
             this::onJobsFetched,
             this::isIdle,
-            this::onDrained);
+            this::stopFetching);
     health =
         new WorkerHealth(
             "worker " + options.name() + " of " + names, this::serverFailure, this::currentWait);
@@ -182,7 +186,18 @@ final class DefaultWorker implements Worker {
           pauses.add(queue, group, nanos, answered);
           withholdPaused(held.all());
         });
-    answered.whenComplete((reply, problem) -> releaseSurplus());
+  }
+
+  /** Replaces the fetch that may have overtaken a Q.PAUSE, once that is answered. */
+  void afterPause(String queue) {
+    if (names.contains(queue)) {
+      releaseSurplus();
+      fetcher.restart();
+    }
+  }
+
+  void afterResume(String queue, @Nullable String group) {
+    changeAndDispatch(() -> pauses.onResumed(queue, group));
   }
 
   /**
@@ -194,12 +209,10 @@ final class DefaultWorker implements Worker {
       return;
     }
     for (LeasedJob job : jobs) {
-      job.paused = job.paused || (canRelease(job) && pauses.covers(job));
+      job.withheld = job.withheld || (canRelease(job) && pauses.covers(job));
     }
-    if (!stopping) {
-      fetched.stream().filter(job -> job.paused).forEach(withheld::add);
-      fetched.removeIf(job -> job.paused);
-    }
+    fetched.stream().filter(job -> job.withheld).forEach(withheld::add);
+    fetched.removeIf(job -> job.withheld);
   }
 
   /** Removes and returns the withheld jobs, for the caller to release. */
@@ -321,9 +334,14 @@ final class DefaultWorker implements Worker {
     } finally {
       lock.unlock();
     }
-    answered.thenRun(
-        timer.after(TimeUnit.SECONDS.toNanos(RELEASE_SECONDS), () -> answered.complete(null)));
-    runner.release(List.copyOf(surplus)).whenComplete((all, problem) -> answered.complete(null));
+    release(List.copyOf(surplus), answered);
+  }
+
+  /** Gives jobs back, and completes {@code answered} at the reply, or if that is overdue. */
+  private void release(List<LeasedJob> jobs, CompletableFuture<Void> answered) {
+    CompletableFuture<?> replies = runner.release(jobs);
+    answered.thenRun(timer.after(RELEASE_NANOS, () -> answered.complete(null)));
+    replies.whenComplete((all, problem) -> answered.complete(null));
   }
 
   private void holdFetchesUntil(CompletableFuture<Void> answered) {
@@ -387,7 +405,7 @@ final class DefaultWorker implements Worker {
    * sends it after releasing the lock.
    */
   private @Nullable Fetch reserveFetch() {
-    if (fetcher.isReserved() || stopping || drained || !released.isDone() || hasTooManyRetries()) {
+    if (fetcher.isReserved() || stopping || !released.isDone() || hasTooManyRetries()) {
       return null;
     }
     int room = freeCapacity();
@@ -430,32 +448,33 @@ final class DefaultWorker implements Worker {
         suspects.add(job);
       }
     }
-    boolean tooLate;
-    boolean needsThread = false;
+    List<LeasedJob> tooLate = List.of();
+    boolean needsThread;
     lock.lock();
     try {
       fetcher.free();
       prefetchInFlight = false;
       autoPrefetch.onRoundTrip(roundTrip);
       autoPrefetch.onFetchAnswered(fetch.prefetch(), Math.max(0, jobs.size() - fetch.count()));
-      tooLate = stopping && taken.stream().allMatch(DefaultWorker::canRelease);
-      if (!tooLate) {
-        suspects.forEach(fetched::addFirst); // the others of their queues wait for them
-        fetched.addAll(taken);
-        withholdPaused(leased);
-        needsThread = claimThread();
-        scheduleRelease();
-        schedulePrefetchCheck();
+      suspects.forEach(fetched::addFirst); // the others of their queues wait for them
+      fetched.addAll(taken);
+      if (stopping) {
+        tooLate = takeUnstarted();
       }
+      withholdPaused(leased);
+      needsThread = claimThread();
+      scheduleRelease();
+      schedulePrefetchCheck();
     } finally {
       lock.unlock();
     }
     if (needsThread) {
       startThread();
-    } else if (tooLate) {
-      taken.addAll(0, suspects);
-      runner.release(taken);
     }
+    if (!tooLate.isEmpty()) {
+      runner.release(tooLate);
+    }
+
     releaseSurplus();
     fetchMore();
   }
@@ -482,7 +501,7 @@ final class DefaultWorker implements Worker {
     if (first == null) {
       return false;
     }
-    if (fetched.size() >= options.batchSize() || runsAlone(first) || stopping || drained) {
+    if (fetched.size() >= options.batchSize() || runsAlone(first) || stopping) {
       return true;
     }
     long left = options.batchWaitNanos() - (System.nanoTime() - first.fetchedAt);
@@ -545,6 +564,7 @@ final class DefaultWorker implements Worker {
   /** Gives jobs that have waited too long for a handler back to the server, for other workers. */
   private void releaseUnstarted() {
     List<LeasedJob> late = new ArrayList<>();
+    CompletableFuture<Void> answered = new CompletableFuture<>();
     lock.lock();
     try {
       long now = System.nanoTime();
@@ -559,13 +579,14 @@ final class DefaultWorker implements Worker {
       late.addAll(takeWithheld()); // the fetch or the pause that they wait for may hang
       releaseScheduled = false;
       scheduleRelease();
+      if (late.isEmpty()) {
+        return;
+      }
+      holdFetchesUntil(answered);
     } finally {
       lock.unlock();
     }
-    runner.release(late);
-    if (!late.isEmpty()) {
-      fetchMore();
-    }
+    release(late, answered);
   }
 
   /**
@@ -579,11 +600,6 @@ final class DefaultWorker implements Worker {
   /** Whether the worker holds no job, and none is on its way back to the queue. */
   private boolean isIdle() {
     return held.size() == 0 && runner.isIdle();
-  }
-
-  private void onDrained() {
-    changeAndDispatch(() -> drained = true);
-    endIfNothingLeft();
   }
 
   /**
@@ -688,18 +704,19 @@ final class DefaultWorker implements Worker {
   }
 
   private void endIfNothingLeft() {
-    CompletableFuture<?> lastRelease;
     lock.lock();
     try {
-      if (!(stopping || drained) || threads > 0 || !fetched.isEmpty()) {
+      if (!stopping || !released.isDone() || threads > 0 || !fetched.isEmpty()) {
         return;
       }
-      lastRelease = released;
     } finally {
       lock.unlock();
     }
-    CompletableFuture.allOf(fetcher.whenIdle(), runner.whenIdle(), lastRelease)
-        .whenComplete((nothing, problem) -> terminated.complete(null));
+    runner.whenIdle().thenRun(this::terminate);
+  }
+
+  private void terminate() {
+    Threads.runCallback(() -> terminated.complete(null));
   }
 
   @Override
@@ -730,7 +747,7 @@ final class DefaultWorker implements Worker {
       return new Wait(WorkerHealth.NO_FETCH, fetcher.progress());
     }
     try {
-      if (stopping || drained) {
+      if (stopping) {
         return null;
       } else if (threadStartFailed || threadStarting) {
         return new Wait(WorkerHealth.NO_THREAD, turns);
@@ -759,32 +776,33 @@ final class DefaultWorker implements Worker {
 
   @Override
   public boolean stop(Duration grace) throws InterruptedException {
-    stopFetching();
+    CompletableFuture<Boolean> inTime = stopAsync(grace);
+    if (Threads.isInCallback()) {
+      return inTime.getNow(false);
+    }
     try {
       terminated.get(Request.nanos(grace), TimeUnit.NANOSECONDS);
-      return true;
     } catch (TimeoutException e) {
-      return false;
+      // This thread does the work of the client's timer, which a callback may have blocked.
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     } finally {
-      if (!terminated.isDone()) {
-        abandonHandlers().join();
-      }
+      abandonHandlers();
+      Threads.awaitUninterruptibly(terminated, RELEASE_NANOS);
+      terminate();
     }
+    return !abandoned;
   }
 
   @Override
   public CompletableFuture<Boolean> stopAsync() {
+    return stopAsync(options.grace());
+  }
+
+  CompletableFuture<Boolean> stopAsync(Duration grace) {
     stopFetching();
-    return terminated
-        .thenApply(ended -> true)
-        .completeOnTimeout(false, Request.nanos(options.grace()), TimeUnit.NANOSECONDS)
-        .thenCompose(
-            inTime ->
-                inTime
-                    ? CompletableFuture.completedFuture(true)
-                    : abandonHandlers().thenApply(ended -> false));
+    terminated.thenRun(timer.after(Request.nanos(grace), this::abandonHandlers));
+    return terminated.thenApply(ended -> !abandoned);
   }
 
   @Override
@@ -796,39 +814,89 @@ final class DefaultWorker implements Worker {
     }
   }
 
+  /** Starts no further job that has a lease, and gives those back. A second call does nothing. */
   private void stopFetching() {
-    List<LeasedJob> unstarted = new ArrayList<>();
+    List<LeasedJob> unstarted;
     CompletableFuture<Void> answered = new CompletableFuture<>();
-    changeAndDispatch(
-        () -> {
-          stopping = true;
-          holdFetchesUntil(answered);
-          unstarted.addAll(takeWithheld());
-          fetched.stream().filter(DefaultWorker::canRelease).forEach(unstarted::add);
-          fetched.removeIf(DefaultWorker::canRelease);
-        });
-    fetcher.stop();
-    fetcher
-        .whenIdle() // the jobs of the last fetch go back first, so that they end up behind these
-        .thenCompose(idle -> runner.release(unstarted))
-        .whenComplete((all, problem) -> answered.complete(null));
-    endIfNothingLeft();
-  }
-
-  private CompletableFuture<Void> abandonHandlers() {
+    CompletableFuture<?> allReleased;
+    boolean needsThread;
     lock.lock();
     try {
-      fetched.clear();
+      if (stopping) {
+        return;
+      }
+      stopping = true;
+      holdFetchesUntil(answered);
+      allReleased = released;
+      unstarted = takeUnstarted();
+      needsThread = claimThread();
     } finally {
       lock.unlock();
     }
+    if (needsThread) {
+      startThread();
+    }
+    if (!unstarted.isEmpty()) { // their leases are not renewed for long, and the fetch may hang
+      long waited = System.nanoTime() - unstarted.get(0).fetchedAt;
+      answered.thenRun(
+          timer.after(options.maxWaitNanos() - waited, () -> runner.release(unstarted)));
+    }
+    fetcher
+        .stop() // the jobs of the last fetch go back first, so that they end up behind these
+        .thenCompose(idle -> runner.release(unstarted))
+        .whenComplete((all, problem) -> answered.complete(null));
+    allReleased.thenRun(this::endIfNothingLeft);
+  }
+
+  /**
+   * Removes and returns the waiting jobs that have a lease, for the caller to release. The {@link
+   * JobRunner} gives back those that a thread has taken but not started.
+   */
+  private List<LeasedJob> takeUnstarted() {
+    held.all().forEach(job -> job.withheld = canRelease(job));
+    List<LeasedJob> unstarted = new ArrayList<>(takeWithheld());
+    fetched.stream().filter(DefaultWorker::canRelease).forEach(unstarted::add);
+    fetched.removeIf(DefaultWorker::canRelease);
+    return unstarted;
+  }
+
+  /**
+   * Ends the grace period of a stopping worker: gives the jobs of the running handlers back, and
+   * interrupts those. The worker ends when the server has answered, or that is overdue.
+   */
+  void abandonHandlers() {
+    List<LeasedJob> lost;
+    CompletableFuture<?> allReleased;
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    lock.lock();
+    try {
+      if (abandoned || terminated.isDone()) {
+        return;
+      }
+      abandoned = true;
+      client.workers().addUnanswered(answered);
+      lost = List.copyOf(fetched);
+      fetched.clear();
+      allReleased = released;
+    } finally {
+      lock.unlock();
+    }
+    for (LeasedJob job : lost) {
+      options
+          .warnings()
+          .warn(
+              job + " is lost: it has no lease, and its worker has stopped before it could start",
+              null);
+    }
+    runner.interruptHooks();
     runner.giveUpStores();
-    List<LeasedJob> late = held.all();
+    List<LeasedJob> late = new ArrayList<>(held.all());
+    late.sort(Comparator.comparingLong(job -> job.raw.delivery()));
     runner.release(late);
     late.forEach(LeasedJob::abort);
-    return CompletableFuture.allOf(fetcher.whenIdle(), runner.whenIdle())
-        .completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS)
-        .thenRun(() -> terminated.complete(null));
+    allReleased.thenCompose(all -> runner.whenIdle()).thenRun(() -> answered.complete(null));
+    answered.thenRun(this::terminate);
+    terminated.thenRun(timer.after(RELEASE_NANOS, this::terminate));
   }
 
   @Override

@@ -2,7 +2,9 @@ package io.miniredis.client.internal;
 
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.Future;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -13,6 +15,8 @@ final class DelayedExecutor {
   private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final EventExecutorGroup executors;
+  private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
 
   DelayedExecutor(EventExecutorGroup executors) {
     this.executors = executors;
@@ -27,7 +31,7 @@ final class DelayedExecutor {
     Future<?> scheduled;
     try {
       scheduled = executors.schedule(action, nanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
+    } catch (RejectedExecutionException shutDown) {
       return () -> {};
     }
     return () -> scheduled.cancel(false);
@@ -38,18 +42,25 @@ final class DelayedExecutor {
    * {@code ifClosed} instead.
    */
   void after(long nanos, Runnable action, Runnable ifClosed) {
-    try {
-      executors
-          .schedule(action, nanos, TimeUnit.NANOSECONDS)
-          .addListener(
-              scheduled -> {
-                if (scheduled.isCancelled()) {
-                  ifClosed.run();
-                }
-              });
-    } catch (RejectedExecutionException closed) {
-      ifClosed.run();
+    Runnable entry = ifClosed::run; // distinct for each call
+    atClose.add(entry);
+    if (closed) {
+      runIfPending(entry, entry);
+    } else {
+      after(nanos, () -> runIfPending(entry, action));
     }
+  }
+
+  private void runIfPending(Runnable entry, Runnable action) {
+    if (atClose.remove(entry)) {
+      action.run();
+    }
+  }
+
+  /** Runs the pending {@code ifClosed} actions. Called before the threads are shut down. */
+  void close() {
+    closed = true;
+    atClose.forEach(entry -> runIfPending(entry, entry));
   }
 
   /**

@@ -43,9 +43,6 @@ final class DurabilityWarning {
 
   /** Waits briefly for the reply, so that a program that ends after one put is warned too. */
   void awaitAnswer() {
-    answer
-        .handle((info, problem) -> true)
-        .completeOnTimeout(false, 500, TimeUnit.MILLISECONDS)
-        .join();
+    Threads.awaitUninterruptibly(answer, TimeUnit.MILLISECONDS.toNanos(500));
   }
 }

@@ -34,7 +34,7 @@ final class Fetcher {
   record Fetch(int count, int prefetch, long sentAt) {}
 
   private final DelayedExecutor delayedExecutor;
-  private final BlockingConnectionPool pool;
+
   private final SharedConnection link;
   private final List<String> names;
   private final BiConsumer<Fetch, List<RawJob>> arrived;
@@ -44,18 +44,19 @@ final class Fetcher {
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicLong fetches = new AtomicLong();
   private volatile boolean reserved;
+  private volatile boolean outdated; // the reserved fetch should end, so that a new one is sent
   private boolean stopped;
+  private int unfinished; // fetches whose outcome the worker has not handled yet
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private int failures;
   private volatile @Nullable QueueException refusal; // of the last Q.GET
-  private @Nullable CompletableFuture<List<RawJob>> inFlight;
 
   /**
    * Creates a fetcher for the named queues.
    *
    * @param arrived called with the fetched jobs
    * @param idle whether the worker holds no job that could return to the queue
-   * @param drained called when the queue is shut down and will have no more jobs, or the client is
-   *     closed
+   * @param drained called when the queue is shut down and will have no more jobs
    */
   Fetcher(
       PendingCalls pendingCalls,
@@ -65,7 +66,7 @@ final class Fetcher {
       BooleanSupplier idle,
       Runnable drained) {
     this.delayedExecutor = pendingCalls.context().timer();
-    this.pool = pendingCalls.context().pool();
+
     this.link = pendingCalls.context().link();
     this.names = names;
     this.arrived = arrived;
@@ -89,6 +90,7 @@ final class Fetcher {
     lock.lock();
     try {
       reserved = !stopped;
+      outdated = false;
       return reserved;
     } finally {
       lock.unlock();
@@ -100,20 +102,25 @@ final class Fetcher {
     if (fetch == null) {
       return;
     }
-    fetches.incrementAndGet();
-    boolean wasIdle = idle.getAsBoolean(); // before the Q.GET: a later release is fetched
-    CompletableFuture<List<RawJob>> jobs = pendingGets.take(fetch.count(), fetch.prefetch());
-    boolean useless;
     lock.lock();
     try {
-      inFlight = jobs;
-      useless = stopped;
+      if (stopped) {
+        return;
+      }
+      unfinished++;
     } finally {
       lock.unlock();
     }
-    if (useless) {
-      jobs.cancel(false);
+    fetches.incrementAndGet();
+    boolean wasIdle = idle.getAsBoolean(); // before the Q.GET: a later release is fetched
+    CompletableFuture<List<RawJob>> jobs =
+        outdated
+            ? CompletableFuture.completedFuture(List.of())
+            : pendingGets.take(fetch.count(), fetch.prefetch());
+    if (outdated) {
+      pendingGets.unblock();
     }
+
     jobs.handle(
             (fetched, problem) -> {
               if (problem == null) {
@@ -125,11 +132,22 @@ final class Fetcher {
               }
               return null;
             })
-        .exceptionally(
-            error -> {
-              LOG.error("fetching from {} has failed unexpectedly", names, Connector.cause(error));
-              return null;
+        .whenComplete(
+            (nothing, error) -> {
+              if (error != null) {
+                LOG.error(
+                    "fetching from {} has failed unexpectedly", names, Connector.cause(error));
+              }
+              changeAndCheckFinished(() -> unfinished--);
             });
+  }
+
+  /**
+   * Ends the reserved fetch soon, if necessary without jobs. The worker then reserves another one.
+   */
+  void restart() {
+    outdated = true;
+    pendingGets.unblock();
   }
 
   /**
@@ -146,7 +164,7 @@ final class Fetcher {
     lock.lock();
     try {
       reserved = false;
-      inFlight = null;
+
       failures = 0;
       refusal = null;
     } finally {
@@ -175,7 +193,7 @@ final class Fetcher {
     } finally {
       lock.unlock();
     }
-    if (problem instanceof QueueShutDownException && wasIdle || pool.isClosed()) {
+    if (problem instanceof QueueShutDownException && wasIdle) {
       free();
       drained.run();
       return;
@@ -194,22 +212,26 @@ final class Fetcher {
     return failure == null ? link.failure(PendingCalls.key(names.get(0))) : failure;
   }
 
-  void stop() {
-    CompletableFuture<List<RawJob>> useless;
+  /**
+   * Ends fetching. The future completes when no Q.GET waits at the server, and the jobs that were
+   * on their way are back in their queues or have reached the worker.
+   */
+  CompletableFuture<Void> stop() {
+    changeAndCheckFinished(() -> stopped = true);
+    return CompletableFuture.allOf(pendingGets.close(), finished);
+  }
+
+  private void changeAndCheckFinished(Runnable change) {
+    boolean isFinished;
     lock.lock();
     try {
-      stopped = true;
-      useless = inFlight;
+      change.run();
+      isFinished = stopped && unfinished == 0;
     } finally {
       lock.unlock();
     }
-    if (useless != null) {
-      useless.cancel(false);
+    if (isFinished) {
+      finished.complete(null);
     }
-  }
-
-  /** Completes when no Q.GET waits at the server any more. */
-  CompletableFuture<Void> whenIdle() {
-    return pendingGets.whenIdle();
   }
 }

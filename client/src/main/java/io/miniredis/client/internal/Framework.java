@@ -7,6 +7,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.Queue;
+import io.miniredis.client.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,11 @@ public interface Framework extends PutInterceptor {
   /** Returns a client that connects lazily. */
   static MiniRedisQueues open(List<RedisURI> nodes, SslOptions tls) {
     return DefaultMiniRedisQueues.open(new Seeds(nodes), tls);
+  }
+
+  /** Like {@link Worker#stopAsync}, and ends the grace period at once. */
+  static CompletableFuture<Boolean> stopNow(Worker worker) {
+    return ((DefaultWorker) worker).stopAsync(Duration.ZERO);
   }
 
   /** Whether a server has answered the client of a queue so far. */

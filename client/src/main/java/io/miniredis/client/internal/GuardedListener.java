@@ -15,7 +15,7 @@ record GuardedListener(@Nullable WorkerListener listener) {
   private void callListener(Consumer<WorkerListener> event) {
     try {
       if (listener != null) {
-        event.accept(listener);
+        Threads.runCallback(() -> event.accept(listener));
       }
     } catch (Throwable thrown) {
       LOG.warn("the worker's listener threw an exception", thrown);

@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.FailOptions;
 import io.miniredis.client.NotLeasedException;
@@ -62,6 +64,9 @@ final class JobRunner {
 
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private volatile long replyNanos;
+
+  /** The threads that run an {@code onDead} hook. Guarded by its own monitor. */
+  private final Set<Thread> hooks = new HashSet<>();
 
   /**
    * Wraps the application's handler: decodes the payloads, calls the handler, and encodes its
@@ -158,14 +163,14 @@ final class JobRunner {
 
   /**
    * Returns the jobs that may still start, and releases the others: those that were cancelled or
-   * timed out while waiting, those that a handler has paused, and those whose leases may have
+   * timed out while waiting, those that a pause or a stop withholds, and those whose leases may have
    * expired during a pause of this JVM.
    */
   private List<LeasedJob> stillLeased(List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
     List<LeasedJob> leased = new ArrayList<>(jobs.size());
     List<LeasedJob> others = new ArrayList<>();
     for (LeasedJob job : jobs) {
-      (job.hasEnded() || job.paused || held.mayHaveExpired(job, now) ? others : leased).add(job);
+      (job.hasEnded() || job.withheld || held.mayHaveExpired(job, now) ? others : leased).add(job);
     }
     if (!others.isEmpty()) {
       others.forEach(dropped);
@@ -261,12 +266,25 @@ final class JobRunner {
   }
 
   private void runHook(LeasedJob job, Body hook) {
+    synchronized (hooks) {
+      hooks.add(Thread.currentThread());
+    }
     try {
       interceptors.run(List.of(job), hook);
     } catch (Throwable thrown) {
       warn("the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
     }
+    synchronized (hooks) {
+      hooks.remove(Thread.currentThread());
+    }
     Thread.interrupted(); // for the thread's next job
+  }
+
+  /** Interrupts the running {@code onDead} hooks, at the end of a stopping worker's grace period. */
+  void interruptHooks() {
+    synchronized (hooks) {
+      hooks.forEach(Thread::interrupt);
+    }
   }
 
   /** Acknowledges a job. Returns false if it has ended already. */
@@ -612,6 +630,15 @@ final class JobRunner {
    * order. This uses up no attempt. The future completes when the server has answered.
    */
   CompletableFuture<?> release(List<LeasedJob> jobs) {
+    addPending(); // else the worker could end between the end of a job and its Q.FAIL
+    try {
+      return sendReleases(jobs);
+    } finally {
+      removePending();
+    }
+  }
+
+  private CompletableFuture<?> sendReleases(List<LeasedJob> jobs) {
     List<Request<String>> requests = new ArrayList<>(jobs.size());
     for (int i = jobs.size() - 1; i >= 0; i--) {
       LeasedJob job = jobs.get(i);
@@ -657,17 +684,22 @@ final class JobRunner {
   }
 
   private void track(CompletableFuture<?> outcome) {
-    synchronized (this) {
-      if (pending++ == 0) {
-        idle = new CompletableFuture<>();
-      }
-    }
+    addPending();
     long sentAt = System.nanoTime();
-    outcome.whenComplete((reply, problem) -> untrack(sentAt));
+    outcome.whenComplete(
+        (reply, problem) -> {
+          replyNanos = System.nanoTime() - sentAt;
+          removePending();
+        });
   }
 
-  private void untrack(long sentAt) {
-    replyNanos = System.nanoTime() - sentAt;
+  private synchronized void addPending() {
+    if (pending++ == 0) {
+      idle = new CompletableFuture<>();
+    }
+  }
+
+  private void removePending() {
     CompletableFuture<Void> reached;
     synchronized (this) {
       if (--pending > 0) {

@@ -31,8 +31,8 @@ final class LeasedJob {
   /** Whether the lease was lost, so that the job may run elsewhere. */
   volatile boolean lost;
 
-  /** Whether a handler has paused the job's queue or group, so that it must not start. */
-  volatile boolean paused;
+  /** Whether the job must not start, because its queue or group is paused or its worker stops. */
+  volatile boolean withheld;
 
   /** Whether an extension of the lease waits for its reply. */
   volatile boolean extending;

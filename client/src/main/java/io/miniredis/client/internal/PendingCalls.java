@@ -35,6 +35,8 @@ final class PendingCalls {
   private final DurabilityWarning durabilityWarning =
       new DurabilityWarning(LoggerFactory.getLogger(MiniRedisQueues.class));
 
+  private volatile boolean getsClosed;
+
   PendingCalls(ClientContext clientContext) {
     this.context = clientContext;
     this.declarations = new Declarations(clientContext.timer());
@@ -93,7 +95,21 @@ final class PendingCalls {
   }
 
   CompletableFuture<List<RawJob>> take(List<String> queues, long leaseMillis, int maxJobs) {
-    return gets.use(new GetKey(queues, leaseMillis), pending -> pending.take(maxJobs));
+    return gets.use(
+        new GetKey(queues, leaseMillis),
+        pending -> {
+          if (getsClosed) {
+            pending.close();
+          }
+          return pending.take(maxJobs);
+        });
+  }
+
+  /** {@linkplain PendingGets#close Closes} the waiting gets, apart from those of workers. */
+  CompletableFuture<Void> closeGets() {
+    getsClosed = true;
+    return CompletableFuture.allOf(
+        gets.values().stream().map(PendingGets::close).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Whether no put or get waits or is running, apart from those of workers. */

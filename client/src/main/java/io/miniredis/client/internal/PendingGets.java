@@ -2,6 +2,7 @@ package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.QueueConnectionException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -24,10 +25,12 @@ final class PendingGets {
   private final Function<List<RawJob>, CompletableFuture<Void>> release;
   private final Runnable mayBeLost;
   private final Runnable mayBeIdle;
+  private final boolean ofWorker;
   private final ReentrantLock lock = new ReentrantLock();
   private final LinkedHashSet<Getter> getters = new LinkedHashSet<>();
   private volatile @Nullable BlockingCommand<List<RawJob>> wait;
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
+  private volatile boolean closed;
 
   /**
    * Creates the shared Q.GET state for the queues with these keys.
@@ -51,6 +54,7 @@ final class PendingGets {
     if (worker != null) {
       sharedArguments.add("CONSUMER").add(PendingCalls.key(worker));
     }
+    this.ofWorker = worker != null;
     this.release = release;
     this.mayBeLost = mayBeLost;
     this.mayBeIdle = mayBeIdle;
@@ -65,8 +69,8 @@ final class PendingGets {
 
   /**
    * Like {@link #take(int)}, and adds up to {@code prefetch} jobs that may wait. If {@code maxJobs}
-   * is 0, it does not block, and may return no job. For a worker, which is the only caller of its
-   * instance.
+   * is 0, it does not block. It returns no job then, or after {@link #unblock}, if there is none.
+   * For a worker, which is the only caller of its instance.
    */
   CompletableFuture<List<RawJob>> take(int maxJobs, int prefetch) {
     Getter getter = new Getter(maxJobs, prefetch);
@@ -81,14 +85,39 @@ final class PendingGets {
     return getter;
   }
 
-  /** Completes when no command waits at the server, and surplus jobs were returned. */
-  CompletableFuture<Void> whenIdle() {
+  /** Makes the Q.GET for the present callers reply now, or as soon as it has been started. */
+  void unblock() {
+    BlockingCommand<?> running;
     lock.lock();
     try {
-      return idle;
+      getters.forEach(getter -> getter.unblocked = true);
+      running = wait;
     } finally {
       lock.unlock();
     }
+    if (running != null) {
+      running.cancel();
+    }
+  }
+
+  /**
+   * Ends the running Q.GET, sends no further one, and fails the callers. Jobs that are on their way
+   * go back to the server. Only those without a lease still reach a caller, since they would be
+   * lost.
+   *
+   * @return completes when the server has answered all of that
+   */
+  CompletableFuture<Void> close() {
+    CompletableFuture<Void> answered;
+    lock.lock();
+    try {
+      closed = true;
+      answered = idle;
+    } finally {
+      lock.unlock();
+    }
+    unblock();
+    return answered;
   }
 
   /** The Q.GET that is running, if any. */
@@ -99,22 +128,26 @@ final class PendingGets {
   /** Sends a Q.GET, unless one is running or there are no callers. */
   private void sendGet() {
     BlockingCommand<List<RawJob>> started;
+    boolean unblocked;
     CompletableFuture<Void> over = new CompletableFuture<>();
     lock.lock();
     try {
       if (wait != null || getters.isEmpty()) {
         return;
       }
-      int prefetch = getters.iterator().next().prefetch;
-      WaitArguments arguments =
-          new WaitArguments(new GetArguments(sharedArguments, wanted(), prefetch));
-      started =
-          BlockingCommand.start(
-              context, new Request<>(Keyword.GET, arguments, true, Replies::jobs), mayBeLost);
+      unblocked = getters.iterator().next().unblocked;
+      started = closed ? null : startGet();
       wait = started;
-      idle = over;
+      idle = closed ? idle : over;
     } finally {
       lock.unlock();
+    }
+    if (started == null) {
+      failAll(new QueueConnectionException("the client is closed", null));
+      return;
+    }
+    if (unblocked) {
+      started.cancel();
     }
     started
         .result()
@@ -127,6 +160,14 @@ final class PendingGets {
                 over.complete(null);
               }
             });
+  }
+
+  private BlockingCommand<List<RawJob>> startGet() {
+    int prefetch = getters.iterator().next().prefetch;
+    WaitArguments arguments =
+        new WaitArguments(new GetArguments(sharedArguments, wanted(), prefetch));
+    return BlockingCommand.start(
+        context, new Request<>(Keyword.GET, arguments, true, Replies::jobs), mayBeLost);
   }
 
   private int wanted() {
@@ -142,8 +183,13 @@ final class PendingGets {
 
   /** Hands jobs to the callers. Completes when those without a caller were returned. */
   private CompletableFuture<Void> distribute(List<RawJob> jobs) {
+    if (closed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {
+      return release
+          .apply(jobs.stream().filter(job -> !job.isAtMostOnce()).toList())
+          .thenCompose(released -> distribute(jobs.stream().filter(RawJob::isAtMostOnce).toList()));
+    }
     List<RawJob> left = jobs;
-    if (jobs.isEmpty()) {
+    if (jobs.isEmpty() && ofWorker) {
       answerWithoutJobs();
     }
     while (!left.isEmpty()) {
@@ -172,13 +218,13 @@ final class PendingGets {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Passes an empty reply to a caller that only prefetches. */
+  /** Passes an empty reply on, so that the worker decides about its next fetch. */
   private void answerWithoutJobs() {
     Getter first;
     lock.lock();
     try {
       first = getters.isEmpty() ? null : getters.iterator().next();
-      if (first == null || first.maxJobs > 0) {
+      if (first == null) {
         return;
       }
       getters.remove(first);
@@ -250,6 +296,7 @@ final class PendingGets {
   private static final class Getter extends CompletableFuture<List<RawJob>> {
     final int maxJobs;
     final int prefetch;
+    boolean unblocked;
 
     Getter(int maxJobs, int prefetch) {
       this.maxJobs = maxJobs;

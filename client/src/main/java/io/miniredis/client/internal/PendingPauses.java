@@ -1,14 +1,17 @@
 package io.miniredis.client.internal;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pauses that a worker's client has sent, and that the worker's current fetch may have
- * overtaken. A fetch that is sent after the reply to Q.PAUSE cannot. From then on only the server
- * decides, so that Q.RESUME works at once.
+ * overtaken. A fetch that is sent after the reply to Q.PAUSE cannot, so the worker restarts its
+ * fetch at that reply. From then on only the server decides, and the next job starts as soon as the
+ * pause ends, whoever ends it.
  *
  * <p>The worker's lock guards this object.
  */
@@ -18,13 +21,18 @@ final class PendingPauses {
 
   /**
    * @param endsAt by {@link System#nanoTime}
-   * @param answered completes when Q.PAUSE has succeeded or failed
+   * @param replies each completes when a Q.PAUSE has succeeded or failed
    */
-  private record Pause(long endsAt, CompletableFuture<?> answered) {
+  private record Pause(long endsAt, List<CompletableFuture<?>> replies) {
+    boolean isAnswered() {
+      return replies.stream().allMatch(CompletableFuture::isDone);
+    }
+
     Pause merge(Pause other) {
       return new Pause(
           endsAt - other.endsAt > 0 ? endsAt : other.endsAt,
-          CompletableFuture.allOf(answered, other.answered));
+          Stream.concat(replies.stream().filter(reply -> !reply.isDone()), other.replies.stream())
+              .toList());
     }
   }
 
@@ -32,13 +40,21 @@ final class PendingPauses {
 
   void add(String queue, @Nullable String group, long nanos, CompletableFuture<?> answered) {
     pauses.merge(
-        new Scope(queue, group), new Pause(System.nanoTime() + nanos, answered), Pause::merge);
+        new Scope(queue, group),
+        new Pause(System.nanoTime() + nanos, List.of(answered)),
+        Pause::merge);
   }
 
   void onFetchSent() {
     if (!pauses.isEmpty()) {
-      pauses.values().removeIf(pause -> pause.answered.isDone());
+      pauses.values().removeIf(Pause::isAnswered);
     }
+  }
+
+  /** Forgets a pause that Q.RESUME has ended. One without a reply was sent after that command. */
+  void onResumed(String queue, @Nullable String group) {
+    pauses.computeIfPresent(
+        new Scope(queue, group), (scope, pause) -> pause.isAnswered() ? null : pause);
   }
 
   boolean isEmpty() {

@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -53,6 +54,10 @@ final class SharedByKey<K, V> {
             old.callers == leaving && isIdle.test(old.value)
                 ? null
                 : new Entry<>(old.value, old.callers - leaving));
+  }
+
+  List<V> values() {
+    return entries.values().stream().map(Entry::value).toList();
   }
 
   boolean isEmpty() {

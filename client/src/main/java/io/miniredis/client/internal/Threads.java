@@ -1,15 +1,68 @@
 package io.miniredis.client.internal;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Makes daemon threads whose names are a prefix with a number, from 0. */
+/** Makes daemon threads, and knows which threads must not wait for a worker or a client to end. */
 final class Threads {
   private static final int FIRST_JAVA_WITH_VIRTUAL_THREADS = 21;
 
+  private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
+
   private Threads() {}
 
-  /** Platform threads, with the context class loader of the calling thread. */
+  /**
+   * Runs code that may call the application, and that the end of a worker or a client waits for. A
+   * stop or a close from within it does not wait, since it would wait for itself.
+   */
+  static void runCallback(Runnable task) {
+    boolean outer = IN_CALLBACK.get();
+    IN_CALLBACK.set(true);
+    try {
+      task.run();
+    } finally {
+      IN_CALLBACK.set(outer);
+    }
+  }
+
+  /** Whether this thread is within {@link #runCallback}, of any client. */
+  static boolean isInCallback() {
+    return IN_CALLBACK.get();
+  }
+
+  /** The threads of a client's event loops and timers, which run the callbacks of its futures. */
+  static ThreadFactory network(String poolName) {
+    ThreadFactory netty = new DefaultThreadFactory(poolName, true);
+    return task -> netty.newThread(() -> runCallback(task));
+  }
+
+  /**
+   * Waits until a future is done or {@code nanos} have passed, without depending on a timer thread.
+   * An interrupt does not end the wait, and stays set.
+   */
+  static void awaitUninterruptibly(Future<?> future, long nanos) {
+    long deadline = System.nanoTime() + nanos;
+    boolean interrupted = false;
+    for (long left = nanos; left > 0 && !future.isDone(); left = deadline - System.nanoTime()) {
+      try {
+        future.get(left, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      } catch (ExecutionException | TimeoutException ended) {
+        break;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Numbered platform threads, with the context class loader of the calling thread. */
   static ThreadFactory platform(String prefix) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return named(

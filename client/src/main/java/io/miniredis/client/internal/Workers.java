@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.QueueConnectionException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that the workers of a client share: a pool for handlers, and a watchdog.
+ * The running workers of a client, and the threads that they share: a pool for handlers, and a
+ * watchdog.
  *
  * <p>The watchdog checks each {@link WorkerHealth}. It has a thread of its own, so that it can
  * report a dead or blocked event loop. As the client's only non-daemon thread, it also keeps the
@@ -31,8 +33,9 @@ final class Workers {
       Executors.newCachedThreadPool(Threads.platform(THREAD_PREFIX));
   private final RoundRobin deathWatches;
   private final Set<DefaultWorker> running = ConcurrentHashMap.newKeySet();
+  private final PendingFutures unanswered = new PendingFutures();
   private boolean hasWatchdog;
-  private boolean closed;
+  private boolean closing;
 
   Workers(DelayedExecutor timer) {
     deathWatches = new RoundRobin(timer, DEATH_WATCH_NANOS);
@@ -56,7 +59,7 @@ final class Workers {
   ThreadStarter threads(ThreadFactory factory) {
     return task -> {
       CompletableFuture<Void> started = new CompletableFuture<>();
-      Runnable create = () -> factory.newThread(task).start();
+      Runnable create = () -> factory.newThread(() -> Threads.runCallback(task)).start();
       return startOn(platformThreads, () -> complete(started, create))
           .thenCompose(pooled -> started);
     };
@@ -64,7 +67,7 @@ final class Workers {
 
   private static CompletableFuture<Void> startOn(Executor executor, Runnable task) {
     CompletableFuture<Void> started = new CompletableFuture<>();
-    complete(started, () -> executor.execute(task));
+    complete(started, () -> executor.execute(() -> Threads.runCallback(task)));
     return started;
   }
 
@@ -81,21 +84,38 @@ final class Workers {
   /**
    * Calls {@link DefaultWorker#beforePause} of every worker. The calling thread does not tell whose
    * handler pauses, since a handler may use other threads.
+   *
+   * @param answered the reply to Q.PAUSE, which the caller sends next
+   * @return completes like {@code answered}, after the workers have handled the reply
    */
-  void beforePause(
+  CompletableFuture<?> beforePause(
       String queue,
       @Nullable String group,
       @Nullable Duration duration,
       CompletableFuture<?> answered) {
     running.forEach(worker -> worker.beforePause(queue, group, duration, answered));
+    return answered.whenComplete(
+        (reply, problem) -> running.forEach(worker -> worker.afterPause(queue)));
+  }
+
+  /** Tells the workers that the server has accepted Q.RESUME. */
+  void afterResume(String queue, @Nullable String group) {
+    running.forEach(worker -> worker.afterResume(queue, group));
   }
 
   RoundRobin deathWatches() {
     return deathWatches;
   }
 
-  /** Watches a worker, and keeps the JVM alive, until it has ended or the client is closed. */
+  /**
+   * Watches a worker, and keeps the JVM alive, until it has ended.
+   *
+   * @throws QueueConnectionException if the client is closed
+   */
   synchronized void watch(DefaultWorker worker, CompletableFuture<Void> terminated) {
+    if (closing) {
+      throw new QueueConnectionException("the client is closed", null);
+    }
     running.add(worker);
     if (!hasWatchdog) {
       Thread watchdog = new Thread(this::runWatchdog, "mini-redis-workers");
@@ -120,11 +140,11 @@ final class Workers {
 
   /**
    * Waits until the watchdog's next check is due. Returns false if the watchdog should end: no
-   * worker is running, the client is closed, or the thread was interrupted.
+   * worker is running, or the thread was interrupted.
    */
   @SuppressWarnings("WaitNotInLoop") // an early check does no harm
   private synchronized boolean awaitNextCheck() {
-    hasWatchdog = !running.isEmpty() && !closed;
+    hasWatchdog = !running.isEmpty();
     try {
       if (hasWatchdog) {
         wait(CHECK_MILLIS);
@@ -142,9 +162,35 @@ final class Workers {
     }
   }
 
-  synchronized void close() {
-    closed = true;
-    notifyAll();
+  /** Begins to stop all workers, each with its own grace period, and accepts no new one. */
+  void stopAll() {
+    synchronized (this) {
+      closing = true;
+    }
+    running.forEach(DefaultWorker::stopAsync);
+  }
+
+  /** Waits until all workers have ended. An interrupt ends their grace periods, and stays set. */
+  void awaitAll() {
+    for (DefaultWorker worker : running) {
+      if (Thread.currentThread().isInterrupted()) {
+        running.forEach(DefaultWorker::abandonHandlers);
+      }
+      worker.close();
+    }
+  }
+
+  /** Adds the last commands of a worker, which may end before they are answered. */
+  void addUnanswered(CompletableFuture<?> replies) {
+    unanswered.add(replies);
+  }
+
+  /** Completes when the server has answered the last commands of the workers that have ended. */
+  CompletableFuture<Void> whenAnswered() {
+    return unanswered.whenDone();
+  }
+
+  void close() {
     platformThreads.shutdown();
   }
 }
