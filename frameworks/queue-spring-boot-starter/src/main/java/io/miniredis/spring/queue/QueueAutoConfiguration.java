@@ -87,7 +87,7 @@ public class QueueAutoConfiguration {
     return new QueueTemplate(queues, new Payloads(beans), sender(environment, beans));
   }
 
-  @Bean
+  @Bean(destroyMethod = "destroy")
   QueueWorkers queueWorkers(
       MiniRedisQueues queues, Environment environment, ConfigurableListableBeanFactory beans) {
     return new QueueWorkers(

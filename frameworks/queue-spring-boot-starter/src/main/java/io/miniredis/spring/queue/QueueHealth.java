@@ -91,7 +91,7 @@ final class QueueHealth {
   }
 
   private Optional<? extends Exception> fault(QueueWorkers.Running listener) {
-    return !workers.isRunning() || listener.worker().terminated().isDone()
+    return !workers.takesJobs() || listener.worker().terminated().isDone()
         ? Optional.of(new IllegalStateException("the worker has stopped"))
         : listener.worker().fetchFailure().or(listener.declaration()::failure);
   }

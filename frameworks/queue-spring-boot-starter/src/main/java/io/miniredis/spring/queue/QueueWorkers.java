@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
@@ -28,6 +29,9 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
   private List<Listener> listeners = List.of();
   private volatile Map<String, Running> started = Map.of();
   private volatile boolean running;
+
+  /** The workers that have been told to stop. Some may have ended. */
+  private volatile List<Worker> stopping = List.of();
 
   /** A listener that was started. */
   record Running(Worker worker, Declaration declaration) {}
@@ -114,30 +118,63 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
   /**
    * Takes no more jobs, and waits for the running ones until their grace period ends. The health
    * check is down until the next {@link #start}.
+   *
+   * <p>Called from a listener, it does not wait, and the listener's job ends as usual. An interrupt
+   * of any other caller ends the grace period.
    */
   @Override
   public void stop() {
-    closeWorkers().join();
+    stopWorkers().forEach(Worker::close);
   }
 
+  /** Runs the callback when all workers have ended, including those of an earlier stop. */
   @Override
   public void stop(Runnable callback) {
-    closeWorkers().whenComplete((nothing, problem) -> callback.run());
+    CompletableFuture.allOf(
+            stopWorkers().stream().map(Worker::terminated).toArray(CompletableFuture<?>[]::new))
+        .thenRun(callback);
   }
 
-  /** Closes all at once, so that none takes jobs while another finishes its own. */
-  private synchronized CompletableFuture<Void> closeWorkers() {
-    Map<String, Running> workers = running ? started : Map.of();
-    running = false;
-    workers.values().forEach(listener -> listener.declaration().close());
-    return CompletableFuture.allOf(
-        workers.values().stream()
-            .map(listener -> listener.worker().stopAsync())
-            .toArray(CompletableFuture<?>[]::new));
+  /**
+   * Interrupts the listeners that are still running when the beans are destroyed, and gives their
+   * jobs back. Spring's time limit for the shutdown phase has then passed, so the client must not
+   * wait for the rest of their grace period.
+   */
+  void destroy() {
+    stopWorkers().forEach(Framework::stopNow);
+    stop();
   }
 
+  /**
+   * Stops all at once, so that none takes jobs while another finishes its own. Returns those that
+   * may not have ended.
+   */
+  private synchronized List<Worker> stopWorkers() {
+    if (running) {
+      stopping =
+          Stream.concat(
+                  stopping.stream().filter(QueueWorkers::isAlive),
+                  started.values().stream().map(Running::worker))
+              .toList();
+      running = false;
+      started.values().forEach(listener -> listener.declaration().close());
+      started.values().forEach(listener -> listener.worker().stopAsync());
+    }
+    return stopping;
+  }
+
+  private static boolean isAlive(Worker worker) {
+    return !worker.terminated().isDone();
+  }
+
+  /** True from {@link #start} until the workers have ended, so also while they are stopping. */
   @Override
   public boolean isRunning() {
+    return running || stopping.stream().anyMatch(QueueWorkers::isAlive);
+  }
+
+  /** Whether the workers were started, and no stop has begun since. */
+  boolean takesJobs() {
     return running;
   }
 
