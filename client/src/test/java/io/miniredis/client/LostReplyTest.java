@@ -146,6 +146,9 @@ class LostReplyTest {
     flows.send(id, "value", "sent", TEXT);
     try (Worker worker = Worker.builder(flows, TEXT, handler).start()) {
       effects.add(flows.result(id, TEXT, HOUR).orElseThrow());
+      worker.stopAsync();
+      server.clock.advance(
+          Duration.ofSeconds(3)); // after a reconnect, the fetch ends by its TIMEOUT
     }
     return effects;
   }

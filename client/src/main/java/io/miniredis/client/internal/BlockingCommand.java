@@ -2,6 +2,7 @@ package io.miniredis.client.internal;
 
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueException;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,9 @@ import org.slf4j.LoggerFactory;
  * First, the server may have replied already: the reply then counts, and the caller returns its
  * jobs. Second, CLIENT UNBLOCK travels on another connection and may overtake the command: it is
  * repeated until there is a reply. Third, it may arrive late: the connection is not reused before
- * CLIENT UNBLOCK was answered, too.
+ * CLIENT UNBLOCK was answered, too. Where CLIENT UNBLOCK cannot be sent safely, the connection is
+ * closed instead. Q.GET first gets the time to reach its TIMEOUT, since the jobs of a lost reply
+ * would use an attempt.
  */
 final class BlockingCommand<R> implements Request.Sender {
   private static final Logger LOG = LoggerFactory.getLogger(BlockingCommand.class);
@@ -45,6 +48,9 @@ final class BlockingCommand<R> implements Request.Sender {
   private static final int TICKS_UNTIL_OVERDUE = Ticks.of(500);
   private static final int TICKS_UNTIL_SILENT = Ticks.of(2000);
   private static final int MAX_TICKS_OVERDUE = Ticks.of(10_000);
+
+  /** How long a cancelled Q.GET may wait for its reply without CLIENT UNBLOCK. */
+  private static final int TICKS_AFTER_CANCEL = Ticks.of(MIN_TIMEOUT_MILLIS) + TICKS_UNTIL_OVERDUE;
 
   private final ClientContext context;
   private final Request<R> request;
@@ -211,7 +217,7 @@ final class BlockingCommand<R> implements Request.Sender {
       request.refusals = 0;
       accept();
       beginAttempt();
-      moved = !used.node().equals(context.topology().nodeOf(request));
+      moved = used.isStale() || !used.node().equals(context.topology().nodeOf(request));
       if (moved) {
         connection = null;
         sent = false;
@@ -293,11 +299,28 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   private void askForReply(BlockingConnection used) {
-    if (context.link().to(used.node()).session() != used.session()) {
-      closeSilent(used); // another server may have given the ID to another client
-      return;
+    used.unblock()
+        .whenComplete(
+            (count, problem) -> {
+              if (problem == null && count.isEmpty()) {
+                closeIfOverdue(used);
+              } else {
+                awaitReplyBriefly();
+              }
+            });
+  }
+
+  private void closeIfOverdue(BlockingConnection used) {
+    boolean overdue;
+    lock.lock();
+    try {
+      overdue = sent && used.equals(connection) && ticks >= dueTicks;
+    } finally {
+      lock.unlock();
     }
-    context.link().send(unblockRequest(used)).whenComplete((count, problem) -> awaitReplyBriefly());
+    if (overdue) {
+      closeSilent(used);
+    }
   }
 
   private void awaitReplyBriefly() {
@@ -449,38 +472,31 @@ final class BlockingCommand<R> implements Request.Sender {
     }
   }
 
-  /**
-   * Creates CLIENT UNBLOCK. It is never retried: after a reconnect, the client ID may belong to
-   * another client on another server.
-   */
-  private static Request<Long> unblockRequest(BlockingConnection target) {
-    return new Request<>(
-            Keyword.CLIENT,
-            Request.arguments().add("UNBLOCK").add(target.id()),
-            false,
-            Replies::number)
-        .at(target.node());
-  }
-
   private void unblock(int tries) {
     BlockingConnection target = connection();
     if (target == null) {
       return;
     }
-    context
-        .link()
-        .send(unblockRequest(target))
-        .whenComplete((count, problem) -> unblocked(tries, count, problem));
+    target.unblock().whenComplete((count, problem) -> unblocked(tries, count, problem));
   }
 
-  private void unblocked(int tries, @Nullable Long count, @Nullable Throwable problem) {
+  private void unblocked(int tries, @Nullable OptionalLong count, @Nullable Throwable problem) {
+    if (problem != null && !context.pool().isClosed()) {
+      LOG.warn("CLIENT UNBLOCK failed: {}", Connector.cause(problem).toString());
+    }
+    boolean refused = count == null || count.isEmpty();
     BlockingConnection free = null;
     boolean waiting;
     lock.lock();
     try {
       waiting = sent;
-      if (waiting && count != null && count > 0) {
+      if (waiting && count != null && count.orElse(0) > 0) {
         unblocking = false; // the reply is on its way and releases the connection
+        return;
+      }
+      if (waiting && refused && request.keyword == Keyword.GET) {
+        unblocking = false; // if CLIENT UNBLOCK was lost, the connection is stale and is not reused
+        lastTicks = Math.min(lastTicks, ticks + TICKS_AFTER_CANCEL);
         return;
       }
       if (!waiting) {
@@ -493,10 +509,9 @@ final class BlockingCommand<R> implements Request.Sender {
     }
     if (free != null) {
       context.pool().release(free);
-    } else if (waiting && problem != null) {
+    } else if (waiting && refused) {
       BlockingConnection stuck = connection();
       if (stuck != null) {
-        LOG.warn("CLIENT UNBLOCK failed, closing the connection: {}", problem.toString());
         context.pool().close(stuck);
       }
     } else if (waiting) {

@@ -3,15 +3,50 @@ package io.miniredis.client.internal;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.miniredis.client.QueueConnectionException;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A connection for one blocking command at a time.
  *
  * @param id the client ID for CLIENT UNBLOCK
- * @param session the {@linkplain NodeConnection#session session} of the node when it was opened
+ * @param shared the shared connection to the node, which carries CLIENT UNBLOCK
+ * @param session the {@linkplain NodeConnection#session session} of {@code shared} when this one
+ *     was opened
+ * @param sameServer completes with whether both lead to one server in that session. Behind a load
+ *     balancer they may not
  */
 record BlockingConnection(
-    StatefulRedisConnection<byte[], byte[]> connection, Node node, long id, int session) {
+    StatefulRedisConnection<byte[], byte[]> connection,
+    Node node,
+    long id,
+    NodeConnection shared,
+    int session,
+    CompletableFuture<Boolean> sameServer) {
+
+  /** Whether the shared connection was replaced, and may now lead to another server. */
+  boolean isStale() {
+    return shared.session() != session;
+  }
+
+  /**
+   * Sends CLIENT UNBLOCK for this connection, and returns its reply. Sends nothing and returns
+   * empty if the command might reach another server, where the ID belongs to another client.
+   */
+  CompletableFuture<OptionalLong> unblock() {
+    Request<OptionalLong> request =
+        new Request<>(
+            Keyword.CLIENT,
+            Request.arguments().add("UNBLOCK").add(id),
+            false,
+            count -> OptionalLong.of(Replies.number(count)));
+    return sameServer.thenCompose(
+        same ->
+            same && shared.dispatchInSession(session, request)
+                ? request.result
+                : CompletableFuture.completedFuture(OptionalLong.empty()));
+  }
+
   void send(Request<?> request, Request.Sender sender) {
     send(connection, request, sender);
   }

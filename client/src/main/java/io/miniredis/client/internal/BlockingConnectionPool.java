@@ -1,6 +1,7 @@
 package io.miniredis.client.internal;
 
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.miniredis.client.QueueCommandException;
 import io.miniredis.client.QueueConnectionException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +28,10 @@ final class BlockingConnectionPool {
   private static final int MAX_HANDSHAKES = 32;
   private static final long IDENTIFY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final Pattern LOCAL_ADDRESS = Pattern.compile(" laddr=(\\S+)");
+
   private final Connector connector;
-  private final Function<Node, NodeConnection> shared;
+  private final SharedConnection link;
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<BlockingConnection> idle = new ArrayDeque<>();
   private final Map<Node, Handshakes> handshakes = new HashMap<>();
@@ -44,14 +48,10 @@ final class BlockingConnectionPool {
     boolean lastSucceeded;
   }
 
-  /**
-   * Creates an empty pool, and starts its periodic timer.
-   *
-   * @param shared returns the shared connection to a node
-   */
-  BlockingConnectionPool(Connector connector, Function<Node, NodeConnection> shared) {
+  /** Creates an empty pool, and starts its periodic timer. */
+  BlockingConnectionPool(Connector connector, SharedConnection link) {
     this.connector = connector;
-    this.shared = shared;
+    this.link = link;
     connector.delayedExecutor().after(Ticks.NANOS, this::tick);
   }
 
@@ -64,10 +64,12 @@ final class BlockingConnectionPool {
         return CompletableFuture.failedFuture(
             new QueueConnectionException("the client is closed", null));
       }
-      idle.removeIf(kept -> !kept.connection().isOpen());
       for (Iterator<BlockingConnection> each = idle.iterator(); each.hasNext(); ) {
         BlockingConnection kept = each.next();
-        if (kept.node().equals(node)) {
+        if (!isReusable(kept)) {
+          each.remove();
+          close(kept);
+        } else if (kept.node().equals(node)) {
           each.remove();
           return CompletableFuture.completedFuture(kept);
         }
@@ -134,15 +136,17 @@ final class BlockingConnectionPool {
 
   private CompletableFuture<BlockingConnection> identify(
       Node node, StatefulRedisConnection<byte[], byte[]> connection) {
-    NodeConnection forUnblocking = shared.apply(node);
-    forUnblocking.open();
-    int session = forUnblocking.session();
+    NodeConnection shared = link.to(node);
+    int session = shared.session();
+    CompletableFuture<Boolean> sameServer = isSameServer(node, connection);
     Request<BlockingConnection> request =
         new Request<>(
             Keyword.CLIENT,
             Request.arguments().add("ID"),
             true,
-            id -> new BlockingConnection(connection, node, Replies.number(id), session));
+            id ->
+                new BlockingConnection(
+                    connection, node, Replies.number(id), shared, session, sameServer));
     Runnable stopTimer =
         connector.delayedExecutor().after(IDENTIFY_NANOS, () -> connector.close(connection));
     BlockingConnection.send(connection, request, new BlockingConnection.FailLost());
@@ -155,11 +159,39 @@ final class BlockingConnectionPool {
         });
   }
 
+  /**
+   * Compares the server's own address on a new connection with that on the shared one, which this
+   * also opens. If the user may not ask for it, they count as equal.
+   */
+  private CompletableFuture<Boolean> isSameServer(
+      Node node, StatefulRedisConnection<byte[], byte[]> connection) {
+    Request<String> own = serverAddress();
+    BlockingConnection.send(connection, own, new BlockingConnection.FailLost());
+    return own.result
+        .thenCombine(link.send(serverAddress().at(node)), String::equals)
+        .exceptionally(problem -> Connector.cause(problem) instanceof QueueCommandException);
+  }
+
+  private static Request<String> serverAddress() {
+    return new Request<>(
+        Keyword.CLIENT,
+        Request.arguments().add("INFO"),
+        true,
+        info -> {
+          Matcher address = LOCAL_ADDRESS.matcher(Replies.text(info));
+          return address.find() ? address.group(1) : "";
+        });
+  }
+
+  private static boolean isReusable(BlockingConnection connection) {
+    return connection.connection().isOpen() && !connection.isStale();
+  }
+
   /** Returns a connection without a running command to the pool. */
   void release(BlockingConnection connection) {
     lock.lock();
     try {
-      if (!closed && idle.size() < IDLE_KEPT && connection.connection().isOpen()) {
+      if (!closed && idle.size() < IDLE_KEPT && isReusable(connection)) {
         idle.push(connection);
         return;
       }

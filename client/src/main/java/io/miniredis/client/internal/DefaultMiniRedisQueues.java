@@ -1,6 +1,5 @@
 package io.miniredis.client.internal;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.lettuce.core.SslOptions;
 import io.miniredis.client.Codec;
 import io.miniredis.client.Job;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
     connector = new Connector(seeds, tls);
     topology = new Topology(connector, seeds);
     link = new SharedConnection(connector, topology, this::closeSilent);
-    pool = new BlockingConnectionPool(connector, link::to);
+    pool = new BlockingConnectionPool(connector, link);
     pendingCalls =
         new PendingCalls(new ClientContext(link, pool, connector.delayedExecutor(), topology));
   }

@@ -181,7 +181,7 @@ final class NodeConnection implements Request.Sender {
       failClosed(request);
       return;
     }
-    if (mayHaveRun && !request.repeatable) {
+    if (request.singleAttempt || (mayHaveRun && !request.repeatable)) {
       request.result.completeExceptionally(Request.unknown(request.keyword, null));
     } else if (System.nanoTime() - request.deadline >= 0) {
       request.expire(null);
@@ -202,23 +202,29 @@ final class NodeConnection implements Request.Sender {
 
   /**
    * Returns a number that changes with each lost connection. While it stays the same, commands
-   * reach the same server, which knows the client IDs of the connections that were opened
-   * meanwhile.
+   * reach the same server.
    */
   int session() {
     return session;
   }
 
-  /** Opens the connection without a command, unless it is open. */
-  void open() {
+  /**
+   * Sends a command once, on the open connection of a {@linkplain #session session}. Returns false
+   * if there is none. The command fails if it is lost or refused.
+   */
+  boolean dispatchInSession(int expected, Request<?> request) {
+    StatefulRedisConnection<byte[], byte[]> current;
     lock.lock();
     try {
-      if (connection == null && !connecting && !closed) {
-        startConnecting();
-      }
+      current = session == expected ? connection : null;
     } finally {
       lock.unlock();
     }
+    if (current != null) {
+      request.singleAttempt = true;
+      dispatch(current, List.of(request));
+    }
+    return current != null;
   }
 
   /** Returns why commands get no answer at present, or null. For health checks: never blocks. */
@@ -251,12 +257,9 @@ final class NodeConnection implements Request.Sender {
   }
 
   private void connect() {
-    if (!connecting && !closed && !waiting.isEmpty()) {
-      startConnecting();
+    if (connecting || closed || waiting.isEmpty()) {
+      return;
     }
-  }
-
-  private void startConnecting() {
     connecting = true;
     connector
         .connect(node)
@@ -300,6 +303,7 @@ final class NodeConnection implements Request.Sender {
       if (established.isOpen()) {
         connection = established;
       } else {
+        session++;
         connect();
       }
     } finally {

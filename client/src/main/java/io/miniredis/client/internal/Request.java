@@ -57,6 +57,9 @@ final class Request<R> {
    */
   volatile boolean persistent;
 
+  /** Whether the command is valid only on the connection that it was first sent on. */
+  boolean singleAttempt;
+
   /** Called before each retry. If it is set, the command is also retried after an OOM error. */
   @Nullable Runnable onRepeat;
 
