@@ -1,6 +1,7 @@
 package io.miniredis.client;
 
 import io.miniredis.client.internal.Codecs;
+import io.miniredis.client.internal.LogText;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,14 +96,15 @@ public final class Batch<T> {
   private Entry outcomeOf(Job<T> job) {
     Entry outcome = outcomes.get(job);
     if (outcome == null) {
-      throw new IllegalArgumentException("job " + job.id() + " is not one of this batch's jobs()");
+      throw new IllegalArgumentException(
+          "job " + LogText.escape(job.id()) + " is not one of this batch's jobs()");
     }
     return outcome;
   }
 
   @Override
   public String toString() {
-    return "Batch" + jobs.stream().map(Job::id).toList();
+    return "Batch" + jobs.stream().map(Job::id).map(LogText::escape).toList();
   }
 
   private static final class Entry {

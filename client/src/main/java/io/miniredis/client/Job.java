@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import io.miniredis.client.internal.ApiAccess;
 import io.miniredis.client.internal.Components;
+import io.miniredis.client.internal.LogText;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -115,7 +116,8 @@ public final class Job<T> {
    */
   public Steps steps() {
     if (steps == null) {
-      throw new IllegalStateException("job " + id + " has steps only in the handler of a Worker");
+      throw new IllegalStateException(
+          "job " + LogText.escape(id) + " has steps only in the handler of a Worker");
     }
     return steps.get();
   }
@@ -137,20 +139,22 @@ public final class Job<T> {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Job<?> that && components().equals(that.components());
+    return other instanceof Job<?> that
+        && components(payload).equals(that.components(that.payload));
   }
 
   @Override
   public int hashCode() {
-    return components().hashCode();
+    return components(payload).hashCode();
   }
 
+  /** Describes the job for a log, without its payload. */
   @Override
   public String toString() {
-    return components().toString();
+    return components("...").toString();
   }
 
-  private Components components() {
+  private Components components(@Nullable Object shownPayload) {
     return new Components(
         "Job",
         "queue",
@@ -158,7 +162,7 @@ public final class Job<T> {
         "id",
         id,
         "payload",
-        payload,
+        shownPayload,
         "deliveries",
         deliveries,
         "deliveryId",

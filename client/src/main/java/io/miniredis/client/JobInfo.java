@@ -1,6 +1,8 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.Fields;
+import io.miniredis.client.internal.LogText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -115,12 +117,13 @@ public final class JobInfo<T> extends Reply {
    */
   public T payload() {
     if (finishedAt().isPresent()) {
-      throw new IllegalStateException("job " + id() + " is finished, and its payload is not kept");
+      throw new IllegalStateException(
+          "job " + LogText.escape(id()) + " is finished, and its payload is not kept");
     }
     try {
       return codec.decode(bytes());
     } catch (Exception e) {
-      throw new QueueCodecException("cannot decode job " + id() + ": " + e.getMessage(), e);
+      throw Codecs.cannotDecode("job " + id(), e);
     }
   }
 

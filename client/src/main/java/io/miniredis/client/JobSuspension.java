@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.LogText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public abstract class JobSuspension extends Error {
   protected JobSuspension(String step, @Nullable Throwable failure) {
     super(
         (failure == null ? "the job waits in its step " : "the delivery has failed in step ")
-            + step,
+            + LogText.escape(step),
         failure,
         false,
         false);

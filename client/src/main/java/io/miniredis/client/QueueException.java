@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.LogText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +12,16 @@ public class QueueException extends RuntimeException {
 
   /** Creates the exception with a message. */
   public QueueException(String message) {
-    super(message);
+    super(escape(message));
   }
 
   /** Creates the exception with a message and its cause, which is null if it is unknown. */
   public QueueException(String message, @Nullable Throwable cause) {
-    super(message, cause);
+    super(escape(message), cause);
+  }
+
+  /** Messages name jobs and groups, which a producer has chosen, also in the server's errors. */
+  private static @Nullable String escape(@Nullable String message) {
+    return message == null ? null : LogText.escape(message);
   }
 }

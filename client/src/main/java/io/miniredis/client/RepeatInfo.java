@@ -1,5 +1,6 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.Fields;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +75,7 @@ public final class RepeatInfo<T> extends Reply {
     try {
       return codec.decode(bytes());
     } catch (Exception e) {
-      throw new QueueCodecException("cannot decode the payload of " + name(), e);
+      throw Codecs.cannotDecode("the payload of " + name(), e);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.miniredis.client;
 
+import io.miniredis.client.internal.LogText;
+
 /**
  * Thrown by {@link Steps#run} when the work of a step has thrown a {@link DoNotRetryException},
  * also as a cause. The failure is stored, so every later delivery throws this exception again
@@ -24,7 +26,7 @@ public final class StepFailedException extends RuntimeException {
 
   /** Creates the exception, for example for the test of a handler. */
   public StepFailedException(String step, String errorType, String errorMessage) {
-    super("step " + step + " has failed with " + errorType + ": " + errorMessage);
+    super(LogText.escape("step " + step + " has failed with " + errorType + ": " + errorMessage));
     this.step = step;
     this.errorType = errorType;
     this.errorMessage = errorMessage;

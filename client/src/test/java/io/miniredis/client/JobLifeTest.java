@@ -150,7 +150,7 @@ class JobLifeTest {
         Worker.builder(queues.queue("q", JsonCodec.of(Order.class)), job -> {}).start()) {
       assertThat(queue.follow(id, progress -> {}).error().orElseThrow())
           .contains(
-              "cannot decode job 1 of queue q", "caused by", "InvalidFormatException", "many");
+              "cannot decode job 1 of queue q", "caused by", "InvalidFormatException at line 1");
     }
   }
 

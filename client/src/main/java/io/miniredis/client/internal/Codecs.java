@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes results and step values with the application's codecs, which need not handle
- * null.
+ * null. Also creates the exception for any failure of a codec, so that none quotes the data.
  */
 public final class Codecs {
   /**
@@ -50,7 +50,7 @@ public final class Codecs {
     try {
       return result == null ? null : bind(codec).encode(result);
     } catch (Exception e) {
-      throw new DoNotRetryException("cannot encode the result: " + e.getMessage(), e);
+      throw withoutRetry(cannotEncode("the result", result, e));
     }
   }
 
@@ -58,9 +58,7 @@ public final class Codecs {
     try {
       return bind(codec).decode(bytes);
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot decode the result of job " + id + " of queue " + queue + ": " + e.getMessage(),
-          e);
+      throw cannotDecode("the result of job " + id + " of queue " + queue, e);
     }
   }
 
@@ -80,6 +78,42 @@ public final class Codecs {
     return Arrays.equals(bytes, NULL)
         ? null
         : bind(codec).decode(looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length - 1) : bytes);
+  }
+
+  /**
+   * Returns the exception for a codec that has failed to decode.
+   *
+   * @param what names the data, such as {@code job 17}
+   */
+  public static QueueCodecException cannotDecode(String what, Exception failure) {
+    return withoutData("cannot decode " + what, failure);
+  }
+
+  /**
+   * Like {@link #cannotDecode}. The codec's message stays if it cannot be about the content of the
+   * value: that is null, or its class is unsuitable for JSON.
+   */
+  public static QueueCodecException cannotEncode(
+      String what, @Nullable Object value, Exception failure) {
+    String reason = value == null ? failure.getMessage() : Json.whyUnsuitable(failure);
+    return withoutData("cannot encode " + what + (reason == null ? "" : ": " + reason), failure);
+  }
+
+  /** Converts the failure to store finished work, which a retry would repeat. */
+  public static DoNotRetryException withoutRetry(QueueCodecException failure) {
+    return new DoNotRetryException(String.valueOf(failure.getMessage()), failure.getCause());
+  }
+
+  /** Removes the codec's messages. If it has thrown a verdict about the job, that still applies. */
+  private static QueueCodecException withoutData(String message, Exception failure) {
+    Throwable copy =
+        LogText.withMessages(failure, each -> each.getClass().getName() + Json.position(each));
+    Throwable verdict = JobRunner.verdict(failure);
+    Throwable cause =
+        verdict instanceof DoNotRetryException
+            ? new DoNotRetryException("the codec has ruled out a retry", copy)
+            : Objects.requireNonNullElse(verdict, copy);
+    return new QueueCodecException(message + ": " + copy.getMessage(), cause);
   }
 
   private static boolean looksLikeNull(byte[] bytes) {

@@ -36,6 +36,6 @@ public final class Components {
       Object value = namesAndValues[i + 1];
       text.add(namesAndValues[i] + "=" + (value instanceof byte[] bytes ? bytes.length : value));
     }
-    return text.toString();
+    return LogText.escape(text.toString());
   }
 }

@@ -64,7 +64,7 @@ final class Connector implements AutoCloseable {
   private final Map<StatefulConnection<?, ?>, Node> open = new ConcurrentHashMap<>();
 
   /** Lettuce's running attempts to connect. They need the event loops until they have ended. */
-  private final Set<CompletableFuture<?>> connecting = ConcurrentHashMap.newKeySet();
+  private final PendingFutures connecting = new PendingFutures();
 
   private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
@@ -73,7 +73,7 @@ final class Connector implements AutoCloseable {
     resources =
         ClientResources.builder()
             .threadFactoryProvider(Threads::network)
-.nettyCustomizer(new ChannelSetup())
+            .nettyCustomizer(new ChannelSetup())
             .socketAddressResolver(addresses)
             .build();
     client = RedisClient.create(resources);
@@ -202,7 +202,6 @@ final class Connector implements AutoCloseable {
       RedisURI address, boolean forLookup) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     connecting.add(ended); // first, so that close() either sees this attempt or prevents it
-    ended.thenRun(() -> connecting.remove(ended));
     return startAttempt(address, forLookup)
         .whenComplete((connection, problem) -> ended.complete(null));
   }
@@ -234,12 +233,11 @@ final class Connector implements AutoCloseable {
   /** Removes the password from a handshake error. A server on which AUTH is renamed quotes it. */
   private static Throwable withoutPassword(Throwable problem) {
     String error = String.valueOf(rootOf(problem).getMessage());
-    int arguments = error.indexOf(", with args beginning with");
-    return arguments < 0
+    String harmless = Replies.withoutArguments(error);
+    return harmless.equals(error)
         ? problem
         : new RedisConnectionException(
-            "the handshake failed",
-            new RedisCommandExecutionException(error.substring(0, arguments)));
+            "the handshake failed", new RedisCommandExecutionException(harmless));
   }
 
   /** Makes the next connection to a node prefer another of its addresses. */
@@ -320,8 +318,7 @@ final class Connector implements AutoCloseable {
     delayedExecutor.close();
     channels.forEach(Channel::close);
     long limit = TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
-    Threads.awaitUninterruptibly(
-        CompletableFuture.allOf(connecting.toArray(CompletableFuture<?>[]::new)), limit);
+    Threads.awaitUninterruptibly(connecting.whenDone(), limit);
     Threads.awaitUninterruptibly(
         client.shutdownAsync(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
     Threads.awaitUninterruptibly(

@@ -178,7 +178,11 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   PutFuture<Boolean> startIfAbsent(String id, T payload, PutOptions options) {
     if (options.id() != null) {
       throw new IllegalArgumentException(
-          "putIfAbsent has the ID " + id + ", so its options must have none, had " + options.id());
+          LogText.escape(
+              "putIfAbsent has the ID "
+                  + id
+                  + ", so its options must have none, had "
+                  + options.id()));
     }
     PutFuture<Boolean> outcome = new PutFuture<>();
     outcome.needsReply = true;
@@ -224,8 +228,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     try {
       return codec.encode(payload);
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot encode a payload for queue " + name + ": " + e.getMessage(), e);
+      throw Codecs.cannotEncode("a payload for queue " + name, payload, e);
     }
   }
 
@@ -414,8 +417,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     try {
       bytes = pendingCalls.codecs().bind(codec).encode(result);
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot encode the result of job " + job.id() + ": " + e.getMessage(), e);
+      throw Codecs.cannotEncode("the result of job " + job.id(), result, e);
     }
     return toVoid(
         link.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
@@ -467,7 +469,10 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   public CompletableFuture<Void> progress(Job<?> job, int percent, String message) {
     if (percent < 0 || percent > 100) {
       throw new IllegalArgumentException(
-          "the progress of job " + job.id() + " must be from 0 to 100, was " + percent);
+          "the progress of job "
+              + LogText.escape(job.id())
+              + " must be from 0 to 100, was "
+              + percent);
     }
     return toVoid(
         link.send(
@@ -514,8 +519,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     try {
       bytes = pendingCalls.codecs().encodeValue(codec, value);
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot encode the value " + name + " for job " + id + ": " + e.getMessage(), e);
+      throw Codecs.cannotEncode("the value " + name + " for job " + id, value, e);
     }
     return change(Keyword.SEND, job(id).add(PendingCalls.key(name)).add(bytes))
         .thenApply(accepted -> accepted ? SendResult.ACCEPTED : SendResult.ALREADY_SENT)
@@ -543,7 +547,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     DefaultJobUpdate<T> update = new DefaultJobUpdate<>(this::encode);
     changes.accept(update);
     if (update.isEmpty()) {
-      throw new IllegalArgumentException("the update of job " + id + " changes nothing");
+      throw new IllegalArgumentException(
+          "the update of job " + LogText.escape(id) + " changes nothing");
     }
     return change(Keyword.UPDATE, update.addTo(job(id)));
   }

@@ -130,7 +130,9 @@ final class DefaultDeclaration implements Declaration {
 
   private CompletableFuture<?> remove(String schedule) {
     LOG.warn(
-        "removing schedule {} of queue {}, which this instance does not declare", schedule, queue);
+        "removing schedule {} of queue {}, which this instance does not declare",
+        LogText.escape(schedule),
+        queue);
     return send(QueueCommands.unrepeat(key, schedule));
   }
 

@@ -50,12 +50,13 @@ record DefaultOutcome<V>(
 
   @Override
   public String toString() {
-    return state == State.TIMEOUT
-        ? "the wait for job " + id + " has timed out"
-        : "job "
-            + id
-            + " is "
-            + state.name().toLowerCase(Locale.ROOT)
-            + error.map(text -> ": " + text).orElse("");
+    return LogText.escape(
+        state == State.TIMEOUT
+            ? "the wait for job " + id + " has timed out"
+            : "job "
+                + id
+                + " is "
+                + state.name().toLowerCase(Locale.ROOT)
+                + error.map(text -> ": " + text).orElse(""));
   }
 }

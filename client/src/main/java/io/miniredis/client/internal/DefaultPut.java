@@ -91,7 +91,8 @@ final class DefaultPut implements Put {
 
   private DefaultPut(Call call, PutOptions options, @Nullable String generatedId, int position) {
     if (call.batch && call.gather == null && options.id() != null) {
-      throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
+      throw new IllegalArgumentException(
+          LogText.escape("several jobs cannot share an id, was " + options.id()));
     }
     if (!options.isReplace() && (options.isReset() || options.maxDelay() != null)) {
       throw new IllegalArgumentException(
@@ -366,6 +367,6 @@ final class DefaultPut implements Put {
 
   @Override
   public String toString() {
-    return "put into " + call.queue + (id() == null ? "" : " with the id " + id());
+    return LogText.escape("put into " + call.queue + (id() == null ? "" : " with the id " + id()));
   }
 }

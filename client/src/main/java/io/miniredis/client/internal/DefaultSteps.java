@@ -88,7 +88,7 @@ final class DefaultSteps implements Steps {
       try {
         copy = decode(name, codec, bytes);
       } catch (QueueCodecException e) {
-        throw runner.fatal(new DoNotRetryException(String.valueOf(e.getMessage()), e.getCause()));
+        throw runner.fatal(Codecs.withoutRetry(e));
       }
       storeOutcome(name, bytes);
       return copy;
@@ -215,7 +215,8 @@ final class DefaultSteps implements Steps {
         Optional.empty(),
         outcome ->
             runner.failures.blame(
-                new NoSuchElementException("step " + name + " has ended without a value: " + state),
+                new NoSuchElementException(
+                    "step " + LogText.escape(name) + " has ended without a value: " + state),
                 name,
                 true));
   }
@@ -267,7 +268,9 @@ final class DefaultSteps implements Steps {
             + ", "
             + child;
     return runner.failures.blame(
-        new ChildFailedException(message, name, child.queue(), child.id()), name, false);
+        new ChildFailedException(LogText.escape(message), name, child.queue(), child.id()),
+        name,
+        false);
   }
 
   /**
@@ -345,7 +348,8 @@ final class DefaultSteps implements Steps {
       return section.payloads().stream().map(section.queue()::encode).toList();
     } catch (QueueCodecException e) {
       throw runner.fatal(
-          new DoNotRetryException("step " + name + " " + e.getMessage(), e.getCause()));
+          new DoNotRetryException(
+              "step " + LogText.escape(name) + " " + e.getMessage(), e.getCause()));
     }
   }
 
@@ -472,7 +476,7 @@ final class DefaultSteps implements Steps {
    * becomes dead even if the handler catches that exception.
    */
   private DoNotRetryException misuse(String message) {
-    return runner.fatal(new DoNotRetryException(message));
+    return runner.fatal(new DoNotRetryException(LogText.escape(message)));
   }
 
   /**
@@ -581,8 +585,7 @@ final class DefaultSteps implements Steps {
       return client.codecs().encodeValue(codec, value);
     } catch (Exception e) {
       throw runner.fatal(
-          new DoNotRetryException(
-              "cannot encode a value of step " + name + ": " + e.getMessage(), e));
+          Codecs.withoutRetry(Codecs.cannotEncode("a value of step " + name, value, e)));
     }
   }
 
@@ -590,8 +593,7 @@ final class DefaultSteps implements Steps {
     try {
       return client.codecs().decodeValue(codec, bytes);
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot decode step " + name + " of " + job + ": " + e.getMessage(), e);
+      throw Codecs.cannotDecode("step " + name + " of " + job, e);
     }
   }
 }

@@ -24,7 +24,8 @@ final class ErrorText {
     for (Throwable each : parts) {
       int end = text.length() + MAX_TRACE_LENGTH / parts.size();
       if (each != failure) {
-        text.append("\nCaused by: ").append(each.getClass().getName());
+        text.append("\nCaused by: ")
+            .append(each instanceof LogText.SanitizedException ? each : each.getClass().getName());
       }
       StackTraceElement[] frames = each.getStackTrace();
       for (int i = 0; i < frames.length; i++) {
@@ -48,7 +49,7 @@ final class ErrorText {
       text.append(text.isEmpty() ? "" : "; caused by ")
           .append(part, 0, Math.min(part.length(), MAX_SUMMARY_LENGTH / parts.size()));
     }
-    return text.toString().replace('\n', ' ').replace('\r', ' ');
+    return LogText.escape(text.toString().replace('\n', ' ').replace('\r', ' '));
   }
 
   private static List<Throwable> parts(Throwable failure) {

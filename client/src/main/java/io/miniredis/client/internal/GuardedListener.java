@@ -18,7 +18,7 @@ record GuardedListener(@Nullable WorkerListener listener) {
         Threads.runCallback(() -> event.accept(listener));
       }
     } catch (Throwable thrown) {
-      LOG.warn("the worker's listener threw an exception", thrown);
+      LOG.warn("the worker's listener threw an exception", LogText.escapeMessages(thrown));
     }
   }
 

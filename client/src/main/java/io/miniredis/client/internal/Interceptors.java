@@ -90,7 +90,10 @@ final class Interceptors {
       try {
         keys.add(interceptor.batchKey(encoded));
       } catch (Throwable thrown) {
-        LOG.warn("{} runs alone, because an interceptor has no batch key for it", job, thrown);
+        LOG.warn(
+            "{} runs alone, because an interceptor has no batch key for it",
+            job,
+            LogText.escapeMessages(thrown));
         return job;
       }
     }

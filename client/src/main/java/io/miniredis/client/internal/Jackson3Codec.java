@@ -3,6 +3,8 @@ package io.miniredis.client.internal;
 import io.miniredis.client.Codec;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
@@ -10,6 +12,7 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
 
 record Jackson3Codec<T>(ObjectWriter writer, ObjectReader reader) implements Codec<T> {
@@ -33,6 +36,19 @@ record Jackson3Codec<T>(ObjectWriter writer, ObjectReader reader) implements Cod
                 DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                 DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
                 DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES));
+  }
+
+  static String position(Throwable failure) {
+    TokenStreamLocation at = failure instanceof JacksonException json ? json.getLocation() : null;
+    return at == null || at.getLineNr() < 1
+        ? ""
+        : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+  }
+
+  static @Nullable String whyUnsuitable(Throwable failure) {
+    return failure instanceof InvalidDefinitionException invalid
+        ? invalid.getOriginalMessage()
+        : null;
   }
 
   @Override

@@ -2,15 +2,20 @@ package io.miniredis.client.internal;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Names a job in the log, with the ID of its trace if its headers have one. */
 final class JobName {
+  private static final Pattern TRACE_ID = Pattern.compile("\\p{XDigit}{1,32}");
+
   private JobName() {}
 
   static String of(String id, String queue, Map<String, String> headers) {
     String trace = traceId(headers);
-    return "job " + id + " of queue " + queue + (trace == null ? "" : " (trace " + trace + ")");
+    boolean hasTrace = trace != null && TRACE_ID.matcher(trace).matches();
+    return LogText.escape("job " + id + " of queue " + queue)
+        + (hasTrace ? " (trace " + trace + ")" : "");
   }
 
   /**

@@ -1,7 +1,5 @@
 package io.miniredis.client.internal;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.FailOptions;
 import io.miniredis.client.NotLeasedException;
@@ -9,9 +7,11 @@ import io.miniredis.client.RetryLaterException;
 import io.miniredis.client.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -163,8 +163,8 @@ final class JobRunner {
 
   /**
    * Returns the jobs that may still start, and releases the others: those that were cancelled or
-   * timed out while waiting, those that a pause or a stop withholds, and those whose leases may have
-   * expired during a pause of this JVM.
+   * timed out while waiting, those that a pause or a stop withholds, and those whose leases may
+   * have expired during a pause of this JVM.
    */
   private List<LeasedJob> stillLeased(List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
     List<LeasedJob> leased = new ArrayList<>(jobs.size());
@@ -280,7 +280,9 @@ final class JobRunner {
     Thread.interrupted(); // for the thread's next job
   }
 
-  /** Interrupts the running {@code onDead} hooks, at the end of a stopping worker's grace period. */
+  /**
+   * Interrupts the running {@code onDead} hooks, at the end of a stopping worker's grace period.
+   */
   void interruptHooks() {
     synchronized (hooks) {
       hooks.forEach(Thread::interrupt);
@@ -486,7 +488,7 @@ final class JobRunner {
   /** Sends Q.FAIL for a failed or postponed job. The future says whether the job is now dead. */
   private CompletableFuture<Boolean> reportFailure(LeasedJob job, Throwable failure) {
     if (job.lost) {
-      LOG.debug("{} failed after its lease was lost", job, failure);
+      LOG.debug("{} failed after its lease was lost", job, LogText.escapeMessages(failure));
       return CompletableFuture.completedFuture(false);
     }
     String summary = ErrorText.summary(failure);
@@ -602,7 +604,9 @@ final class JobRunner {
               ? FailOptions.defaults().withoutRetry()
               : options.retry().afterFailure(job.attempt(), failure);
     } catch (RuntimeException e) {
-      LOG.warn("the retry policy threw an exception, using the queue's settings", e);
+      LOG.warn(
+          "the retry policy threw an exception, using the queue's settings",
+          LogText.escapeMessages(e));
       how = FailOptions.defaults();
     }
     return how.error() == null ? how.withError(ErrorText.of(failure)) : how;

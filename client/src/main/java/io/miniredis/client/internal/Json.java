@@ -41,6 +41,18 @@ public final class Json {
         "JSON needs Jackson: add jackson-databind of tools.jackson.core or com.fasterxml.jackson.core");
   }
 
+  /** Returns where Jackson has found a fault, as {@code " at line 1, column 7"}; else nothing. */
+  static String position(Throwable failure) {
+    return (HAS_JACKSON_2 ? Jackson2Codec.position(failure) : "")
+        + (HAS_JACKSON_3 ? Jackson3Codec.position(failure) : "");
+  }
+
+  /** Returns Jackson's message if it has failed to encode because of a class; else null. */
+  static @Nullable String whyUnsuitable(Throwable failure) {
+    String reason = HAS_JACKSON_2 ? Jackson2Codec.whyUnsuitable(failure) : null;
+    return reason == null && HAS_JACKSON_3 ? Jackson3Codec.whyUnsuitable(failure) : reason;
+  }
+
   static boolean isPresent(String className) {
     try {
       Class.forName(className, false, Json.class.getClassLoader());

@@ -161,7 +161,8 @@ final class PendingCalls {
       request.result.whenComplete(
           (where, problem) -> {
             if (problem != null) {
-              LOG.debug("job {} could not be released: {}", job.id(), problem.toString());
+              LOG.debug(
+                  "job {} could not be released: {}", LogText.escape(job.id()), problem.toString());
             }
           });
       requests.add(request);

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 
 /**
  * Logs warnings, at most ten in ten seconds. Further ones are logged at level debug, and counted in
- * the next warning.
+ * the next warning. All text is {@linkplain LogText escaped}.
  */
 final class RateLimitedLog {
   private static final int MAX_LINES = 10;
@@ -23,8 +23,10 @@ final class RateLimitedLog {
     this.log = log;
   }
 
-  /** Logs a warning, with the stack trace of {@code thrown} if there is one. */
-  void warn(String message, @Nullable Throwable thrown) {
+  /** Logs a warning, with the stack trace of {@code failure} if there is one. */
+  void warn(String text, @Nullable Throwable failure) {
+    String message = LogText.escape(text);
+    Throwable thrown = LogText.escapeMessages(failure);
     long before = admit(true);
     if (before < 0) {
       log.debug(message, thrown);
@@ -38,7 +40,7 @@ final class RateLimitedLog {
   /** Logs a warning in any case. Only the stack trace of {@code thrown} is subject to the limit. */
   void alwaysWarn(String message, @Nullable Throwable thrown) {
     boolean withTrace = thrown != null && admit(false) >= 0;
-    log.warn(message, withTrace ? thrown : null);
+    log.warn(LogText.escape(message), withTrace ? LogText.escapeMessages(thrown) : null);
   }
 
   /**

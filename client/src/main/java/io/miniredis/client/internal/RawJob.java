@@ -2,7 +2,6 @@ package io.miniredis.client.internal;
 
 import io.miniredis.client.Codec;
 import io.miniredis.client.Job;
-import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.Steps;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -46,8 +45,7 @@ public record RawJob(
     try {
       return ApiAccess.get().job(this, codec.decode(payload), steps);
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot decode job " + id + " of queue " + queue + ": " + e.getMessage(), e);
+      throw Codecs.cannotDecode("job " + id + " of queue " + queue, e);
     }
   }
 }

@@ -70,7 +70,8 @@ final class Replies {
   }
 
   /** Returns the exception for an error reply. */
-  static QueueException error(String message) {
+  static QueueException error(String reply) {
+    String message = withoutArguments(reply);
     return switch (code(message)) {
       case "QUEUEFULL", BATCH_TOO_LARGE -> new QueueFullException(message);
       case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
@@ -80,6 +81,12 @@ final class Replies {
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);
     };
+  }
+
+  /** Removes what the error for an unknown command quotes, such as a payload or a password. */
+  static String withoutArguments(String error) {
+    int arguments = error.indexOf(", with args beginning with");
+    return arguments < 0 ? error : error.substring(0, arguments);
   }
 
   /** Returns the first word of an error reply. */

@@ -136,6 +136,7 @@ final class RetryingSender {
         Replies.hasCode(refusal, "CROSSSLOT")
             ? ": give both queues the same hash tag, as in {reports} and {reports}:pages"
             : "";
-    return new DoNotRetryException(what + " was refused: " + refusal.getMessage() + advice);
+    return new DoNotRetryException(
+        LogText.escape(what) + " was refused: " + refusal.getMessage() + advice);
   }
 }

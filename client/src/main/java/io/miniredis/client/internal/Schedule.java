@@ -2,7 +2,6 @@ package io.miniredis.client.internal;
 
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
-import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.RepeatOptions;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -28,7 +27,7 @@ record Schedule<T>(
     try {
       return codec.encode(payload);
     } catch (Exception e) {
-      throw new QueueCodecException("cannot encode the payload of " + name, e);
+      throw Codecs.cannotEncode("the payload of " + name, payload, e);
     }
   }
 

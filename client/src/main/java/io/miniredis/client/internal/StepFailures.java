@@ -76,7 +76,9 @@ final class StepFailures {
     return source == null || !source.isFinal
         ? thrown
         : new DoNotRetryException(
-            "the outcome of step " + source.step + " is stored, so retry the job from that step",
+            "the outcome of step "
+                + LogText.escape(source.step)
+                + " is stored, so retry the job from that step",
             thrown);
   }
 

@@ -108,7 +108,9 @@ final class StepRunner {
           new Failure(
               step.name,
               new CancellationException(
-                  "step " + step.name + " was interrupted: put timeouts inside its work"),
+                  "step "
+                      + LogText.escape(step.name)
+                      + " was interrupted: put timeouts inside its work"),
               true));
     }
   }
@@ -220,16 +222,16 @@ final class StepRunner {
       throw fatal(
           new DoNotRetryException(
               "step "
-                  + name
+                  + LogText.escape(name)
                   + " waits inside the work of another step, which would run twice: move it out"));
     }
     if (suspension != null && isSuspendedByAnotherThread()) {
       throw fatal(
           new DoNotRetryException(
               "the steps "
-                  + suspension.step
+                  + LogText.escape(suspension.step)
                   + " and "
-                  + name
+                  + LogText.escape(name)
                   + " wait at the same time, but a job waits in one step at a time:"
                   + " call them one after the other, or pass all children to one gather"));
     }
@@ -353,7 +355,7 @@ final class StepRunner {
     if (thrown == null) {
       return new DoNotRetryException(
           "the handler returned although its job has to wait in step "
-              + suspension.step
+              + LogText.escape(suspension.step)
               + ": the JobSuspension of that step must reach the worker, also from another thread");
     }
     return handlerFailed ? thrown : suspension;

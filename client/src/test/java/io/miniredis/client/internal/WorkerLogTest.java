@@ -119,6 +119,26 @@ class WorkerLogTest {
   }
 
   @Test
+  void aTraceThatIsNotHexadecimalIsLeftOut() {
+    assertThat(JobName.of("1", "q", Map.of("traceparent", "00-x\nforged-def-01")))
+        .isEqualTo("job 1 of queue q");
+  }
+
+  @Test
+  void neitherAWarningNorItsExceptionCanStartALine() {
+    log.warn("group x\nforged", new NumberFormatException("x\nforged"));
+    log.alwaysWarn("job x\nforged", new NumberFormatException("x\nforged"));
+
+    assertThat(events)
+        .hasSize(2)
+        .allSatisfy(
+            event -> {
+              assertThat(event.getMessage()).endsWith(" x\\nforged");
+              assertThat(event.getThrowable()).hasMessageEndingWith("Exception: x\\nforged");
+            });
+  }
+
+  @Test
   void everyFailureIsLoggedButOnlyTenWithTheirStackTraces() {
     for (int i = 0; i < 100; i++) {
       log.alwaysWarn("job " + i, new IllegalStateException());

@@ -12,10 +12,11 @@ import io.miniredis.client.Job;
 import io.miniredis.client.JobSuspension;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
-import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.RetryLaterException;
 import io.miniredis.client.Worker;
 import io.miniredis.client.WorkerBuilder;
+import io.miniredis.client.internal.Codecs;
+import io.miniredis.client.internal.LogText;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -133,7 +134,8 @@ final class ListenerMethod {
       }
     } catch (Exception e) {
       throw new IllegalArgumentException(
-          "the payload does not fit the parameter: " + e.getMessage(), e);
+          "the payload does not fit the parameter",
+          Codecs.cannotDecode("the payload of @RepeatingJob", e));
     }
   }
 
@@ -142,7 +144,7 @@ final class ListenerMethod {
     Observation observation = observe(job);
     try (Observation.Scope scope = observation.openScope();
         MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", job.queue());
-        MDC.MDCCloseable id = MDC.putCloseable("jobId", job.id())) {
+        MDC.MDCCloseable id = MDC.putCloseable("jobId", LogText.escape(job.id()))) {
       Object[] arguments = arguments(job);
       if (takesSteps) {
         arguments = ObjectUtils.addObjectToArray(arguments, job.steps());
@@ -162,8 +164,7 @@ final class ListenerMethod {
     try {
       return codec.encode(result);
     } catch (Exception e) {
-      throw new DoNotRetryException(
-          "cannot encode the result of " + name + ": " + e.getMessage(), e);
+      throw Codecs.withoutRetry(Codecs.cannotEncode("the result of " + name, result, e));
     }
   }
 
@@ -223,7 +224,7 @@ final class ListenerMethod {
     return Observation.createNotStarted("miniredis.queue.process", () -> context, observations)
         .contextualName(job.queue() + " process")
         .lowCardinalityKeyValue("queue", job.queue())
-        .highCardinalityKeyValue("job.id", job.id())
+        .highCardinalityKeyValue("job.id", LogText.escape(job.id()))
         .start();
   }
 
@@ -243,16 +244,7 @@ final class ListenerMethod {
     try {
       payload = payloadCodec.decode(job.payload());
     } catch (Exception e) {
-      throw new QueueCodecException(
-          "cannot decode job "
-              + job.id()
-              + " of queue "
-              + job.queue()
-              + " for "
-              + name
-              + ": "
-              + e.getMessage(),
-          e);
+      throw Codecs.cannotDecode("job " + job.id() + " of queue " + job.queue() + " for " + name, e);
     }
     return new Object[] {signature.takesJob() ? job.withPayload(payload) : payload};
   }

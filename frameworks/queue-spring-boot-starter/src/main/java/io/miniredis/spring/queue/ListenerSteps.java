@@ -1,6 +1,7 @@
 package io.miniredis.spring.queue;
 
 import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.internal.LogText;
 import java.lang.reflect.Method;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -37,7 +38,8 @@ final class ListenerSteps {
 
   static void beforeStep(String name) {
     if (HAS_TRANSACTIONS && Transactions.isActive()) {
-      throw new DoNotRetryException("step " + name + " is in a transaction" + ADVICE);
+      throw new DoNotRetryException(
+          "step " + LogText.escape(name) + " is in a transaction" + ADVICE);
     }
   }
 

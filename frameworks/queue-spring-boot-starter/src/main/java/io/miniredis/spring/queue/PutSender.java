@@ -7,6 +7,7 @@ import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.LogText;
 import io.miniredis.spring.queue.TransactionPuts.Target;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -200,7 +201,7 @@ final class PutSender implements Framework {
             .contextualName(put.queue() + " put")
             .lowCardinalityKeyValue("queue", put.queue());
     if (!put.isGather()) {
-      observation.highCardinalityKeyValue("job.id", put.ids().get(0));
+      observation.highCardinalityKeyValue("job.id", LogText.escape(put.ids().get(0)));
     }
     observation.start();
     CompletableFuture<List<String>> sent;

@@ -5,9 +5,10 @@ import io.miniredis.client.JsonCodec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
-import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.SendResult;
+import io.miniredis.client.internal.Codecs;
+import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.StoredCommand;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -72,12 +73,13 @@ public final class QueueTemplate {
    *     commit's {@link PutAfterCommitException}
    */
   public Optional<SendResult> send(String queue, String id, String name, @Nullable Object value) {
-    String description = "the value " + name + " for job " + id + " of queue " + queue;
+    String description =
+        LogText.escape("the value " + name + " for job " + id + " of queue " + queue);
     byte[] bytes;
     try {
       bytes = value == null ? null : payloads.<Object>codec(value.getClass()).encode(value).clone();
     } catch (Exception e) {
-      throw new QueueCodecException("cannot encode " + description + ": " + e.getMessage(), e);
+      throw Codecs.cannotEncode(description, value, e);
     }
     Queue<byte[]> target = queues.queue(queue, Codec.bytes());
     boolean deferred =

@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
+import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.PutProbes;
 import io.miniredis.protocol.Docs;
 import java.nio.charset.StandardCharsets;
@@ -285,7 +286,7 @@ final class TransactionPuts implements TransactionSynchronization {
 
   private static String describe(List<Deferred> puts) {
     StringJoiner text = new StringJoiner("; ");
-    puts.forEach(put -> text.add(put.description()));
+    puts.forEach(put -> text.add(LogText.escape(put.description())));
     return text.toString();
   }
 

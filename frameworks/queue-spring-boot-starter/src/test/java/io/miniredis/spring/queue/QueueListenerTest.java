@@ -188,6 +188,28 @@ class QueueListenerTest {
   }
 
   @Test
+  void aProducerCannotWriteIntoTheLog() {
+    PutOptions options =
+        PutOptions.defaults()
+            .withId("order-17\nforged")
+            .withHeader("traceparent", "00-\u001b[2J\nforged-def-01");
+    application
+        .withBean(Mailer.class)
+        .run(
+            context -> {
+              String log =
+                  Logs.until(
+                      "Caused by",
+                      () -> jobs(context).put("emails", "{\"at\": \"4111-SECRET\"}", options));
+
+              assertThat(log)
+                  .contains(
+                      "job order-17\\nforged of queue emails failed", "InvalidFormatException")
+                  .doesNotContain("SECRET", "\nforged", "\u001b");
+            });
+  }
+
+  @Test
   void aPayloadThatCannotBeDecodedFailsItsJobAndTheWorkerContinues() {
     application
         .withBean(Mailer.class)
@@ -200,7 +222,8 @@ class QueueListenerTest {
               assertThat(Calls.next(context)).isEqualTo(EMAIL);
               Await.until("the failure", () -> emails.info().delayed() == 1);
               assertThat(emails.job(id).orElseThrow().error().orElseThrow())
-                  .contains("cannot decode job " + id + " of queue emails", "Mailer.send", "'no'");
+                  .contains(
+                      "cannot decode job " + id + " of queue emails", "Mailer.send", "at line 1");
             });
   }
 
@@ -379,6 +402,10 @@ class QueueListenerTest {
                 assertThat(Calls.next(context))
                     .isEqualTo(virtual && Runtime.version().feature() >= 21);
                 assertThat(Calls.next(context)).isEqualTo("q " + id);
+
+                jobs(context).put("q", "", PutOptions.defaults().withId("Müller\nforged"));
+                Calls.next(context);
+                assertThat(Calls.next(context)).isEqualTo("q Müller\\nforged");
               });
     } finally {
       ReflectionTestUtils.setField(MDC.class, "MDC_ADAPTER", ofSimpleLogger);
@@ -408,7 +435,7 @@ class QueueListenerTest {
               assertThat(server.execute("Q.LEN", "slow").number()).isOne();
 
               CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
-              Await.until("the stop", () -> !workers.isRunning());
+              Await.until("the stop", () -> !workers.takesJobs());
               assertThat(closed).isNotDone();
               slow.finish.countDown();
               closed.get(60, SECONDS);
