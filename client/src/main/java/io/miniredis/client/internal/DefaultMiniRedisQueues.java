@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,17 +24,22 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
   private static final int OPEN_SECONDS = 5;
 
+  /** How long a close waits for the server to take back jobs, after all workers have ended. */
+  private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final Connector connector;
   private final Topology topology;
   private final SharedConnection link;
   private final BlockingConnectionPool pool;
   private final PendingCalls pendingCalls;
+  private final AtomicBoolean closing = new AtomicBoolean();
+  private boolean disconnected;
 
   private DefaultMiniRedisQueues(Seeds seeds, SslOptions tls) {
     connector = new Connector(seeds, tls);
     topology = new Topology(connector, seeds);
     link = new SharedConnection(connector, topology, this::closeSilent);
-    pool = new BlockingConnectionPool(connector, link::to);
+    pool = new BlockingConnectionPool(connector, link);
     pendingCalls =
         new PendingCalls(new ClientContext(link, pool, connector.delayedExecutor(), topology));
   }
@@ -130,6 +136,27 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
 
   @Override
   public void close() {
+    boolean isFirst = !closing.getAndSet(true);
+    pendingCalls.workers().stopAll();
+    if (!Threads.isInCallback()) {
+      pendingCalls.workers().awaitAll();
+      Threads.runCallback(this::disconnect);
+    } else if (isFirst) {
+      Thread closer = new Thread(this::close, "mini-redis-close");
+      closer.setDaemon(false);
+      closer.start();
+    }
+  }
+
+  /** A concurrent call returns only when the first has finished. */
+  private synchronized void disconnect() {
+    if (disconnected) {
+      return;
+    }
+    disconnected = true;
+    Threads.awaitUninterruptibly(
+        CompletableFuture.allOf(pendingCalls.closeGets(), pendingCalls.workers().whenAnswered()),
+        RELEASE_NANOS);
     pendingCalls.durabilityWarning().awaitAnswer();
     connector.closing();
     pool.close();
