@@ -18,8 +18,8 @@ import io.miniredis.server.value.list.ListValue;
 /**
  * LMOVEM and BLMOVEM: move elements from one list to another, and reply with them in the order in
  * which they are in the destination. One by one (OBO), elements that move between equal ends are
- * reversed; in bulk they keep their order. With EXACTLY either that many elements move, or none:
- * then LMOVEM replies with nil, and BLMOVEM waits for more.
+ * reversed; in bulk they keep their order. With EXACTLY either that many elements move, or none. If
+ * none can move, LMOVEM replies with nil, and BLMOVEM waits.
  *
  * <p>Checked in this order, before anything changes: both ends, the timeout, the options, type of
  * the source, its length, type of the destination. Source and destination may be one list.
@@ -84,10 +84,8 @@ final class LMoveM {
       move(call, source, from, to, Math.min(count, source.size()), oneByOne);
     } else if (blocks) {
       call.block().onKeys(1, 1, ListValue.TYPE).until(timeout, TimeoutReply.NIL_ARRAY);
-    } else if (exactly) {
-      call.reply().nilArray();
     } else {
-      call.reply().array(0);
+      call.reply().nilArray();
     }
   }
 
@@ -109,8 +107,14 @@ final class LMoveM {
       source.move(from, moved, oneByOne ? to : from.opposite(), call.scratch());
     }
     ListRange.reply(call, moved.cursor(0, ListEnd.RIGHT), count);
-    ListEnds.propagatePop(call, 1, from, count);
-    push(call, moved, target, to);
+    if (source == target && source.isEmpty()) {
+      // In a replay, a pop of all elements would delete the key with its expiry and protection.
+      push(call, moved, target, to);
+      ListEnds.propagatePop(call, 1, to.opposite(), count);
+    } else {
+      ListEnds.propagatePop(call, 1, from, count);
+      push(call, moved, target, to);
+    }
     call.changed(2, ListEnds.pushEvent(to));
     call.changed(1, ListEnds.popEvent(from));
   }
