@@ -43,10 +43,12 @@ final class ZRangeStore implements Command {
         source == null || c == null
             ? new SortedSetValue(call.limits())
             : source.copyRanks(from, from + c.remaining());
-    if (source != null && call.propagation().isPropagated() && query.isAmbiguous(source)) {
+    boolean byRanks =
+        source != null && call.propagation().isPropagated() && query.isAmbiguous(source);
+    StoredResult.store(call, stored, stored.size(), EVENT);
+    if (byRanks) { // after the store, which logs the deletion of an expired destination
       propagateRanks(call, from, stored.size());
     }
-    StoredResult.store(call, stored, stored.size(), EVENT);
   }
 
   private static void propagateRanks(Call call, int from, int count) {

@@ -402,4 +402,19 @@ class ChangeLogTest extends ChangeLogTestBase {
     assertThat(logged("SET a 1", "SWAPDB 0 1", "FLUSHDB", "FLUSHALL"))
         .containsExactly("SELECT 0", "SET a 1", "SWAPDB 0 1", "FLUSHDB", "FLUSHALL");
   }
+
+  @Test
+  void theExpiryOfADestinationIsLoggedBeforeTheRangeThatReplacesIt() throws Exception {
+    logged("ZADD z 1 a 2 b", "SET d old PX 10");
+    local.clock.advance(Duration.ofMillis(10));
+    assertThat(logged("ZRANGESTORE d z [a [b BYLEX"))
+        .containsExactly("MULTI", "DEL d", "ZRANGESTORE d z 0 1", "EXEC");
+  }
+
+  @Test
+  void aListThatMovesOntoItselfIsNeverEmptyInTheLog() throws Exception {
+    logged("RPUSH l a b");
+    assertThat(logged("LMOVEM l l LEFT LEFT COUNT 9 OBO"))
+        .containsExactly("MULTI", "LPUSH l a b", "RPOP l 2", "EXEC");
+  }
 }
