@@ -115,6 +115,7 @@ final class ScriptRunner {
     busy.begin(program.kind);
     LuaThread thread = rt.begin();
     Object value;
+    session.hideFieldsets();
     try {
       value =
           keys == null || args == null
@@ -126,6 +127,7 @@ final class ScriptRunner {
       throw CommandError.of(e.getMessage() + suffix(program, e.source(), e.line()));
     } finally {
       session.database(database);
+      session.restoreFieldsets();
       if (busy.isOverdue()) {
         session.cluster().markOverdue();
       }

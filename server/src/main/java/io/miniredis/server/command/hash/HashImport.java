@@ -16,7 +16,8 @@ import io.miniredis.server.value.hash.HashValue;
 
 /**
  * HIMPORT: writes many hashes with the same fields. The client names the fields once, and then only
- * sends values. Fieldsets belong to the connection and end with it, or with RESET.
+ * sends values. Fieldsets belong to the connection and end with it, or with RESET. A script or
+ * function has its own, which end with its run.
  */
 final class HashImport {
   static final CommandSpec HIMPORT =

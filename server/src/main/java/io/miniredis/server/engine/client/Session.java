@@ -68,6 +68,7 @@ public final class Session implements Subscriber {
   private @Nullable Transaction transaction; // made with the first WATCH or MULTI
   private @Nullable Subscriptions subscriptions;
   private @Nullable HashFieldsets fieldsets; // made with the first HIMPORT
+  private @Nullable HashFieldsets hiddenFieldsets; // the client's own, while its script runs
   private volatile BroadcastGroup.@Nullable Membership monitoring;
   private @Nullable MemoryWait memoryWait; // of the last command that lacked memory
   private volatile @Nullable Mailbox mailbox;
@@ -486,7 +487,7 @@ public final class Session implements Subscriber {
     return t == null ? 0 : t.argumentBytes();
   }
 
-  /** The named lists of hash fields that this client has declared with HIMPORT PREPARE. */
+  /** The fieldsets that this client has declared with HIMPORT PREPARE, or its running script. */
   public HashFieldsets fieldsets() {
     HashFieldsets f = fieldsets;
     if (f == null) {
@@ -494,6 +495,18 @@ public final class Session implements Subscriber {
       fieldsets = f;
     }
     return f;
+  }
+
+  /** Hides the client's fieldsets from a script or function, which starts with none. */
+  public void hideFieldsets() {
+    hiddenFieldsets = fieldsets;
+    fieldsets = null;
+  }
+
+  /** Discards the fieldsets of a script or function that has ended, and restores the client's. */
+  public void restoreFieldsets() {
+    fieldsets = hiddenFieldsets;
+    hiddenFieldsets = null;
   }
 
   /**
@@ -505,6 +518,7 @@ public final class Session implements Subscriber {
     BlockingState w = waiter;
     Subscriptions s = subscriptions;
     HashFieldsets f = fieldsets;
+    HashFieldsets h = hiddenFieldsets;
     TrackingState c = tracking;
     return HeapSize.ofContent(name.length())
         + HeapSize.ofContent(libraryName.length())
@@ -513,6 +527,7 @@ public final class Session implements Subscriber {
         + (w == null ? 0 : w.heapBytes())
         + (s == null ? 0 : s.heapBytes())
         + (f == null ? 0 : f.heapBytes())
+        + (h == null ? 0 : h.heapBytes())
         + (c == null ? 0 : c.heapBytes());
   }
 

@@ -1,8 +1,13 @@
 package io.miniredis.server.command.hash;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.client.HashFieldsets.Fieldset;
+import io.miniredis.server.engine.client.NoConnection;
+import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.testing.LineTest;
+import io.miniredis.server.value.bytes.Slice;
 import org.junit.jupiter.api.Test;
 
 class HashImportTest extends LineTest {
@@ -46,5 +51,43 @@ class HashImportTest extends LineTest {
   private long memory() {
     String info = send("CLIENT INFO");
     return Long.parseLong(info.replaceFirst("(?s).* tot-mem=(\\d+).*", "$1"));
+  }
+
+  @Test
+  void aScriptNeitherSeesNorChangesTheFieldsetsOfItsCaller() {
+    send("HIMPORT PREPARE f a b");
+
+    assertThat(eval("return redis.call('HIMPORT', 'SET', 'k', 'f', 1, 2)"))
+        .startsWith("-ERR no such fieldset");
+    assertThat(eval("return redis.call('HIMPORT', 'DISCARDALL')")).isEqualTo(":0");
+    assertThat(eval("redis.call('HIMPORT', 'PREPARE', 'f', 'b', 'a') error('failed')"))
+        .contains("failed");
+
+    send("HIMPORT SET k f 1 2");
+    assertThat(send("HMGET k a b")).isEqualTo("[1 2]");
+  }
+
+  @Test
+  void theFieldsetsOfAScriptTakeNoMemoryAfterItsRun() {
+    long before = memory();
+    assertThat(eval("return redis.call('HIMPORT', 'PREPARE', 'f', string.rep('f', 500000))"))
+        .isEqualTo("+OK");
+    assertThat(memory()).isLessThan(before + 500_000);
+  }
+
+  @Test
+  void whileAScriptRunsItsFieldsetsAndThoseOfItsCallerAreCounted() {
+    Session session = new Session(0, NoConnection.INSTANCE, server.engine().users(), 0);
+    Fieldset large = requireNonNull(Fieldset.of(new byte[][] {new byte[100_000]}));
+    session.fieldsets().put(Slice.of("f"), large);
+
+    session.hideFieldsets();
+    session.fieldsets().put(Slice.of("f"), large);
+
+    assertThat(session.heapBytes()).isGreaterThan(200_000);
+  }
+
+  private String eval(String script) {
+    return client.send("EVAL", script, "0");
   }
 }

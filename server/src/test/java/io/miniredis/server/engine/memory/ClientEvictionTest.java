@@ -185,4 +185,16 @@ class ClientEvictionTest {
     client.send("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "p".repeat(MB));
     assertThat(client.send("CLIENT", "INFO")).containsPattern(" tot-mem=\\d{7} ");
   }
+
+  @Test
+  void fieldsetsCountTowardTheLimit() {
+    TestClient operator = operator();
+    TestClient importer = server.client();
+    for (int i = 0; i < 300; i++) {
+      assertThat(importer.send("HIMPORT", "PREPARE", "f" + i, "x".repeat(10_000))).isEqualTo("+OK");
+    }
+    assertThat(operator.send("CONFIG", "SET", "maxmemory-clients", "2mb")).isEqualTo("+OK");
+    assertThat(importer.readToEnd()).isEmpty();
+    assertThat(evicted()).isOne();
+  }
 }
