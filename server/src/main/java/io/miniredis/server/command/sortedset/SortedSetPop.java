@@ -110,6 +110,10 @@ final class SortedSetPop {
     remove(call, key, set, fromMax, count);
   }
 
+  static KeyspaceEvent event(boolean fromMax) {
+    return fromMax ? MAX : MIN;
+  }
+
   static SortedSetCursor select(SortedSetValue set, boolean fromMax, long count) {
     SortedSetCursor c = set.ranks(0, set.size(), fromMax);
     c.limit(0, count);
@@ -123,7 +127,7 @@ final class SortedSetPop {
       SortedSetPopUndo.addBack(call, key, select(set, fromMax, count));
     }
     set.removeRanks(fromMax ? size - n : 0, fromMax ? size : n);
-    call.changed(key, fromMax ? MAX : MIN, n);
+    call.changed(key, event(fromMax), n);
     if (call.propagation().isPropagated()) {
       call.propagation().effect(fromMax ? "ZPOPMAX" : "ZPOPMIN").add(call.arg(key)).add(n).end();
     }

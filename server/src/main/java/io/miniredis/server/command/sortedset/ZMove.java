@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * ZMOVE and BZMOVE: move the elements of the lowest scores, of the highest scores, or (ZMOVE) of a
  * range of scores to another sorted set, and reply with an array of pairs. A member of the
- * destination gets the new score. The reply is a nil array if nothing moves; BZMOVE waits for the
- * source instead.
+ * destination gets the new score; if it had that score already, it does not count as a change of
+ * the destination. The reply is a nil array if nothing moves; BZMOVE waits for the source instead.
  *
  * <p>Checked in this order, before anything changes: the selection, the timeout, the count, type of
  * the source, type of the destination. Nothing moves within one sorted set, and BZMOVE does not
@@ -33,7 +33,7 @@ final class ZMove {
   private static final int MEMBER_BYTES = 64;
 
   static final KeyspaceEvent REMOVED = KeyspaceEvent.sortedSet("zrem");
-  static final KeyspaceEvent ADDED = KeyspaceEvent.sortedSet("zadd");
+  private static final KeyspaceEvent ADDED = KeyspaceEvent.sortedSet("zadd");
 
   private ZMove() {}
 
@@ -90,7 +90,8 @@ final class ZMove {
       return;
     }
     int first = range != null ? source.rankOfFirst(range) : fromMax ? source.size() - selected : 0;
-    move(call, source, first, first + selected, fromMax);
+    boolean changed = move(call, source, first, first + selected, fromMax);
+    announce(call, range == null ? SortedSetPop.event(fromMax) : REMOVED, changed);
   }
 
   private static ScoreRange scores(Call call) {
@@ -109,13 +110,14 @@ final class ZMove {
     if (call.argc() != options + 2 || !call.argIs(options, "COUNT")) {
       throw CommandError.SYNTAX;
     }
-    return blocks
-        ? MultiPopArguments.countArg(call, options + 1)
-        : call.longArg(options + 1, 0, Long.MAX_VALUE, CommandError.MUST_BE_POSITIVE);
+    return MultiPopArguments.countArg(call, options + 1);
   }
 
-  /** Moves the elements of ranks {@code from} (inclusive) to {@code to} (exclusive). */
-  private static void move(Call call, SortedSetValue source, int from, int to, boolean reverse) {
+  /**
+   * Moves the elements of ranks {@code from} (inclusive) to {@code to} (exclusive). Returns whether
+   * the destination has changed.
+   */
+  private static boolean move(Call call, SortedSetValue source, int from, int to, boolean reverse) {
     call.memory().replyBeforeChange();
     long mark = call.reply().mark();
     SortedSetReply.writePairs(call.reply(), source.ranks(from, to, reverse));
@@ -129,8 +131,10 @@ final class ZMove {
             ? call.propagation().effect("ZADD").add(call.arg(2))
             : null;
     SortedSetCursor elements = source.ranks(from, to, false);
+    boolean changed = false;
     while (elements.next()) {
-      destination.put(elements.member(), elements.score(), 0);
+      changed |=
+          destination.put(elements.member(), elements.score(), 0) != SortedSetValue.UNCHANGED;
       if (effect != null) {
         effect.add(elements.score()).add(elements.member());
       }
@@ -140,7 +144,16 @@ final class ZMove {
       call.propagation().effect("ZREMRANGEBYRANK").add(call.arg(1)).add(from).add(to - 1).end();
     }
     source.removeRanks(from, to);
-    call.changed(1, REMOVED);
-    call.changed(2, ADDED);
+    return changed;
+  }
+
+  /** Announces a move from the key at argument 1 to that at argument 2. */
+  static void announce(Call call, KeyspaceEvent removal, boolean destinationChanged) {
+    call.changed(1, removal);
+    if (destinationChanged) {
+      call.changed(2, ADDED);
+    } else {
+      call.resized(2); // its encoding may have changed
+    }
   }
 }

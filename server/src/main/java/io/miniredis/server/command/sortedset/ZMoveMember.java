@@ -82,6 +82,7 @@ final class ZMoveMember implements Command {
     ReplyWriter reply = call.reply();
     BitSet moved = new BitSet(); // by argument
     long token = 0;
+    boolean changed = false;
     for (int i = first; i < end && source != null && source != destination; i++) {
       Slice member = call.arg(i);
       double score = source.score(member);
@@ -99,7 +100,7 @@ final class ZMoveMember implements Command {
       reply.array(2);
       call.reply(member);
       reply.doubleValue(score);
-      destination.put(member, score, 0);
+      changed |= destination.put(member, score, 0) != SortedSetValue.UNCHANGED;
       source.remove(member);
       moved.set(i);
     }
@@ -111,8 +112,7 @@ final class ZMoveMember implements Command {
     if (call.propagation().isPropagated()) {
       propagate(call, moved, destination);
     }
-    call.changed(1, ZMove.REMOVED);
-    call.changed(2, ZMove.ADDED);
+    ZMove.announce(call, ZMove.REMOVED, changed);
   }
 
   private static void propagate(Call call, BitSet moved, SortedSetValue destination) {

@@ -52,4 +52,26 @@ class ZMoveTest extends LineTest {
     assertThat(waiter.read()).isEqualTo("[[a 1] [b 2]]");
     assertThat(send("EXISTS s")).isEqualTo(":0");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ZMOVE s d MIN,                 [+PONG]",
+    "ZMOVE s d BYSCORE 1 1,         [+PONG]",
+    "BZMOVE s d MIN 0,              [+PONG]",
+    "ZMOVEMEMBER s d MEMBERS 1 a,   [+PONG]",
+    "ZMOVE s d MAX,                 nil",
+    "ZMOVE s d MIN COUNT 2,         nil",
+    "ZMOVEMEMBER s d MEMBERS 2 b a, nil",
+  })
+  void abortsATransactionOnlyIfTheWatchedDestinationChanges(String command, String reply) {
+    send("ZADD s 1 a 2 b");
+    send("ZADD d 1 a 9 b");
+    send("WATCH d");
+
+    assertThat(send(command)).startsWith("[[");
+
+    send("MULTI");
+    send("PING");
+    assertThat(send("EXEC")).isEqualTo(reply);
+  }
 }
