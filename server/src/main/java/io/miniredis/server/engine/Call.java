@@ -884,7 +884,7 @@ public final class Call extends Arguments {
 
   /**
    * Reports a change of a key like {@link #changed(int, KeyspaceEvent)}, and also publishes subkey
-   * notifications for the changed hash fields.
+   * notifications for the changed hash fields or set members.
    */
   public void changed(int arg, KeyspaceEvent event, Subkeys subkeys) {
     changed(arg, event, subkeys, propagation.changed ? 0 : 1);
@@ -892,7 +892,7 @@ public final class Call extends Arguments {
 
   /**
    * Reports that this command has changed the key at argument index {@code arg}, and publishes
-   * subkey notifications for the changed hash fields.
+   * subkey notifications for the changed hash fields or set members.
    *
    * @param count the number of changes to count toward the {@code save} thresholds
    */
@@ -904,7 +904,7 @@ public final class Call extends Arguments {
     accountOrDrop(arg);
   }
 
-  /** Returns a collector for the fields that this command changes. */
+  /** Returns a collector for the fields or members that this command changes. */
   public Subkeys subkeys() {
     return keyChanges.subkeys();
   }

@@ -74,7 +74,9 @@ final class KeyChanges implements KeyspaceListener {
     this.clientSideCaching = clientSideCaching;
   }
 
-  /** Publishes subkey notifications, which name the hash fields that a command has changed. */
+  /**
+   * Publishes subkey notifications, which name the fields or members that a command has changed.
+   */
   void notifySubkeyEvent(Slice key, int database, KeyspaceEvent event, Subkeys subkeys) {
     notifications.notifySubkeyEvent(key, database, event, subkeys);
   }

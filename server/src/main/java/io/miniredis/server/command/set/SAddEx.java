@@ -7,6 +7,7 @@ import io.miniredis.server.command.shared.ExpiringElement;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
@@ -56,38 +57,47 @@ final class SAddEx implements Command {
     ElementsArgument members = options.names();
     set.announce(call.arg(members.first()), members.end() - members.first());
     boolean added = false;
-    boolean persisted = false;
+    boolean updated = false;
+    Subkeys addedNames = call.subkeys();
+    Subkeys updatedNames = call.subkeys(); // with a new expiry, or without their old one
     for (int i = members.first(); i < members.end(); i++) {
       Slice member = call.arg(i);
-      added |= set.add(member, call.now());
+      if (set.add(member, call.now())) {
+        added = true;
+        addedNames.add(member);
+      }
       if (options.expiry() != ElementOptions.KEEP) {
-        persisted |= set.expiry(member, call.now()) != SetValue.NO_EXPIRY;
+        if (options.expires() || set.expiry(member, call.now()) != SetValue.NO_EXPIRY) {
+          updated = true;
+          updatedNames.add(member);
+        }
         set.expire(member, options.expiry());
       }
     }
     if (added) {
-      call.changed(1, SAdd.EVENT);
+      call.changed(1, SAdd.EVENT, addedNames);
     }
-    if (options.expires()) {
-      call.changed(1, ExpiringElement.MEMBER.expires);
-    } else if (persisted) {
-      call.changed(1, ExpiringElement.MEMBER.persists);
+    if (updated) {
+      ExpiringElement kind = ExpiringElement.MEMBER;
+      call.changed(1, options.expires() ? kind.expires : kind.persists, updatedNames);
     }
-    return added || persisted || options.expires();
+    return added || updated;
   }
 
   private static boolean remove(Call call, @Nullable SetValue set, ElementOptions options) {
     ElementsArgument members = options.names();
     boolean removed = false;
+    Subkeys names = call.subkeys();
     for (int i = members.first(); set != null && i < members.end(); i++) {
       int position = set.find(call.arg(i), call.now());
       if (position != SetValue.NONE) {
         ElementExpiration.setExpiry(call, set, position, options.expiry());
         removed = true;
+        names.add(call.arg(i));
       }
     }
     if (removed) {
-      call.changed(1, ExpiringElement.MEMBER.removed);
+      call.changed(1, ExpiringElement.MEMBER.removed, names);
     }
     return removed;
   }

@@ -13,7 +13,7 @@ import io.miniredis.server.value.sortedset.SortedSetValue;
 
 /**
  * HDEL, SREM and ZREM: remove elements, with the last of them the key, and reply with how many
- * there were.
+ * there were. As in Redis, only HDEL sends subkey notifications.
  *
  * <p>Checked: the type.
  */
@@ -67,7 +67,7 @@ public final class ElementRemoval {
   private static <V extends Value> void remove(
       Call call, ValueType<V> type, Removal<V> removal, KeyspaceEvent event) {
     V value = call.find(1, type);
-    Subkeys subkeys = call.subkeys();
+    Subkeys subkeys = value instanceof HashValue ? call.subkeys() : Subkeys.IGNORED;
     int removed = 0;
     for (int i = 2; value != null && i < call.argc(); i++) {
       if (removal.remove(value, call.arg(i), call.now())) {

@@ -4,7 +4,7 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields of a hash that one event concerns, for subkey notifications. */
+/** The hash fields or set members that one event concerns, for subkey notifications. */
 public final class Subkeys {
   /** Collects nothing: for the usual case that subkey notifications are off. */
   public static final Subkeys IGNORED = new Subkeys();

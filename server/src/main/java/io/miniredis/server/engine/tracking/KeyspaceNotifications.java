@@ -82,8 +82,8 @@ public final class KeyspaceNotifications {
   }
 
   /**
-   * Returns a collector for the hash fields that a command changes. If no subkey notification would
-   * be published, returns a shared instance that ignores them.
+   * Returns a collector for the hash fields or set members that a command changes. If no subkey
+   * notification would be published, returns a shared instance that ignores them.
    */
   public Subkeys subkeys() {
     return (wanted & KeyspaceEventMask.SUBKEY_CHANNELS) != 0 && pubsub.isListenedTo()
@@ -91,10 +91,9 @@ public final class KeyspaceNotifications {
         : Subkeys.IGNORED;
   }
 
-  /** Publishes the subkey notifications of an event. Only hashes have them, as in Redis 8.8. */
+  /** Publishes the subkey notifications of an event. */
   public void notifySubkeyEvent(Slice key, int database, KeyspaceEvent event, Subkeys subkeys) {
-    if (event.type() != KeyspaceEvent.Type.HASH
-        || !isEnabled(event.type())
+    if (!isEnabled(event.type())
         || subkeys.names().isEmpty()
         || isCopy(key.array(), key.offset(), key.length())) {
       return;

@@ -215,4 +215,71 @@ class KeyspaceNotificationsTest {
 
     assertThat(read(listener)).isEqualTo("[message __subkeyspace@0__:h hexpired|1:a,2:bb]");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          SEXPIRE s 99 MEMBERS 3 a b none         ; sexpire|1:a,1:b
+          SPEXPIRE s 99 NX MEMBERS 2 a b          ; sexpire|1:b
+          SEXPIREAT s 33177117420 MEMBERS 1 a     ; sexpire|1:a
+          SPEXPIREAT s 1 MEMBERS 2 a none         ; srem|1:a
+          SPERSIST s MEMBERS 2 a b                ; spersist|1:a
+          SADDEX s EX 99 MEMBERS 2 b c            ; sadd|1:c sexpire|1:b,1:c
+          SADDEX s MEMBERS 3 a b c                ; sadd|1:c spersist|1:a
+          SADDEX s KEEPTTL MEMBERS 2 a c          ; sadd|1:c
+          SADDEX s EX 0 MEMBERS 2 b none          ; srem|1:b
+          SADDEX s MNX EX 99 MEMBERS 2 b c        ; ''
+          SADD s c                                ; ''
+          SREM s a                                ; ''
+          SPOP s                                  ; ''
+          SMOVE s other a                         ; ''
+          ZREM z a                                ; ''
+          """)
+  void onlyTheCommandsOfMemberExpiryNameTheirMembers(String command, String events) {
+    run("SADD s a b", "SEXPIRE s 10 MEMBERS 1 a", "ZADD z 1 a");
+    want("SA");
+    listener.send("PSUBSCRIBE", "__subkey*");
+
+    run(command);
+
+    assertThat(heardPayloads()).isEqualTo(events);
+  }
+
+  @Test
+  void membersThatExpireTogetherAreOneSubkeyEvent() {
+    run("SADDEX s PX 10 MEMBERS 1 a", "SADDEX s PX 20 MEMBERS 1 bb");
+    want("Ss");
+    listener.send("PSUBSCRIBE", "__subkey*");
+
+    server.advance(Duration.ofSeconds(1));
+    server.tick();
+
+    assertThat(heardPayloads()).isEqualTo("sexpired|1:a,2:bb");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ZMOVE s d MIN,                 zpopmin",
+    "ZMOVE s d MIN COUNT 2,         zpopmin zadd",
+    "ZMOVE s d MAX,                 zpopmax zadd",
+    "BZMOVE s d MIN 0,              zpopmin",
+    "BZMOVE s d MAX 0,              zpopmax zadd",
+    "ZMOVE s d BYSCORE 1 1,         zrem",
+    "ZMOVE s d BYSCORE 2 2,         zrem zadd",
+    "ZMOVEMEMBER s d MEMBERS 1 a,   zrem",
+    "ZMOVEMEMBER s d MEMBERS 2 b a, zrem zadd",
+  })
+  void aMoveBetweenSortedSetsPublishesWhatItChanged(String command, String events) {
+    run("ZADD s 1 a 2 b 3 c", "ZADD d 1 a 9 b");
+    want("Kz");
+    run(command);
+    assertThat(heardPayloads()).isEqualTo(events);
+  }
+
+  /** The messages since the last call, without their channels, separated by spaces. */
+  private String heardPayloads() {
+    return String.join(" ", heard().stream().map(event -> event.replaceAll(".* ", "")).toList());
+  }
 }
