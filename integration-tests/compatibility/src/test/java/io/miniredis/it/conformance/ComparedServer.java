@@ -94,7 +94,13 @@ final class ComparedServer implements AutoCloseable {
     }
   }
 
-  private Outcome outcome(Step step) {
+  /** Sets the value of {@code $name} for the rest of the case. */
+  void define(String name, String value) {
+    variables.put(name, value);
+  }
+
+  /** Runs one step, between {@link #begin} and {@link #end}. */
+  Outcome outcome(Step step) {
     try {
       Stream<Reply> replies = run(step).stream().map(RawConnection.Answer::reply);
       if (step instanceof Step.Reading reading && reading.modifiers().near() > 0) {
@@ -124,7 +130,7 @@ final class ComparedServer implements AutoCloseable {
    * Empties the server, applies {@code settings}, and drops connections and values of the previous
    * case.
    */
-  private void begin(int respVersion, Map<String, String> settings) throws IOException {
+  void begin(int respVersion, Map<String, String> settings) throws IOException {
     protocol = respVersion;
     reset();
     configure(settings);
@@ -162,7 +168,7 @@ final class ComparedServer implements AutoCloseable {
   }
 
   /** Closes the connections of the case and restores the settings. */
-  private void end() throws IOException {
+  void end() throws IOException {
     if (replica != null) {
       replica.end();
     }
