@@ -74,15 +74,12 @@ final class CommandReference {
   /** What our own commands declare as their first version. */
   private static final String OWN_VERSION = "0.1.0";
 
-  /**
-   * redis.io has no page for these commands, nor yet for those of {@link #UNDOCUMENTED_VERSION}.
-   */
+  /** redis.io has no page for these commands. */
   private static final Set<String> UNDOCUMENTED =
       Set.of(
           "BF.DEBUG",
           "CF.COMPACT",
           "CF.DEBUG",
-          "CLUSTER SYNCSLOTS",
           "FT.CONFIG",
           "FT.CURSOR",
           "FT.CURSOR GC",
@@ -95,14 +92,11 @@ final class CommandReference {
           "FT._ALTERIFNX",
           "FT._CREATEIFNX",
           "FT._DROPIFX",
-          "FT._DROPINDEXIFX",
-          "JSON.NUMPOWBY",
-          "TRIMSLOTS");
+          "FT._DROPINDEXIFX");
 
   private static final String EXPERIMENTAL =
       ". [Experimental](../reference/stability.md#experimental-features): not compared with a real"
           + " Redis";
-  private static final String UNDOCUMENTED_VERSION = "8.12.0";
 
   private final List<CommandSpec> specs =
       AllCommands.table().allRows().stream()
@@ -291,7 +285,7 @@ final class CommandReference {
     if (notInRedis.contains(spec.name())) {
       return "[Valkey documentation](https://valkey.io/commands/" + slug + "/) · " + source;
     }
-    if (UNDOCUMENTED.contains(spec.name()) || spec.since().equals(UNDOCUMENTED_VERSION)) {
+    if (UNDOCUMENTED.contains(spec.name())) {
       return "No page on redis.io · " + source;
     }
     return "[Redis documentation](https://redis.io/docs/latest/commands/" + slug + "/) · " + source;
