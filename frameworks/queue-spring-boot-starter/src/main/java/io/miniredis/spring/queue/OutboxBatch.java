@@ -35,6 +35,7 @@ final class OutboxBatch {
   private static final long MAX_SEND_SECONDS = 60;
   private static final long UPLOAD_BYTES_PER_SECOND = 512 << 10;
   private static final int MAX_ERROR_LENGTH = 1000;
+  private static final long OVERHEAD_BYTES_PER_ROW = 1 << 10;
 
   /** What has become of a row. */
   enum Result {
@@ -77,7 +78,7 @@ final class OutboxBatch {
   OutboxBatch(MiniRedisQueues client, Page page, long readAt) {
     this.client = client;
     this.page = page;
-    bytes = page.rows().stream().mapToLong(OutboxRow::bytes).sum();
+    bytes = OutboxRow.bytes(page.rows());
     staleAt = readAt + TimeUnit.SECONDS.toNanos(MAX_SEND_SECONDS + bytes / UPLOAD_BYTES_PER_SECOND);
   }
 
@@ -86,7 +87,7 @@ final class OutboxBatch {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + page.rows().size() * OVERHEAD_BYTES_PER_ROW;
   }
 
   /** Starts to send the rows. The future completes when each has its outcome. */

@@ -9,14 +9,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection of the application's pool, which is borrowed for the first statement and kept until
- * {@link #close} or a failure. One thread uses it.
+ * A connection of the application's pool, which is borrowed for the first statement. It is returned
+ * by {@link #close}, after a failure, and after the statement that ends its first second. The next
+ * statement then waits for a connection like any request. One thread uses it.
  *
  * <p>It is a guest in the application's database:
  *
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class OutboxConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxConnection.class);
 
+  private static final long MAX_LOAN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int TIMEOUT_SECONDS = 5;
   private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
   private static final int NETWORK_SLACK_SECONDS = 10;
@@ -42,19 +45,9 @@ final class OutboxConnection implements AutoCloseable {
   private final OutboxDialect dialect;
   private @Nullable Loan loan;
 
-  /**
-   * A borrowed connection, with the settings that it came with.
-   *
-   * @param since when the pool handed it over, by {@link System#nanoTime}
-   * @param waitNanos how long the pool took for that
-   */
-  record Loan(
-      Connection connection,
-      boolean autoCommit,
-      int networkTimeout,
-      int isolation,
-      long since,
-      long waitNanos) {}
+  /** A borrowed connection, with the settings that it came with, and the time of the handover. */
+  private record Loan(
+      Connection connection, boolean autoCommit, int networkTimeout, int isolation, long since) {}
 
   interface Reader {
     /** Reads the current row, and returns whether to read the next one. */
@@ -81,11 +74,6 @@ final class OutboxConnection implements AutoCloseable {
     return () -> connection.setNetworkTimeout(Runnable::run, before);
   }
 
-  /** Null unless a connection is borrowed. */
-  @Nullable Loan loan() {
-    return loan;
-  }
-
   /** Returns the connection, in auto-commit mode. */
   Connection jdbc() throws SQLException {
     return borrow().connection;
@@ -95,12 +83,10 @@ final class OutboxConnection implements AutoCloseable {
     if (loan != null) {
       return loan;
     }
-    long start = System.nanoTime();
     Connection connection = dataSource.getConnection();
-    long now = System.nanoTime();
     try {
+      int timeout = connection.getNetworkTimeout(); // first: it makes a lazy proxy fetch its target
       boolean autoCommit = connection.getAutoCommit();
-      int timeout = connection.getNetworkTimeout();
       connection.setNetworkTimeout(Runnable::run, NETWORK_SLACK_SECONDS * 1000);
       // This commits what the pool has set up in a new connection, such as its schema.
       connection.setAutoCommit(true);
@@ -111,7 +97,7 @@ final class OutboxConnection implements AutoCloseable {
       if (dialect == OutboxDialect.H2 && isolation != TRANSACTION_READ_COMMITTED) {
         connection.setTransactionIsolation(TRANSACTION_READ_COMMITTED);
       }
-      loan = new Loan(connection, autoCommit, timeout, isolation, now, now - start);
+      loan = new Loan(connection, autoCommit, timeout, isolation, System.nanoTime());
       return loan;
     } finally {
       if (loan == null) {
@@ -155,8 +141,8 @@ final class OutboxConnection implements AutoCloseable {
       succeeded = true;
       return count;
     } finally {
-      if (!succeeded) {
-        giveBack(true);
+      if (!succeeded || System.nanoTime() - held.since > MAX_LOAN_NANOS) {
+        giveBack(!succeeded);
       }
     }
   }
@@ -241,7 +227,6 @@ final class OutboxConnection implements AutoCloseable {
     return count;
   }
 
-  /** Returns the connection to the pool. The next statement borrows one again. */
   @Override
   public void close() {
     giveBack(false);

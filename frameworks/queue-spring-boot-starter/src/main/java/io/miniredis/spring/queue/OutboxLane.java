@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class OutboxLane {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxLane.class);
 
+  private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MEMORY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -62,6 +63,7 @@ final class OutboxLane {
   private @Nullable OutboxBatch batch; // from its sending until its outcomes are recorded
   private CompletableFuture<?> server = CompletableFuture.completedFuture(null);
   private long notBefore = System.nanoTime();
+  private long sentAt;
   private long retriedUpTo; // the ID of the last held row that this round has retried
   private long readNanos;
   private @Nullable String failure;
@@ -81,7 +83,7 @@ final class OutboxLane {
     return policy.isQueueFull();
   }
 
-  /** The size of the rows that it keeps in memory; 0 unless it is sending a batch. */
+  /** The memory that its rows take; 0 unless it is sending a batch. */
   long bytes() {
     return batch == null ? 0 : batch.bytes();
   }
@@ -100,6 +102,11 @@ final class OutboxLane {
     return (mayHaveRows || batch != null) && !awaitsServer()
         ? Math.max(0, notBefore - System.nanoTime())
         : Long.MAX_VALUE;
+  }
+
+  /** How much longer the relay keeps its connection for the reply to this lane's page. */
+  long nanosToHoldConnection() {
+    return batch == null ? 0 : sentAt + HOLD_NANOS - System.nanoTime();
   }
 
   /** Whether it has had nothing to do for so long that its policy may be forgotten. */
@@ -165,6 +172,7 @@ final class OutboxLane {
     OutboxBatch sending = new OutboxBatch(context.client, page, start);
     await(sending.send());
     batch = sending;
+    sentAt = System.nanoTime();
     return 0;
   }
 
@@ -185,7 +193,7 @@ final class OutboxLane {
       outcomes = List.of(new Outcome(first.row(), Result.HELD, first.error()));
     }
     List<OutboxRow> accepted = with(outcomes, Result.ACCEPTED).stream().map(Outcome::row).toList();
-    if (!accepted.isEmpty() && !context.table.delete(context.db, accepted)) {
+    if (!context.table.delete(context.db, accepted)) {
       if (policy.hasBackedOffFully()) {
         fail("another session has locked a row of queue " + queue + ": end its transaction", null);
       }

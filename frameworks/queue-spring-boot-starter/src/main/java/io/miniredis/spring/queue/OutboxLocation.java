@@ -44,9 +44,11 @@ final class OutboxLocation {
   }
 
   private Place locate(OutboxConnection connection) throws SQLException {
+    String product = product(connection.jdbc());
+    String address = address(connection.jdbc());
     List<String> identity = new ArrayList<>();
     connection.execute(dialect.selectIdentity, List.of(), row -> identity.add(row.getString(1)));
-    return new Place(product(connection.jdbc()), address(connection.jdbc()), identity.get(0));
+    return new Place(product, address, identity.get(0));
   }
 
   /** Whether a connection of the application leads where the relay has last looked. */
@@ -104,7 +106,6 @@ final class OutboxLocation {
   }
 
   private String address(Connection connection) throws SQLException {
-
     DatabaseMetaData database = connection.getMetaData();
     // Some poolers for PostgreSQL choose the database by the user's name.
     String user = dialect == OutboxDialect.POSTGRESQL ? database.getUserName() : "";

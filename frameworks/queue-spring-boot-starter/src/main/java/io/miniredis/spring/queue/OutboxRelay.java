@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.client.MiniRedisQueues;
-import io.miniredis.spring.queue.OutboxConnection.Loan;
 import io.miniredis.spring.queue.OutboxLane.Kind;
 import io.miniredis.spring.queue.OutboxTable.State;
 import io.miniredis.spring.queue.OutboxTable.Tally;
@@ -28,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * Moves the rows of the outbox to the server, on one thread and with at most one connection. A
  * commit wakes the {@link OutboxLane} of its queue. A survey of the table, once a second, finds the
  * rows that other instances have left, and gives the figures for health and metrics.
+ *
+ * <p>It holds a connection only while a lane has work, or has just sent a page. An idle one would
+ * be missing from a pool that the application needs in full. To keep up with a saturated pool, it
+ * reads larger pages instead.
  */
 final class OutboxRelay {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxRelay.class);
@@ -35,7 +38,6 @@ final class OutboxRelay {
   private static final long MAX_BYTES_IN_MEMORY = 32 << 20;
   private static final long FINISH_SECONDS = 3;
   private static final long STUCK_SECONDS = 10;
-  private static final long MAX_UNUSED_NANOS = SECONDS.toNanos(2);
   private static final long WARNING_NANOS = MINUTES.toNanos(10);
 
   private record Key(String queue, Kind kind) {}
@@ -153,7 +155,6 @@ final class OutboxRelay {
     private final Set<String> queuesWithValues = new HashSet<>();
     private long nextSurvey = System.nanoTime();
     private long lastSurveyNanos;
-    private long lastRows = System.nanoTime();
 
     @Override
     public void run() {
@@ -213,8 +214,7 @@ final class OutboxRelay {
       for (OutboxLane lane : lanes.values()) {
         bytes -= lane.bytes();
         if (loop == this && lane.step(bytes < MAX_BYTES_IN_MEMORY)) {
-          lastRows = System.nanoTime();
-          lastSignOfLife = lastRows;
+          lastSignOfLife = System.nanoTime();
         }
         bytes += lane.bytes();
       }
@@ -230,39 +230,18 @@ final class OutboxRelay {
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null);
-      long idleNanos = Math.min(keepOrReturnConnection(), nextSurvey - System.nanoTime());
+      long idleNanos = nextSurvey - System.nanoTime();
+      long holdNanos = 0;
       for (OutboxLane lane : lanes.values()) {
         idleNanos = Math.min(idleNanos, lane.nanosUntilDue());
+        holdNanos = Math.max(holdNanos, lane.nanosToHoldConnection());
+      }
+      if (holdNanos > 0) {
+        idleNanos = Math.min(idleNanos, holdNanos);
+      } else if (idleNanos > 0 && woken.isEmpty()) {
+        db.close();
       }
       return Math.max(0, idleNanos);
-    }
-
-    /**
-     * In a busy pool, each request for a connection queues behind those of the application, and the
-     * relay would fall behind. So it keeps its connection, unless there has been no commit, or no
-     * row to handle, for as long as it had to wait for that connection. An idle pool thus gets it
-     * back at once. In a pool of one, nobody can commit meanwhile, so the application gets at least
-     * half of the time.
-     *
-     * @return the nanoseconds until the connection is to be returned
-     */
-    private long keepOrReturnConnection() {
-      Loan loan = db.loan();
-      if (loan == null) {
-        return Long.MAX_VALUE;
-      }
-      long now = System.nanoTime();
-      long withoutCommits = Math.min(now - loan.since(), now - lastCommit);
-      long withoutRows = now - lastRows;
-      long left =
-          Math.min(
-              loan.waitNanos() - withoutCommits,
-              Math.min(loan.waitNanos(), MAX_UNUSED_NANOS) - withoutRows);
-      if (left > 0) {
-        return left;
-      }
-      db.close();
-      return Long.MAX_VALUE;
     }
 
     private OutboxLane lane(String queue, Kind kind) {

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
  * outcome of each attempt, and returns the pause in nanoseconds.
  */
 final class OutboxRetryPolicy {
-  static final int MAX_PAGE_ROWS = 200;
+  static final int USUAL_PAGE_ROWS = 200;
+  static final int MAX_PAGE_ROWS = 10_000;
 
   private static final long MIN_BACKOFF = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long MAX_BACKOFF = TimeUnit.SECONDS.toNanos(1);
@@ -16,7 +17,7 @@ final class OutboxRetryPolicy {
   private static final long SLOW_READ = TimeUnit.MILLISECONDS.toNanos(10);
   private static final int UNANSWERED_ATTEMPTS = 2;
 
-  private int pageRows = MAX_PAGE_ROWS;
+  private int pageRows = USUAL_PAGE_ROWS;
   private long backoff;
   private boolean isFull;
   private int unanswered;
@@ -61,6 +62,9 @@ final class OutboxRetryPolicy {
   /**
    * After a page, possibly an empty one, of which no row has to be sent again.
    *
+   * <p>The next page may have twice as many rows. With a saturated pool and a distant server, each
+   * page waits for a connection, so it must have room for all that was committed meanwhile.
+   *
    * <p>Reads become slow beside a long transaction, which keeps the database from purging deleted
    * rows. They then take at most a quarter of the time, unless there is a backlog.
    *
@@ -68,7 +72,8 @@ final class OutboxRetryPolicy {
    */
   long afterPage(int rows, boolean isCut) {
     boolean hasBacklog = isCut || rows == pageRows;
-    pageRows = rows == 0 ? MAX_PAGE_ROWS : Math.min(2 * (isCut ? rows : pageRows), MAX_PAGE_ROWS);
+    int least = isCut ? 1 : Math.min(2 * pageRows, USUAL_PAGE_ROWS);
+    pageRows = rows == 0 ? USUAL_PAGE_ROWS : Math.min(Math.max(2 * rows, least), MAX_PAGE_ROWS);
     backoff = 0;
     isFull = false;
     unanswered = 0;

@@ -91,6 +91,10 @@ record OutboxRow(
         new Content(FORMAT, arguments, payload));
   }
 
+  static long bytes(List<OutboxRow> rows) {
+    return rows.stream().mapToLong(row -> row.bytes).sum();
+  }
+
   static LocalDateTime now() {
     return LocalDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS);
   }

@@ -24,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
@@ -50,6 +51,9 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   private static final int INLINE_BYTES = 8 << 10;
   private static final int PAGE_BYTES = 4 << 20;
   private static final int FIRST_SCAN_ROWS = 1000;
+
+  /** From 1,000 values on, MariaDB turns a list into a join, which may lock other rows too. */
+  private static final int MAX_LOCKED_ROWS = 500;
 
   /** The column {@code state}. */
   enum State {
@@ -175,7 +179,8 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
 
   /** Returns the first ready rows of a queue. */
   Page readFirst(OutboxConnection db, String queue, int max) throws SQLException {
-    return load(db, queue, select(db, queue, State.READY, row -> true, max, max, INLINE_BYTES));
+    int inlineBytes = Math.min(INLINE_BYTES, PAGE_BYTES / max);
+    return load(db, queue, select(db, queue, State.READY, row -> true, max, max, inlineBytes));
   }
 
   /**
@@ -223,7 +228,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
           return rows.size() < max;
         };
     List<String> parameters = List.of(application, queue, queue, application, queue, queue);
-    long count = db.execute(sql, parameters, reader, 0, limit > FIRST_SCAN_ROWS);
+    long count = db.execute(sql, parameters, reader, 0, limit > Math.max(max, FIRST_SCAN_ROWS));
     return new Selection(rows, rows.size() == max || count < limit, anyHeld[0]);
   }
 
@@ -366,19 +371,31 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     return queues;
   }
 
-  /** Deletes those of the rows that are not locked, and returns whether all are gone. */
+  /** Deletes rows, and returns false if some are left because one is locked. */
   boolean delete(OutboxConnection db, List<OutboxRow> rows) throws SQLException {
-    long bytes = rows.stream().mapToLong(OutboxRow::bytes).sum();
-    String sql = locking(dialect.delete, rows, "SKIP LOCKED");
-    return db.execute(sql, List.of(), NO_ROWS, bytes, false) == rows.size()
-        || db.execute("SELECT id FROM " + name + " WHERE " + is(rows), List.of(), NO_ROWS) == 0;
+    for (List<OutboxRow> part : split(rows)) {
+      String sql = locking(dialect.delete, part, "SKIP LOCKED");
+      if (db.execute(sql, List.of(), NO_ROWS, OutboxRow.bytes(part), false) < part.size()
+          && db.execute("SELECT id FROM " + name + " WHERE " + is(part), List.of(), NO_ROWS) > 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
-  /** Sets the state and the error of all the rows, or fails at once if one of them is locked. */
+  /** Sets the state and the error of the rows in their order, and fails at once at a locked one. */
   void update(OutboxConnection db, List<OutboxRow> rows, State state, @Nullable String error)
       throws SQLException {
-    String sql = locking(dialect.update.replace("{set}", "state = ?, error = ?"), rows, "NOWAIT");
-    db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
+    for (List<OutboxRow> part : split(rows)) {
+      String sql = locking(dialect.update.replace("{set}", "state = ?, error = ?"), part, "NOWAIT");
+      db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
+    }
+  }
+
+  private static List<List<OutboxRow>> split(List<OutboxRow> rows) {
+    return IntStream.iterate(0, from -> from < rows.size(), from -> from + MAX_LOCKED_ROWS)
+        .mapToObj(from -> rows.subList(from, Math.min(from + MAX_LOCKED_ROWS, rows.size())))
+        .toList();
   }
 
   /** The LIMIT makes MySQL run the subquery by itself, instead of merging it into the join. */

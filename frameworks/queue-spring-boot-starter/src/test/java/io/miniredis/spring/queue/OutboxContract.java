@@ -461,6 +461,20 @@ abstract class OutboxContract {
   }
 
   @Test
+  @Tag("slow")
+  void aBacklogThatNeedsLargePagesKeepsItsOrder() {
+    Shop shop = shop().start();
+    shop.context.stop();
+    List<String> payloads = IntStream.range(0, 3100).mapToObj(i -> i + "a".repeat(i)).toList();
+    shop.commit(() -> payloads.forEach(payload -> shop.jobs.put("q", payload, GROUPED)));
+
+    shop.context.start();
+
+    Await.patiently("all are sent", () -> shop.rows() == 0);
+    assertThat(drain()).isEqualTo(payloads);
+  }
+
+  @Test
   void aFullQueuePausesOnlyItsOwnPuts() {
     server.execute("Q.ALTER", "q", "MAXSIZE", "1");
     Shop shop = shop().start();

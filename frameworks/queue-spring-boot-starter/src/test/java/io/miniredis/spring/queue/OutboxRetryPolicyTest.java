@@ -1,10 +1,12 @@
 package io.miniredis.spring.queue;
 
 import static io.miniredis.spring.queue.OutboxRetryPolicy.MAX_PAGE_ROWS;
+import static io.miniredis.spring.queue.OutboxRetryPolicy.USUAL_PAGE_ROWS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -46,7 +48,18 @@ class OutboxRetryPolicyTest {
     policy.afterPage(3, true);
     assertThat(policy.pageRows()).isEqualTo(6);
     policy.afterPage(0, false);
-    assertThat(policy.pageRows()).isEqualTo(MAX_PAGE_ROWS);
+    assertThat(policy.pageRows()).isEqualTo(USUAL_PAGE_ROWS);
+  }
+
+  @Test
+  void pagesGrowWithABacklogAndShrinkWithIt() {
+    List<Integer> sizes = new ArrayList<>();
+    for (int waiting : new int[] {5, 9999, 9999, 700, 9999, 9999, 9999, 20_000, 5}) {
+      policy.afterPage(Math.min(waiting, policy.pageRows()), false);
+      sizes.add(policy.pageRows());
+    }
+    assertThat(sizes)
+        .containsExactly(200, 400, 800, 1400, 2800, 5600, MAX_PAGE_ROWS, MAX_PAGE_ROWS, 200);
   }
 
   @Test
@@ -78,7 +91,7 @@ class OutboxRetryPolicyTest {
     assertThat(pauseAfterRead(70, 1)).isZero();
     assertThat(pauseAfterRead(70, 1)).isEqualTo(210);
     assertThat(pauseAfterRead(900, 1)).isEqualTo(210);
-    assertThat(pauseAfterRead(70, MAX_PAGE_ROWS)).isZero();
+    assertThat(pauseAfterRead(70, USUAL_PAGE_ROWS)).isZero();
     assertThat(pauseAfterRead(1, 1)).isZero();
   }
 

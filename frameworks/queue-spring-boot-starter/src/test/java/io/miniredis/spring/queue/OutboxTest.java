@@ -15,6 +15,7 @@ import io.miniredis.client.internal.StoredCommand;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TcpProxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -172,26 +173,87 @@ class OutboxTest extends OutboxContract {
 
   @Test
   @Tag("slow")
-  void inABusyPoolTheRelayKeepsItsConnectionWhileItHasWork() {
+  void theRelayKeepsNoIdleConnectionHoweverLongItHasWaitedForIt() {
     Shop shop = shop();
-    AtomicInteger borrowed = new AtomicInteger();
+    AtomicInteger loans = new AtomicInteger();
     JdbcSpy.Observer busyPool =
         (method, arguments) -> {
           if (method.equals("getConnection")) {
-            borrowed.incrementAndGet();
-            LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
+            loans.incrementAndGet();
+            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
           }
         };
     shop.with(JdbcSpy.ofRelay(shop.pool, busyPool)).start();
 
-    for (int i = 1; i <= 30; i++) {
-      int jobs = i;
+    for (int i = 0; i < 5; i++) {
       shop.commit(() -> shop.jobs.put("q", "a"));
-      Await.until("it is sent", () -> queue("q").size() == jobs);
+      Await.until("it is deleted", () -> shop.rows() == 0);
+      Await.until("it is idle", () -> isWaiting("mini-redis-outbox"));
     }
 
-    assertThat(borrowed).hasValueLessThan(10);
-    Await.until("it is back", () -> shop.pool.getHikariPoolMXBean().getActiveConnections() == 0);
+    assertThat(loans).hasValueGreaterThanOrEqualTo(5);
+  }
+
+  private static boolean isWaiting(String threadName) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals(threadName))
+        .allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING);
+  }
+
+  @Test
+  @Tag("slow")
+  void aConnectionIsReturnedAfterTheStatementThatEndsItsFirstSecond() throws SQLException {
+    AtomicInteger loans = new AtomicInteger();
+    DataSource pool =
+        new DelegatingDataSource(shop().pool) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            loans.incrementAndGet();
+            return super.getConnection();
+          }
+        };
+    OutboxConnection.Reader slowly =
+        row -> {
+          LockSupport.parkNanos(Duration.ofMillis(1100).toNanos());
+          return true;
+        };
+
+    try (OutboxConnection db = new OutboxConnection(pool, OutboxDialect.H2)) {
+      assertThat(db.execute("SELECT 1", List.of(), slowly)).isOne();
+      assertThat(loans).hasValue(1);
+      db.execute("SELECT 1", List.of(), row -> true);
+      assertThat(loans).hasValue(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void withASaturatedPoolAndADistantServerTheBacklogDoesNotGrow(boolean isLazy) {
+    try (TcpProxy network = new TcpProxy(server.port());
+        Shop shop = poolOfOne(true).with("spring.data.redis.url=" + network.uri())) {
+      shop.with(isLazy ? new LazyConnectionDataSourceProxy(shop.pool) : shop.pool).start();
+      List<Long> backlogs = new ArrayList<>();
+      // No reply arrives during a loan of the relay, and 500 rows are committed between two loans.
+      Runnable request =
+          () -> {
+            new JdbcTemplate(shop.source).execute("SELECT 1");
+            network.resume();
+            backlogs.add(500L * backlogs.size() - shop.jobs.queue("q", String.class).size());
+            IntStream.range(0, 500).forEach(i -> shop.jobs.put("q", "a"));
+            Await.until(
+                "the relay waits for the pool",
+                () -> shop.pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+            network.hold();
+          };
+
+      while (backlogs.lastIndexOf(0L) < 1 && backlogs.size() < 12) {
+        shop.commit(request);
+      }
+      network.resume();
+
+      assertThat(backlogs).endsWith(0L);
+    }
   }
 
   @Test
