@@ -65,14 +65,12 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     DataSource dataSource = findDataSource(environment, beans);
     OutboxDialect dialect;
     boolean isInMemory;
-    boolean autoCommits;
     try (Connection connection = dataSource.getConnection()) {
-      autoCommits = connection.getAutoCommit();
-      if (!autoCommits) {
-        connection.commit(); // or else the pool's rollback would undo the schema that it has set
-      }
       dialect = OutboxDialect.of(connection.getMetaData().getDatabaseProductName());
       isInMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem");
+      if (!connection.getAutoCommit()) {
+        connection.commit(); // or else the pool's rollback would undo the schema that it has set
+      }
     }
     Supplier<OutboxConnection> connections = () -> new OutboxConnection(dataSource, dialect);
     Initialization mode =
@@ -88,7 +86,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     location = new OutboxLocation(dialect, connections);
     relay = new OutboxRelay(table, location, connections, client);
     lastCommitAtStop = relay.lastCommit();
-    latePuts = new OutboxLatePuts(dataSource, autoCommits, table, location, relay, client);
+    latePuts = new OutboxLatePuts(dataSource, table, location, relay, client);
   }
 
   private static DataSource findDataSource(Environment environment, BeanFactory beans) {
@@ -216,12 +214,9 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     return Framework.isOf(put, client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
   }
 
-  /**
-   * See {@link OutboxLatePuts#add}. After the shutdown a row would wait for another instance, so
-   * the server is tried first.
-   */
+  /** See {@link OutboxLatePuts#add}. */
   boolean addLate(Supplier<OutboxRow> row, boolean isOrdered, Duration limit) {
-    return (destroyed && latePuts.trySend(row, limit)) || latePuts.add(row, isOrdered, limit);
+    return latePuts.add(row, isOrdered, limit, destroyed);
   }
 
   /** Starts before the workers and the web server, and stops after them. */

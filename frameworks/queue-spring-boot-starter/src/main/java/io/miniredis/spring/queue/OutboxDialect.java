@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.springframework.util.ClassUtils;
 
 /** What differs between the databases, apart from how {@link OutboxConnection} runs a statement. */
 enum OutboxDialect {
@@ -42,8 +43,6 @@ enum OutboxDialect {
           + " AND state = 'held' AND queue = ? AND application = ?",
       "DELETE FROM {table} WHERE id IN (SELECT id FROM {table} WHERE {rows})",
       "UPDATE {table} SET {set} WHERE id IN (SELECT id FROM {table} WHERE {rows})");
-
-  private static final String ACTIVE_TRANSACTION = "25001"; // an SQLSTATE
 
   /** The class path resource that creates the table. */
   final String script;
@@ -87,26 +86,22 @@ enum OutboxDialect {
     this.update = update;
   }
 
-  /** Whether a connection has run statements since its last commit or rollback. */
-  boolean isInTransaction(Connection connection) throws SQLException {
-    if (connection.getAutoCommit()) {
-      return false;
-    }
-    // JDBC has no method for this. But it, and SQL, forbid a change of the access mode meanwhile.
+  /** False only if a connection has certainly run no statement since its last transaction. */
+  boolean mayBeInTransaction(Connection connection) {
+    // JDBC has no method for this, and a proxy may answer the others in place of the driver.
     try (Statement statement = connection.createStatement()) {
-      switch (this) {
-        case POSTGRESQL -> connection.setReadOnly(connection.isReadOnly());
-        case MYSQL -> statement.execute("SET TRANSACTION READ WRITE");
-        case H2 -> {
-          return statement.executeQuery("SELECT 1 WHERE TRANSACTION_ID() IS NOT NULL").next();
-        }
+      if (connection.getAutoCommit()) {
+        return false;
+      } else if (this == POSTGRESQL) {
+        Class<?> driver = ClassUtils.forName("org.postgresql.core.BaseConnection", null);
+        Object state = driver.getMethod("getTransactionState").invoke(connection.unwrap(driver));
+        return !state.toString().equals("IDLE");
       }
-      return false;
-    } catch (SQLException e) {
-      if (ACTIVE_TRANSACTION.equals(e.getSQLState())) {
-        return true;
-      }
-      throw e;
+      return this == H2
+          ? statement.executeQuery("SELECT 1 WHERE TRANSACTION_ID() IS NOT NULL").next()
+          : statement.execute("SET TRANSACTION READ WRITE"); // which fails within a transaction
+    } catch (SQLException | ReflectiveOperationException e) {
+      return true;
     }
   }
 

@@ -1,25 +1,31 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.spring.queue.OutboxConnection.limitSilence;
+
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.QueueConnectionException;
 import io.miniredis.spring.queue.OutboxConnection.Cleanup;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
-import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -30,11 +36,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * leaves the fate of the callbacks' other statements as it is without the outbox:
  *
  * <ul>
- *   <li>If the callbacks have begun no work on the connection, the row is committed at once.
+ *   <li>If the callbacks have certainly begun no work there, the row is committed at once.
  *   <li>Otherwise that would commit their work halfway, and release their locks. So the row waits
- *       for the last callback, after which their work is committed or rolled back, as the pool
- *       would do. A put that has no order to keep does not wait for this: it is sent directly, if
- *       the server takes it promptly.
+ *       for the last callback, after which their work gets its {@link Fate}. A put that has no
+ *       order to keep does not wait: it is sent directly, if the server takes it promptly.
+ *   <li>If that fate is unknown, the put is sent as without the outbox.
  * </ul>
  *
  * <p>After a transaction in another database, a put is also sent directly. If that fails, it is
@@ -47,44 +53,33 @@ final class OutboxLatePuts {
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_PENDING_ROWS = 1000;
   private static final long MAX_PENDING_BYTES = 4 << 20;
-  private static final String ROLLBACK_ON_RETURN = "rollbackOnReturn";
 
   private final DataSource dataSource;
-  private final boolean poolCommits;
   private final OutboxTable table;
   private final OutboxLocation location;
   private final OutboxRelay relay;
   private final MiniRedisQueues client;
   private final AtomicInteger pending = new AtomicInteger();
-  private volatile long silentUntil = System.nanoTime();
+  private final Sender prompt = new Sender(PROMPT, false);
+
+  /** What becomes of the statements that callbacks leave uncommitted, without the outbox. */
+  private enum Fate {
+    COMMIT,
+    ROLLBACK,
+    UNKNOWN
+  }
 
   OutboxLatePuts(
       DataSource dataSource,
-      boolean autoCommits,
       OutboxTable table,
       OutboxLocation location,
       OutboxRelay relay,
       MiniRedisQueues client) {
     this.dataSource = dataSource;
-    this.poolCommits = autoCommits || !rollsBackOnReturn(dataSource);
     this.table = table;
     this.location = location;
     this.relay = relay;
     this.client = client;
-  }
-
-  /**
-   * Whether a pool rolls back what is uncommitted on a returned connection. Tomcat's pool and DBCP
-   * have a property for that, which is off by default in Tomcat's. Other pools always do.
-   */
-  private static boolean rollsBackOnReturn(DataSource pool) {
-    BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(pool);
-    if (properties.isReadableProperty(ROLLBACK_ON_RETURN)) {
-      return !Boolean.FALSE.equals(properties.getPropertyValue(ROLLBACK_ON_RETURN));
-    }
-    DataSource target =
-        pool instanceof DelegatingDataSource wrapper ? wrapper.getTargetDataSource() : null;
-    return target == null || rollsBackOnReturn(target);
   }
 
   /** The number of rows that wait in memory for the end of their transaction's callbacks. */
@@ -93,88 +88,44 @@ final class OutboxLatePuts {
   }
 
   /**
-   * Stores or sends a row. Returns false if the caller has to send it as without the outbox.
+   * Stores or sends a row. Returns false if the caller has to send it as without the outbox. Throws
+   * as a put does if too many rows wait, and the server does not take them.
    *
    * @param isOrdered whether it must not overtake earlier rows of its job group or job
-   * @param limit how long to try the server if the row cannot be stored after the callbacks
+   * @param limit how long to try the server with a row that cannot be stored
+   * @param isShutDown whether a row would wait for another instance, so the server is tried first
    */
-  boolean add(Supplier<OutboxRow> encoder, boolean isOrdered, Duration limit) {
+  boolean add(Supplier<OutboxRow> encoder, boolean isOrdered, Duration limit, boolean isShutDown) {
     TransactionState state = TransactionState.ended();
     ConnectionHolder holder = state == null ? null : Outbox.connectionOf(state);
+    Callbacks callbacks =
+        state == null || holder == null
+            ? null
+            : state.attachment(this, Callbacks.class, () -> new Callbacks(state, holder, limit));
+    if (callbacks != null) {
+      callbacks.makeRoom();
+    }
     try {
       OutboxRow row = encoder.get();
-      Use use = state == null || holder == null ? Use.ELSEWHERE : useOf(holder, state);
-      if (state == null || holder == null || use == Use.ELSEWHERE) {
-        return sendPromptly(row) || storeWithOtherConnection(row);
+      if (isShutDown && new Sender(limit, true).send(row) == null) {
+        return true;
       }
-      Pending waiting = state.attachment(this, Pending.class, () -> new Pending(state, holder));
-      if (use == Use.IDLE && waiting.rows.isEmpty()) {
-        store(holder, List.of(row), false);
-      } else if (isOrdered || !sendPromptly(row)) {
-        waiting.add(row, limit);
-      }
-      return true;
+      return callbacks == null ? addElsewhere(row, null) : callbacks.add(row, isOrdered);
     } catch (SQLException | RuntimeException e) {
       LOG.warn("Cannot store a put that was made after a commit: it is sent without the outbox", e);
       return false;
     }
   }
 
-  /** The state of the connection of a transaction that has ended. */
-  private enum Use {
-    IDLE,
-    BUSY,
-    /** It leads to another database than the outbox's. */
-    ELSEWHERE
-  }
-
-  private Use useOf(ConnectionHolder holder, TransactionState state) throws SQLException {
-    boolean isKnownBusy = holder.isOpen() || state.hasLateTransaction();
-    holder.requested();
-    try (Cleanup restore = OutboxConnection.limitSilence(holder.getConnection(), 0)) {
-      Connection connection = holder.getConnection();
-      // Asked first, since the check of the location may itself begin a transaction.
-      boolean isBusy =
-          isKnownBusy
-              || (location.isSameProduct(connection)
-                  && table.dialect().isInTransaction(connection));
-      return !location.isReachedBy(connection) ? Use.ELSEWHERE : isBusy ? Use.BUSY : Use.IDLE;
-    } finally {
-      holder.released();
-    }
-  }
-
-  /** Sends a row without storing it, and returns whether the server has taken it in time. */
-  boolean trySend(Supplier<OutboxRow> encoder, Duration limit) {
-    try {
-      encoder.get().decode().send(client, limit, true).join();
+  /** Adds a row although the connection of its transaction, if any, is in another database. */
+  private boolean addElsewhere(OutboxRow row, @Nullable ConnectionHolder own) throws SQLException {
+    if (prompt.send(row) == null) {
       return true;
-    } catch (RuntimeException e) {
-      LOG.debug("Cannot send a put after the shutdown, so it is stored", e);
-      return false;
     }
-  }
-
-  /** After a silence, it tries only once a second, so that an outage does not drain the pool. */
-  private boolean sendPromptly(OutboxRow row) {
-    if (System.nanoTime() - silentUntil < 0) {
-      return false;
-    }
-    CompletableFuture<?> reply = row.decode().send(client, PROMPT.multipliedBy(2), false);
-    try {
-      reply.orTimeout(PROMPT.toNanos(), TimeUnit.NANOSECONDS).join();
-      return true;
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof TimeoutException) {
-        silentUntil = System.nanoTime() + SILENCE_NANOS;
-      }
-      return false;
-    }
-  }
-
-  private boolean storeWithOtherConnection(OutboxRow row) throws SQLException {
-    if (TransactionSynchronizationManager.hasResource(dataSource)) {
-      return false; // this thread holds a connection of that pool already
+    if (TransactionSynchronizationManager.hasResource(dataSource)
+        || TransactionSynchronizationManager.getResourceMap().values().stream()
+            .anyMatch(resource -> resource instanceof ConnectionHolder && resource != own)) {
+      return false; // this thread may hold a connection of that pool, under the name of a proxy
     }
     try (OutboxConnection db = new OutboxConnection(dataSource, table.dialect())) {
       if (!location.isReachedBy(db.jdbc())) {
@@ -186,111 +137,181 @@ final class OutboxLatePuts {
     return true;
   }
 
-  /**
-   * Commits rows on the connection of a transaction that has ended.
-   *
-   * @param rollsBack whether what the callbacks have left uncommitted is rolled back, or committed
-   */
-  private void store(ConnectionHolder holder, List<OutboxRow> rows, boolean rollsBack)
-      throws SQLException {
-    long bytes = rows.stream().mapToLong(OutboxRow::bytes).sum();
-    holder.requested();
-    try (Cleanup restore = OutboxConnection.limitSilence(holder.getConnection(), bytes)) {
-      Connection connection = holder.getConnection();
-      end(connection, rollsBack);
-      try {
-        for (OutboxRow row : rows) {
-          table.insert(connection, row, OutboxConnection.timeoutSeconds(row.bytes()));
+  /** Sends rows without storing them. */
+  private final class Sender {
+    private final Duration limit;
+    private final boolean force;
+    private volatile long silentUntil = System.nanoTime();
+
+    Sender(Duration limit, boolean force) {
+      this.limit = limit;
+      this.force = force;
+    }
+
+    /**
+     * Returns null if the server has taken the row in time, or else the failure. After a silence it
+     * fails at once for a second, so that an outage does not cost each row the whole limit.
+     */
+    @Nullable RuntimeException send(OutboxRow row) {
+      Throwable problem = null;
+      if (System.nanoTime() - silentUntil >= 0) {
+        try {
+          row.decode()
+              .send(client, limit.plus(PROMPT), force)
+              .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
+              .join();
+          return null;
+        } catch (RuntimeException e) {
+          problem = e instanceof CompletionException ? e.getCause() : e;
         }
-        end(connection, false);
-      } catch (SQLException e) {
-        end(connection, true);
-        throw e;
+        if (problem instanceof TimeoutException || problem instanceof QueueConnectionException) {
+          silentUntil = System.nanoTime() + SILENCE_NANOS;
+        }
       }
-    } finally {
-      holder.released();
-    }
-    rows.forEach(row -> relay.wake(row.queue()));
-  }
-
-  private static void end(Connection connection, boolean rollsBack) throws SQLException {
-    if (connection.getAutoCommit()) {
-      return;
-    }
-    if (rollsBack) {
-      connection.rollback();
-    } else {
-      connection.commit();
+      return problem instanceof RuntimeException failure
+          ? failure
+          : new QueueConnectionException("no server has taken " + row + " in time", problem);
     }
   }
 
-  /** The rows of one transaction that wait for the end of its callbacks. */
-  private final class Pending {
-    final List<OutboxRow> rows = new ArrayList<>();
+  /** The callbacks of a transaction that has ended, with the rows that wait for the last one. */
+  private final class Callbacks {
+    private final List<OutboxRow> rows = new ArrayList<>();
     private final TransactionState state;
     private final ConnectionHolder holder;
+    private final Sender sender;
     private long bytes;
 
-    Pending(TransactionState state, ConnectionHolder holder) {
+    Callbacks(TransactionState state, ConnectionHolder holder, Duration limit) {
       this.state = state;
       this.holder = holder;
+      sender = new Sender(limit, true);
     }
 
-    void add(OutboxRow row, Duration limit) {
+    boolean add(OutboxRow row, boolean isOrdered) throws SQLException {
       if (rows.isEmpty()) {
-        // Only the outbox's own pool is known to roll back the callbacks' statements.
-        boolean isOwnPool = TransactionSynchronizationManager.getResource(dataSource) == holder;
-        state.afterCallbacks(() -> storeOrSend(isOwnPool && !poolCommits, limit));
+        boolean mayBeBusy = holder.isOpen() || state.hasLateTransaction();
+        holder.requested();
+        try (Cleanup release = holder::released;
+            Cleanup restore = limitSilence(holder.getConnection(), row.bytes())) {
+          Connection connection = holder.getConnection();
+          // Asked first, since the check of the location may itself begin a transaction.
+          mayBeBusy |=
+              location.isSameProduct(connection) && table.dialect().mayBeInTransaction(connection);
+          if (!location.isReachedBy(connection)) {
+            return addElsewhere(row, holder);
+          } else if (!mayBeBusy) {
+            return store(connection, List.of(row), Fate.COMMIT);
+          } else if (fate(connection) == Fate.UNKNOWN) {
+            return false;
+          }
+        }
       }
-      rows.add(row);
-      bytes += row.bytes();
-      pending.incrementAndGet();
+      if (isOrdered || prompt.send(row) != null) {
+        if (rows.isEmpty()) {
+          state.afterCallbacks(this::storeOrSend);
+        }
+        rows.add(row);
+        bytes += row.bytes();
+        pending.incrementAndGet();
+      }
+      return true;
+    }
+
+    /** Sends the rows if too many wait. Those that the server does not take go on waiting. */
+    void makeRoom() {
       if (rows.size() >= MAX_PENDING_ROWS || bytes >= MAX_PENDING_BYTES) {
-        if (holder.isOpen()) {
-          send(limit); // a commit would close the cursor of the query that makes these puts
-          clear();
-        } else {
-          storeOrSend(false, limit);
+        while (!rows.isEmpty()) {
+          RuntimeException failure = sender.send(rows.get(0));
+          if (failure != null) {
+            throw failure;
+          }
+          bytes -= rows.remove(0).bytes();
+          pending.decrementAndGet();
         }
       }
     }
 
-    private void storeOrSend(boolean rollsBack, Duration limit) {
-      try {
-        if (!rows.isEmpty()) {
-          store(holder, rows, rollsBack);
-        }
+    private void storeOrSend() {
+      boolean isStored = rows.isEmpty();
+      holder.requested();
+      try (Cleanup release = holder::released;
+          Cleanup restore = limitSilence(holder.getConnection(), bytes)) {
+        isStored = isStored || store(holder.getConnection(), rows, fate(holder.getConnection()));
       } catch (SQLException | RuntimeException e) {
         LOG.warn("Cannot store the puts made after a commit: they are sent without the outbox", e);
-        send(limit);
-      } finally {
-        clear();
       }
-    }
-
-    private void send(Duration limit) {
-      long deadline = System.nanoTime() + limit.toNanos();
-      rows.forEach(row -> sendOrLog(row, deadline));
-    }
-
-    private void clear() {
+      for (OutboxRow row : rows) {
+        RuntimeException failure = isStored ? null : sender.send(row);
+        if (failure != null) {
+          LOG.error("Neither the outbox nor the server has taken {}: put it again", row, failure);
+        }
+      }
       pending.addAndGet(-rows.size());
       rows.clear();
       bytes = 0;
     }
 
-    private void sendOrLog(OutboxRow row, long deadline) {
-      long left = deadline - System.nanoTime();
-      Throwable problem =
-          left <= 0
-              ? new TimeoutException("the server has not answered")
-              : row.decode()
-                  .send(client, Duration.ofNanos(left), true)
-                  .handle((reply, failure) -> failure)
-                  .join();
-      if (problem != null) {
-        LOG.error("Neither the outbox nor the server has taken {}: put it again", row, problem);
+    /**
+     * A manager that turns auto-commit on again commits. Otherwise the pool decides, but only if it
+     * gets the connection now: with open-in-view, the next transaction would. Hikari rolls back.
+     * Other pools, and wrappers, can be configured to commit.
+     */
+    private Fate fate(Connection connection) throws SQLException {
+      if (connection.getAutoCommit() || has("mustRestoreAutoCommit")) {
+        return Fate.COMMIT;
       }
+      Connection pooled = connection;
+      while (pooled instanceof ConnectionProxy proxy && isLazy(proxy)) {
+        pooled = proxy.getTargetConnection();
+      }
+      boolean rollsBack =
+          pooled.getClass().getName().startsWith("com.zaxxer.hikari.")
+              && (has("newConnectionHolder") || has("newEntityManagerHolder"))
+              // H2 commits when the manager restores the isolation level.
+              && !(table.dialect() == OutboxDialect.H2 && has("previousIsolationLevel"));
+      return rollsBack ? Fate.ROLLBACK : Fate.UNKNOWN;
+    }
+
+    /** Whether a property is set on the manager's transaction object, whose class is private. */
+    private boolean has(String property) {
+      BeanWrapper bean = new BeanWrapperImpl(Objects.requireNonNull(state.writableTransaction()));
+      Object value = bean.isReadableProperty(property) ? bean.getPropertyValue(property) : null;
+      return value != null && !value.equals(false);
+    }
+  }
+
+  private static boolean isLazy(ConnectionProxy proxy) {
+    return Proxy.isProxyClass(proxy.getClass())
+        && Proxy.getInvocationHandler(proxy).getClass().getEnclosingClass()
+            == LazyConnectionDataSourceProxy.class;
+  }
+
+  /** Gives a connection's statements their fate, and commits the rows. False if it is unknown. */
+  private boolean store(Connection connection, List<OutboxRow> rows, Fate fate)
+      throws SQLException {
+    if (fate == Fate.UNKNOWN) {
+      return false;
+    }
+    end(connection, fate);
+    try {
+      for (OutboxRow row : rows) {
+        table.insert(connection, row, OutboxConnection.timeoutSeconds(row.bytes()));
+      }
+      end(connection, Fate.COMMIT);
+    } catch (SQLException e) {
+      end(connection, Fate.ROLLBACK);
+      throw e;
+    }
+    rows.forEach(row -> relay.wake(row.queue()));
+    return true;
+  }
+
+  private static void end(Connection connection, Fate fate) throws SQLException {
+    if (!connection.getAutoCommit() && fate == Fate.COMMIT) {
+      connection.commit();
+    } else if (!connection.getAutoCommit()) {
+      connection.rollback();
     }
   }
 }

@@ -140,7 +140,13 @@ final class PutSender implements Framework {
     return TransactionPuts.deferValue(
             description,
             new Target(Framework.check(queue), failoverTimeout),
-            () -> addLate.getAsBoolean() ? CompletableFuture.completedFuture(null) : send.get())
+            () -> {
+              try {
+                return addLate.getAsBoolean() ? CompletableFuture.completedFuture(null) : send.get();
+              } catch (RuntimeException e) {
+                return CompletableFuture.failedFuture(e); // so that the other puts are still sent
+              }
+            })
         || addLate.getAsBoolean();
   }
 

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -295,6 +296,31 @@ abstract class OutboxContract {
     assertThat(committed).containsExactly(0);
     assertThat(shop.count("orders")).isEqualTo(autoCommit ? 1 : 0);
     assertThat(sent()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void behindALazyRouterALatePutIsStoredAndCommitsNoPartOfThatWork(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit);
+    LazyConnectionDataSourceProxy router = new LazyConnectionDataSourceProxy(shop.pool);
+    router.setReadOnlyDataSource(new DriverManagerDataSource(url()));
+    shop.with(router).start().context.stop();
+    JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url()));
+    List<Integer> committed = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          shop.jobs.put("q", "a", GROUPED);
+          committed.add(outside.queryForList(ALL_ROWS).size());
+          new JdbcTemplate(router).update("INSERT INTO orders VALUES (1)");
+          shop.jobs.put("q", "b", GROUPED);
+          committed.add(outside.queryForList("SELECT id FROM orders").size());
+        };
+
+    shop.commit(() -> listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(committed).containsExactly(1, 0);
+    assertThat(shop.count("orders")).isEqualTo(autoCommit ? 1 : 0);
+    assertThat(shop.rows()).isEqualTo(2);
   }
 
   Shop poolOfOne(boolean autoCommit) {

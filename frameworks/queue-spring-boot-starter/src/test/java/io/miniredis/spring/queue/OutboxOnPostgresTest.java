@@ -19,9 +19,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.event.TransactionPhase;
@@ -47,10 +50,12 @@ class OutboxOnPostgresTest extends OutboxContract {
     return database.url();
   }
 
-  @Test
-  void theTableIsCreatedInTheSchemaOfAPoolThatDoesNotCommitIt() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theTableIsCreatedInTheSchemaOfAPoolThatDoesNotCommitIt(boolean isLazy) {
     Shop shop = poolOfOne(false);
     shop.pool.setSchema("acme");
+    shop.with(isLazy ? new LazyConnectionDataSourceProxy(shop.pool) : shop.pool);
     shop.start().commit(() -> shop.jobs.put("q", "a"));
 
     assertThat(sent()).containsExactly("a");

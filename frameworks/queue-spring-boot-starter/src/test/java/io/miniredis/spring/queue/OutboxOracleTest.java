@@ -12,7 +12,12 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.DatabaseServer;
 import io.miniredis.testkit.Sample;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -21,14 +26,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.annotation.Propagation;
 
 /**
@@ -49,7 +58,20 @@ class OutboxOracleTest {
 
   private static DatabaseServer postgres;
 
-  record Setup(boolean hasPooler, String isolation, boolean autoCommit, boolean hasJpa) {}
+  /** What stands between the transaction manager and the pool. */
+  enum Wrapper {
+    NONE,
+    LAZY,
+    /** Lazy connections, with another DataSource for read-only transactions. */
+    READ_WRITE_ROUTING,
+    /** A router that the outbox does not use: it is given the pool itself. */
+    PROXY_OF_THE_MANAGER,
+    /** Hides the driver, ignores the access mode, and commits when a connection is closed. */
+    OPAQUE
+  }
+
+  record Setup(
+      Wrapper wrapper, boolean hasPooler, String isolation, boolean autoCommit, boolean hasJpa) {}
 
   /**
    * @param results what became of each order, by thread
@@ -73,11 +95,18 @@ class OutboxOracleTest {
     List<Setup> all = new ArrayList<>();
     for (int bits = 0; bits < 8; bits++) {
       for (String isolation : List.of("serializable", "read committed", "repeatable read")) {
-        all.add(new Setup(bits % 2 == 0, isolation, bits / 2 % 2 == 1, bits / 4 == 1));
+        all.add(
+            new Setup(Wrapper.NONE, bits % 2 == 0, isolation, bits / 2 % 2 == 1, bits / 4 == 1));
       }
     }
-    Setup hardest = all.get(0);
-    return Stream.concat(Stream.of(hardest), Sample.of(all.stream().skip(1)));
+    List<Setup> hardest = new ArrayList<>(List.of(all.remove(0)));
+    for (Wrapper wrapper : EnumSet.complementOf(EnumSet.of(Wrapper.NONE))) {
+      for (int bits = 0; bits < 4; bits++) {
+        (bits == 0 && wrapper != Wrapper.LAZY ? hardest : all)
+            .add(new Setup(wrapper, false, "read committed", bits % 2 == 1, bits / 2 == 1));
+      }
+    }
+    return Stream.concat(hardest.stream(), Sample.of(all.stream()));
   }
 
   @ParameterizedTest
@@ -105,11 +134,17 @@ class OutboxOracleTest {
         Shop shop = new Shop(pooler == null ? postgres.url() : pooler.url(), server)) {
       shop.pool.setAutoCommit(setup.autoCommit);
       shop.with("mini-redis.queue.outbox.enabled=" + hasOutbox);
-      (setup.hasJpa ? shop.withJpa() : shop).start();
+      DataSource wrapped = wrap(shop.pool, setup.wrapper);
+      shop.with(wrapped);
+      if (setup.hasJpa) {
+        shop.withJpa();
+      }
+      shop.source = setup.wrapper == Wrapper.PROXY_OF_THE_MANAGER ? shop.pool : wrapped;
+      shop.start();
       Set<String> settings = ConcurrentHashMap.newKeySet();
       List<CompletableFuture<List<String>>> threads =
           IntStream.range(0, THREADS)
-              .mapToObj(thread -> new Customer(shop, thread, settings))
+              .mapToObj(thread -> new Customer(shop, new JdbcTemplate(wrapped), thread, settings))
               .map(each -> CompletableFuture.supplyAsync(each::order, t -> new Thread(t).start()))
               .toList();
       List<List<String>> results = threads.stream().map(CompletableFuture::join).toList();
@@ -125,18 +160,58 @@ class OutboxOracleTest {
     }
   }
 
+  private static DataSource wrap(DataSource pool, Wrapper wrapper) {
+    return switch (wrapper) {
+      case NONE -> pool;
+      case LAZY -> new LazyConnectionDataSourceProxy(pool);
+      case READ_WRITE_ROUTING -> {
+        LazyConnectionDataSourceProxy router = new LazyConnectionDataSourceProxy(pool);
+        router.setReadOnlyDataSource(new DriverManagerDataSource(postgres.url()));
+        yield router;
+      }
+      case PROXY_OF_THE_MANAGER -> new LazyConnectionDataSourceProxy(new DelegatingDataSource(pool));
+      case OPAQUE ->
+          new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+              return opaque(super.getConnection());
+            }
+          };
+    };
+  }
+
+  private static Connection opaque(Connection target) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("close") && !target.getAutoCommit()) {
+            target.commit();
+          }
+          return switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "setReadOnly" -> null;
+            case "unwrap" -> throw new SQLException("this is no wrapper");
+            default -> AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+          };
+        };
+    return (Connection)
+        Proxy.newProxyInstance(
+            OutboxOracleTest.class.getClassLoader(), new Class<?>[] {Connection.class}, handler);
+  }
+
   /**
    * Places random orders. Each inserts rows of its own, and reads none, so that the threads cause
    * no serialization failure for each other.
    */
   private static final class Customer {
     private final Shop shop;
+    private final JdbcTemplate database;
     private final Set<String> settings;
     private final Random random;
     private int lastId;
 
-    Customer(Shop shop, int number, Set<String> settings) {
+    Customer(Shop shop, JdbcTemplate database, int number, Set<String> settings) {
       this.shop = shop;
+      this.database = database;
       this.settings = settings;
       random = new Random(Long.getLong("seed", 1) * THREADS + number);
       lastId = number * 100_000;
@@ -172,7 +247,7 @@ class OutboxOracleTest {
             if (fate == 0) {
               status.setRollbackOnly();
             } else if (fate == 1) {
-              shop.database.update("INSERT INTO entries VALUES (0)");
+              database.update("INSERT INTO entries VALUES (0)");
             }
           });
       return fate == 0 ? "rolled back" : "committed";
@@ -180,11 +255,11 @@ class OutboxOracleTest {
 
     /** After the commit, it depends on the pool whether anybody commits these rows. */
     private void work() {
-      shop.database.update("INSERT INTO entries VALUES (?)", ++lastId);
+      database.update("INSERT INTO entries VALUES (?)", ++lastId);
       PutOptions options = PutOptions.defaults();
       shop.jobs.put("q", "job " + lastId, random.nextBoolean() ? options : options.withGroup("g"));
-      shop.database.update("INSERT INTO entries VALUES (?)", ++lastId);
-      settings.add(shop.database.queryForObject(SETTINGS, String.class));
+      database.update("INSERT INTO entries VALUES (?)", ++lastId);
+      settings.add(database.queryForObject(SETTINGS, String.class));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.spring.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.observation.Observation;
@@ -11,11 +12,13 @@ import io.micrometer.observation.transport.SenderContext;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
+import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.internal.StoredCommand;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TcpProxy;
+import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,7 +44,9 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -284,55 +289,154 @@ class OutboxTest extends OutboxContract {
 
   @Test
   @Tag("slow")
-  void thePutsThatWaitForTheEndOfTheCallbacksAreCountedAndBounded() {
+  void beyondAThousandWaitingPutsTheyAreSentInOrderAndNoStatementIsCommitted() {
     Shop shop = poolOfOne(false).start();
     shop.context.stop();
+    List<String> payloads = IntStream.range(0, 1200).mapToObj(i -> "a" + i).toList();
     List<Double> pending = new ArrayList<>();
     Runnable listener =
         () -> {
           shop.database.update("INSERT INTO orders VALUES (1)");
-          for (int i = 0; i < 1200; i++) {
-            shop.jobs.put("q", "a", GROUPED);
+          for (String payload : payloads) {
+            shop.jobs.put("q", payload, GROUPED);
             pending.add(shop.gauge("pending"));
           }
         };
 
     shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
 
-    assertThat(pending).hasSize(1200).startsWith(1.0, 2.0).allMatch(count -> count < 1000);
-    assertThat(shop.rows()).isEqualTo(1200);
+    assertThat(pending).hasSize(1200).startsWith(1.0, 2.0).allMatch(count -> count <= 1000);
+    assertThat(shop.count("orders")).isZero();
+    assertThat(shop.rows()).isEqualTo(200);
+    shop.context.start();
+    Await.until("all are sent", () -> shop.rows() == 0);
+    assertThat(drain()).isEqualTo(payloads);
   }
 
-  /** Has no auto-commit and no rollback of a returned connection, as Tomcat's pool may. */
-  public static final class PoolWithoutRollback extends SingleConnectionDataSource {
-    PoolWithoutRollback(String url) {
-      super(url, true);
-      setAutoCommit(false);
-    }
-
-    public boolean getRollbackOnReturn() {
-      return false;
-    }
+  /** Makes a thousand puts wait in memory while the server is silent. */
+  private static void fillTheMemoryInAnOutage(Shop shop) {
+    server.faults().on("Q.PUT").delay(Duration.ofHours(1));
+    shop.database.update("INSERT INTO orders VALUES (1)");
+    IntStream.range(0, 1000).forEach(i -> shop.jobs.put("q", "a", GROUPED));
   }
 
   @Test
-  void aLatePutUndoesNoWriteThatThePoolWouldKeep() {
-    try (PoolWithoutRollback pool = new PoolWithoutRollback(url())) {
-      DataSource wrapper = new DelegatingDataSource(pool);
-      Shop shop = shop().with(wrapper).start();
-      shop.context.stop(); // the relay would share the only connection
-      Runnable listener =
-          () -> {
-            new JdbcTemplate(wrapper).update("INSERT INTO orders VALUES (1)");
-            shop.jobs.put("q", "a", GROUPED);
-          };
+  @Tag("slow")
+  void ifTheServerDoesNotTakeThemTheNextPutThrowsAndTheyAreStored() {
+    Shop shop = poolOfOne(false).with("mini-redis.queue.put-timeout=200ms").start();
+    shop.context.stop();
+    List<Throwable> failures = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          fillTheMemoryInAnOutage(shop);
+          failures.add(catchThrowable(() -> shop.jobs.put("q", "b", GROUPED)));
+        };
 
-      shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+    shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(failures).singleElement().isInstanceOf(QueueConnectionException.class);
+    assertThat(shop.count("orders")).isZero();
+    assertThat(shop.rows()).isEqualTo(1000);
+    assertThat(shop.gauge("pending")).isZero();
+  }
+
+  @Test
+  @Tag("slow")
+  void inAfterCommitEachFurtherPutIsLoggedAndTheyShareOneTimeout() {
+    Shop shop = poolOfOne(false).with("mini-redis.queue.put-timeout=500ms").start();
+    shop.context.stop();
+    Runnable callback =
+        () -> {
+          fillTheMemoryInAnOutage(shop);
+          shop.jobs.send("q", "order", "answer", "yes");
+          // A timeout for each would exceed that of the test.
+          IntStream.range(0, 500).forEach(i -> shop.jobs.put("q", "b", PLAIN.withId("job-" + i)));
+        };
+
+    String log = Logs.of(() -> shop.commit(() -> Shop.afterCommit(callback)));
+
+    assertThat(log).contains("the value answer for job order", "job-0 of queue", "job-499 of queue");
+    assertThat(shop.rows()).isEqualTo(1000);
+  }
+
+  private static void insertAndPutAfterTheCommit(Shop shop) {
+    Shop.listen(
+        TransactionPhase.AFTER_COMMIT,
+        () -> {
+          new JdbcTemplate(shop.source).update("INSERT INTO orders VALUES (1)");
+          shop.jobs.put("q", "a", GROUPED);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLatePutUndoesNoWriteThatAnotherPoolWouldKeep(boolean hasOutbox) {
+    // It does not roll back a returned connection, as Tomcat's pool does not by default.
+    try (SingleConnectionDataSource pool = new SingleConnectionDataSource(url(), true)) {
+      pool.setAutoCommit(false);
+      Shop shop = shop().with("mini-redis.queue.outbox.enabled=" + hasOutbox).with(pool).start();
+      shop.context.stop(); // the relay would share the only connection
+
+      shop.commit(() -> insertAndPutAfterTheCommit(shop));
+      assertThat(shop.count("orders")).isZero();
+      shop.commit(() -> {});
 
       assertThat(shop.count("orders")).isOne();
-      assertThat(shop.rows()).isOne();
+      assertThat(sent()).containsExactly("a");
       shop.close();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void norOneThatTheNextTransactionOfAnOpenSessionWouldCommit(boolean hasOutbox) {
+    Shop shop = poolOfOne(false).with("mini-redis.queue.outbox.enabled=" + hasOutbox);
+    shop.withJpa().start();
+
+    try (EntityManager inView = shop.entities.createEntityManager()) {
+      TransactionSynchronizationManager.bindResource(
+          shop.entities, new EntityManagerHolder(inView));
+      shop.commit(() -> insertAndPutAfterTheCommit(shop));
+      shop.commit(() -> {});
+    } finally {
+      TransactionSynchronizationManager.unbindResource(shop.entities);
+    }
+
+    assertThat(shop.count("orders")).isOne();
+    assertThat(sent()).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void norOneThatH2CommitsWhenTheIsolationLevelIsRestored(boolean hasOutbox) {
+    Shop shop = poolOfOne(false).with("mini-redis.queue.outbox.enabled=" + hasOutbox).start();
+    TransactionTemplate serializable = new TransactionTemplate(shop.manager);
+    serializable.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
+
+    serializable.executeWithoutResult(status -> insertAndPutAfterTheCommit(shop));
+
+    assertThat(shop.count("orders")).isOne();
+    assertThat(sent()).containsExactly("a");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPutAfterACommitElsewhereTakesNoConnectionThatAProxyMayShare() {
+    Shop shop = shop().with("mini-redis.queue.put-timeout=200ms");
+    shop.source = new DelegatingDataSource(new TransactionAwareDataSourceProxy(shop.pool));
+    TransactionTemplate foreign = foreignTransactions(shop);
+    shop.start().context.stop();
+    server.faults().on("Q.PUT").delay(Duration.ofHours(1));
+    Runnable put = () -> shop.jobs.put("q", "a");
+
+    shop.rollBack(
+        () -> {
+          shop.database.update("INSERT INTO orders VALUES (1)");
+          foreign.executeWithoutResult(status -> Shop.listen(TransactionPhase.AFTER_COMMIT, put));
+        });
+
+    assertThat(shop.count("orders")).isZero();
   }
 
   @ParameterizedTest
