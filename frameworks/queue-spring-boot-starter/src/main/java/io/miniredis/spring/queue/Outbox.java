@@ -242,7 +242,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     detach.run();
     if (relay.isRunning()) {
       lastCommitAtStop = relay.lastCommit();
-      if (!relay.stop() || relay.status().rows() > 0) {
+      if (!relay.stop() || relay.status().oldest() != null) {
         LOG.warn(
             "The outbox stops while rows may wait in {}. Only an instance with the outbox sends them",
             table.name());

@@ -171,12 +171,14 @@ final class OutboxBatch {
     if (problem instanceof QueueFullException) {
       return new Outcome(row, Result.FULL, null);
     }
-    boolean isTooLate =
+    // For a value, ERR means that it exceeds the limits of its job, or has the name of a step.
+    boolean isFinal =
         problem instanceof NoSuchJobException
             || problem instanceof NoSuchQueueException
             || (problem instanceof QueueCommandException refusal
-                && refusal.code().equals("TIMEDOUT"));
-    Result refused = isTooLate ? Result.UNDELIVERABLE : Result.HELD;
+                && row.isValue()
+                && List.of("TIMEDOUT", "ERR").contains(refusal.code()));
+    Result refused = isFinal ? Result.UNDELIVERABLE : Result.HELD;
     String error = Objects.requireNonNullElse(problem.getMessage(), problem.toString());
     return new Outcome(
         row,

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -235,19 +236,21 @@ final class OutboxLane {
     for (Change change : changes) {
       context.table.update(context.db, change.rows, change.state, change.error);
     }
-    List<Change> refusals = changes.stream().filter(change -> change.error != null).toList();
+    logRefusals(changes, State.HELD, LOG::error);
+    logRefusals(changes, State.UNDELIVERABLE, LOG::warn);
+  }
+
+  private void logRefusals(List<Change> changes, State state, Consumer<String> log) {
+    List<Change> refusals =
+        changes.stream().filter(change -> change.state == state && change.error != null).toList();
     if (!refusals.isEmpty()) {
       OutboxRow row = refusals.get(0).rows.get(0);
       int others = refusals.stream().mapToInt(change -> change.rows.size()).sum() - 1;
-      LOG.error(
-          "Row {} of table {}, {}, was refused{}: {}. It stays in the table: see \"Refused rows\" in "
-              + Docs.URL
-              + "docs/guides/queue-spring.md",
-          row.id(),
-          context.table.name(),
-          row,
-          others == 0 ? "" : ", as were " + others + " more",
-          refusals.get(0).error);
+      log.accept(
+          ("Row " + row.id() + " of table " + context.table.name() + ", " + row + ", was refused")
+              + (others == 0 ? "" : ", as were " + others + " more")
+              + (": " + refusals.get(0).error + ". It stays in the table: see \"Refused rows\" in ")
+              + (Docs.URL + "docs/guides/queue-spring.md"));
     }
   }
 

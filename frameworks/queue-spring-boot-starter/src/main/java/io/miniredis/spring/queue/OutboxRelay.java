@@ -284,12 +284,10 @@ final class OutboxRelay {
         LOG.warn("In the outbox, {}", status.warning());
       }
       for (Tally tally : tallies) {
-        if (!tally.application().equals(table.application())) {
-          continue;
-        }
-        if (tally.state().equals(State.HELD.text())) {
+        boolean isOwn = tally.application().equals(table.application());
+        if (isOwn && tally.is(State.HELD)) {
           lane(tally.queue(), Kind.HELD).wake();
-        } else if (tally.state().equals(State.READY.text())) {
+        } else if (isOwn && tally.is(State.READY)) {
           lane(tally.queue(), Kind.READY).wake();
           if (tally.areValues()) {
             queuesWithValues.add(tally.queue());

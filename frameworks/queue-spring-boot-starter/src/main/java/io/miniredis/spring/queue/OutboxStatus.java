@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.spring.queue.OutboxTable.State;
 import io.miniredis.spring.queue.OutboxTable.Tally;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -13,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * The outbox at its last survey, for health and metrics.
  *
  * @param isKnown false if the table could not be read
- * @param rows all of this application that wait, including the refused ones
- * @param oldest in UTC; null if there are no rows
- * @param error a refusal, or why the relay cannot work; null if all is well
+ * @param rows all of this application, including the refused ones
+ * @param oldest of the rows that are still to be sent, in UTC; null if there are none
+ * @param error the refusal of a held row, or why the relay cannot work; null if all is well
  * @param warning about rows that have waited long under another application's name; or null
  */
 record OutboxStatus(
@@ -31,13 +32,15 @@ record OutboxStatus(
   static OutboxStatus of(OutboxTable table, List<Tally> all) {
     List<Tally> own =
         all.stream().filter(tally -> tally.application().equals(table.application())).toList();
+    // An undeliverable value is no failure: a user who answers too late causes one.
+    List<Tally> waiting = own.stream().filter(tally -> !tally.is(State.UNDELIVERABLE)).toList();
     LocalDateTime longAgo = OutboxRow.now().minusMinutes(1);
     return new OutboxStatus(
         true,
         own.stream().mapToLong(Tally::rows).sum(),
         own.stream().mapToLong(Tally::refused).sum(),
-        own.stream().map(Tally::oldest).min(Comparator.naturalOrder()).orElse(null),
-        own.stream()
+        waiting.stream().map(Tally::oldest).min(Comparator.naturalOrder()).orElse(null),
+        waiting.stream()
             .filter(tally -> tally.refused() > 0)
             .map(tally -> "a row of queue " + tally.queue() + " was refused: " + tally.error())
             .findFirst()

@@ -61,7 +61,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     READY,
     /** Refused, or behind such a row of its job group or job. */
     HELD,
-    /** A value whose job is gone, or waits no longer. It is not retried, and holds up nothing. */
+    /** A value that its job can never take. It is not retried, and holds up nothing. */
     UNDELIVERABLE;
 
     String text() {
@@ -86,7 +86,11 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
       long rows,
       long refused,
       @Nullable String error,
-      LocalDateTime oldest) {}
+      LocalDateTime oldest) {
+    boolean is(State other) {
+      return state.equals(other.text());
+    }
+  }
 
   private record Selection(List<OutboxRow> rows, boolean isComplete, boolean anyHeld) {}
 

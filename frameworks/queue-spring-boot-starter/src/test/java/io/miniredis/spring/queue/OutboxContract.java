@@ -533,7 +533,8 @@ abstract class OutboxContract {
 
     assertThat(sent()).containsExactly("a");
     assertThat(queue("q").admin().job("order").orElseThrow().sent()).isEmpty();
-    assertThat(shop.health().getDetails().toString()).contains("NOJOB");
+    assertThat(shop.database.queryForObject("SELECT error FROM mini_redis_outbox", String.class))
+        .contains("NOJOB");
   }
 
   @Test

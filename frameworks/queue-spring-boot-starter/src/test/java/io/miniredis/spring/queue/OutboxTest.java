@@ -630,6 +630,33 @@ class OutboxTest extends OutboxContract {
   }
 
   @Test
+  void anUndeliverableValueIsLoggedCountedAndKeptButIsNoFailure() {
+    Shop shop = shop().start();
+    Runnable work =
+        () -> {
+          shop.jobs.put("q", "a", PLAIN.withId("order"));
+          shop.jobs.send("q", "finished", "approval", "too late");
+          shop.jobs.send("nowhere", "order", "approval", "no queue");
+          shop.jobs.send("q", "order", "a name that is too long".repeat(100), "yes");
+          shop.jobs.send("q", "order", "approval", "yes");
+        };
+
+    String log =
+        Logs.of(
+            () -> {
+              shop.commit(work);
+              awaitRelay();
+            });
+
+    assertThat(log).containsPattern("WARN.*job finished of queue q").doesNotContain("ERROR");
+    assertThat(queue("q").admin().job("order").orElseThrow().sent()).containsExactly("approval");
+    assertThat(shop.rows()).isEqualTo(3);
+    assertThat(shop.gauge("refused")).isEqualTo(3);
+    assertThat(shop.gauge("age")).isZero();
+    assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+  }
+
+  @Test
   void aRefusalByTheAclEndsWhenTheRightIsGranted() {
     server.execute("ACL", "SETUSER", "shop", "on", ">pw", "~other", "+@all");
     Shop shop = shop().with("spring.data.redis.url=redis://shop:pw@127.0.0.1:" + server.port());
