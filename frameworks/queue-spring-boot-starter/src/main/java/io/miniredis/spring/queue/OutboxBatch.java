@@ -1,5 +1,7 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.spring.queue.OutboxRow.escape;
+
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.NoSuchQueueException;
@@ -179,10 +181,10 @@ final class OutboxBatch {
                 && row.isValue()
                 && List.of("TIMEDOUT", "ERR").contains(refusal.code()));
     Result refused = isFinal ? Result.UNDELIVERABLE : Result.HELD;
-    String error = Objects.requireNonNullElse(problem.getMessage(), problem.toString());
+    String error = escape(Objects.requireNonNullElse(problem.getMessage(), problem.toString()));
     return new Outcome(
         row,
         problem instanceof QueueConnectionException ? Result.UNANSWERED : refused,
-        error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)).replace('\0', ' '));
+        error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
   }
 }

@@ -1,5 +1,7 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.spring.queue.OutboxRow.escape;
+
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
@@ -146,7 +148,7 @@ final class OutboxLane {
 
   private void fail(@Nullable String reason, @Nullable Throwable cause) {
     if (failure == null) {
-      LOG.warn("The rows of queue {} wait in the outbox: {}", queue, reason, cause);
+      LOG.warn("The rows of queue {} wait in the outbox: {}", escape(queue), reason, cause);
     }
     failure = reason;
   }
@@ -196,7 +198,9 @@ final class OutboxLane {
     List<OutboxRow> accepted = with(outcomes, Result.ACCEPTED).stream().map(Outcome::row).toList();
     if (!context.table.delete(context.db, accepted)) {
       if (policy.hasBackedOffFully()) {
-        fail("another session has locked a row of queue " + queue + ": end its transaction", null);
+        fail(
+            "another session has locked a row of queue " + escape(queue) + ": end its transaction",
+            null);
       }
       return policy.afterObstacle();
     }

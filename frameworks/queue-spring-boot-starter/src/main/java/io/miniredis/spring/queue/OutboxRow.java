@@ -45,6 +45,7 @@ record OutboxRow(
   private static final int MAX_QUEUE_LENGTH = 200;
   private static final int MAX_GROUP_LENGTH = 255;
   private static final int MAX_ID_LENGTH = 512;
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
   private static final Pattern ID_IN_BATCH = Pattern.compile("([0-9a-f-]{36})-[0-9]+");
 
   /**
@@ -67,7 +68,7 @@ record OutboxRow(
           "the outbox takes queue names of up to "
               + MAX_QUEUE_LENGTH
               + " characters, without NUL, was "
-              + queue);
+              + escape(queue));
     }
     String arguments =
         command.arguments().stream()
@@ -172,8 +173,15 @@ record OutboxRow(
     return payloads;
   }
 
+  /** Escapes the control characters of a producer's text, so that it cannot forge a log line. */
+  static String escape(String text) {
+    return CONTROL
+        .matcher(text)
+        .replaceAll(found -> String.format("\\\\u%04x", found.group().codePointAt(0)));
+  }
+
   @Override
   public String toString() {
-    return (isValue() ? "a value for job " : "job ") + jobId + " of queue " + queue;
+    return escape((isValue() ? "a value for job " : "job ") + jobId + " of queue " + queue);
   }
 }

@@ -142,7 +142,9 @@ final class PutSender implements Framework {
             new Target(Framework.check(queue), failoverTimeout),
             () -> {
               try {
-                return addLate.getAsBoolean() ? CompletableFuture.completedFuture(null) : send.get();
+                return addLate.getAsBoolean()
+                    ? CompletableFuture.completedFuture(null)
+                    : send.get();
               } catch (RuntimeException e) {
                 return CompletableFuture.failedFuture(e); // so that the other puts are still sent
               }

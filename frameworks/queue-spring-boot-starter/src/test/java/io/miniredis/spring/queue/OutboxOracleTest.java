@@ -169,7 +169,8 @@ class OutboxOracleTest {
         router.setReadOnlyDataSource(new DriverManagerDataSource(postgres.url()));
         yield router;
       }
-      case PROXY_OF_THE_MANAGER -> new LazyConnectionDataSourceProxy(new DelegatingDataSource(pool));
+      case PROXY_OF_THE_MANAGER ->
+          new LazyConnectionDataSourceProxy(new DelegatingDataSource(pool));
       case OPAQUE ->
           new DelegatingDataSource(pool) {
             @Override

@@ -355,7 +355,8 @@ class OutboxTest extends OutboxContract {
 
     String log = Logs.of(() -> shop.commit(() -> Shop.afterCommit(callback)));
 
-    assertThat(log).contains("the value answer for job order", "job-0 of queue", "job-499 of queue");
+    assertThat(log)
+        .contains("the value answer for job order", "job-0 of queue", "job-499 of queue");
     assertThat(shop.rows()).isEqualTo(1000);
   }
 
@@ -654,6 +655,28 @@ class OutboxTest extends OutboxContract {
     assertThat(shop.gauge("refused")).isEqualTo(3);
     assertThat(shop.gauge("age")).isZero();
     assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+  }
+
+  @Test
+  void aProducerCannotWriteIntoTheLog() {
+    String forged = "x\n\u001b[2JINFO audit";
+    Shop shop = shop().start();
+    Runnable work =
+        () -> {
+          shop.jobs.put("q", "4111-SECRET", refused().withId(forged).withGroup(forged));
+          shop.jobs.send(forged, "order:17/\u00e4", "approval", "4111-SECRET");
+        };
+
+    String log =
+        Logs.of(
+            () -> {
+              shop.commit(work);
+              awaitRelay();
+            });
+
+    assertThat(log)
+        .contains("job x\\u000a\\u001b[2JINFO audit of queue q", "job order:17/")
+        .doesNotContain("\u001b", "SECRET");
   }
 
   @Test
