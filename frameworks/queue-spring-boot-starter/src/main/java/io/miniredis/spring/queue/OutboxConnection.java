@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class OutboxConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxConnection.class);
 
+  static final Reader NO_ROWS = row -> false;
   private static final long MAX_LOAN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int TIMEOUT_SECONDS = 5;
   private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
@@ -172,9 +173,7 @@ final class OutboxConnection implements AutoCloseable {
   }
 
   private static void run(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+    run(connection, sql, List.of(), NO_ROWS, 0);
   }
 
   /**

@@ -96,13 +96,14 @@ final class OutboxLane {
     return failure;
   }
 
-  boolean awaitsServer() {
-    return !server.isDone();
+  /** Whether it has a reply to wait for, or a step that is due. */
+  boolean isBusy() {
+    return !server.isDone() || nanosUntilDue() == 0;
   }
 
   /** The time until {@link #step} has work; Long.MAX_VALUE if that needs a commit or a reply. */
   long nanosUntilDue() {
-    return (mayHaveRows || batch != null) && !awaitsServer()
+    return (mayHaveRows || batch != null) && server.isDone()
         ? Math.max(0, notBefore - System.nanoTime())
         : Long.MAX_VALUE;
   }
@@ -148,7 +149,7 @@ final class OutboxLane {
 
   private void fail(@Nullable String reason, @Nullable Throwable cause) {
     if (failure == null) {
-      LOG.warn("The rows of queue {} wait in the outbox: {}", escape(queue), reason, cause);
+      LOG.warn(escape("The rows of queue " + queue + " wait in the outbox: " + reason), cause);
     }
     failure = reason;
   }
@@ -196,11 +197,9 @@ final class OutboxLane {
       outcomes = List.of(new Outcome(first.row(), Result.HELD, first.error()));
     }
     List<OutboxRow> accepted = with(outcomes, Result.ACCEPTED).stream().map(Outcome::row).toList();
-    if (!context.table.delete(context.db, accepted)) {
+    if (!accepted.isEmpty() && !context.table.delete(context.db, accepted)) {
       if (policy.hasBackedOffFully()) {
-        fail(
-            "another session has locked a row of queue " + escape(queue) + ": end its transaction",
-            null);
+        fail("another session has locked a row of queue " + queue + ": end its transaction", null);
       }
       return policy.afterObstacle();
     }
@@ -230,7 +229,8 @@ final class OutboxLane {
             case UNDELIVERABLE -> State.UNDELIVERABLE;
           };
       if (after != null && (after != before || !Objects.equals(error, outcome.row().error()))) {
-        if (last == null || last.state != after || !Objects.equals(last.error, error)) {
+        boolean isAlike = last != null && last.state == after && Objects.equals(last.error, error);
+        if (last == null || !isAlike || last.rows.size() == OutboxTable.MAX_CHANGED_ROWS) {
           last = new Change(after, error, new ArrayList<>());
           changes.add(last);
         }

@@ -162,7 +162,7 @@ final class OutboxRelay {
         while (loop == this) {
           boolean mayEnd = endsWhenIdle;
           long idleNanos = turnOrRecover();
-          if (mayEnd && idleNanos > 0 && lanes.values().stream().noneMatch(this::isBusy)) {
+          if (mayEnd && idleNanos > 0 && lanes.values().stream().noneMatch(OutboxLane::isBusy)) {
             survey();
             break;
           }
@@ -172,11 +172,6 @@ final class OutboxRelay {
         lanes.values().forEach(OutboxLane::cancel);
         ended.complete(true);
       }
-    }
-
-    /** Whether a lane still has work for this loop: a reply to wait for, or a step that is due. */
-    private boolean isBusy(OutboxLane lane) {
-      return lane.awaitsServer() || lane.nanosUntilDue() == 0;
     }
 
     private void await(long nanos) {

@@ -71,7 +71,7 @@ final class OutboxRetryPolicy {
    * @param isCut whether the page had as many bytes as it may
    */
   long afterPage(int rows, boolean isCut) {
-    boolean hasBacklog = isCut || rows == pageRows;
+    boolean hasBacklog = isCut || rows >= Math.min(pageRows, USUAL_PAGE_ROWS);
     int least = isCut ? 1 : Math.min(2 * pageRows, USUAL_PAGE_ROWS);
     pageRows = rows == 0 ? USUAL_PAGE_ROWS : Math.min(Math.max(2 * rows, least), MAX_PAGE_ROWS);
     backoff = 0;

@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.spring.queue.OutboxConnection.NO_ROWS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.internal.StoredCommand;
@@ -24,7 +25,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
@@ -43,17 +43,16 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
 record OutboxTable(OutboxDialect dialect, String name, String application) {
   static final String DEFAULT_NAME = "mini_redis_outbox";
 
+  /** For one statement. MariaDB turns a much longer list into a join, which may lock other rows. */
+  static final int MAX_CHANGED_ROWS = 200;
+
   /** Times are read as text, since a driver may shift them by the time zone of the JVM. */
   private static final String HEAD =
       "id, CONCAT(created_at, ''), queue, job_group, job_id, error, command, byte_count";
 
-  private static final Reader NO_ROWS = row -> false;
   private static final int INLINE_BYTES = 8 << 10;
   private static final int PAGE_BYTES = 4 << 20;
   private static final int FIRST_SCAN_ROWS = 1000;
-
-  /** From 1,000 values on, MariaDB turns a list into a join, which may lock other rows too. */
-  private static final int MAX_LOCKED_ROWS = 500;
 
   /** The column {@code state}. */
   enum State {
@@ -328,7 +327,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
    */
   private static String is(List<OutboxRow> rows) {
     return ("id" + in(rows, row -> Long.toString(row.id())))
-        + (" AND created_at" + in(rows, row -> "'" + row.createdAt() + "'"));
+        + (" AND created_at" + in(rows, row -> "TIMESTAMP '" + row.createdAt() + "'"));
   }
 
   private static String in(List<OutboxRow> rows, Function<OutboxRow, String> sql) {
@@ -377,29 +376,20 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
 
   /** Deletes rows, and returns false if some are left because one is locked. */
   boolean delete(OutboxConnection db, List<OutboxRow> rows) throws SQLException {
-    for (List<OutboxRow> part : split(rows)) {
-      String sql = locking(dialect.delete, part, "SKIP LOCKED");
-      if (db.execute(sql, List.of(), NO_ROWS, OutboxRow.bytes(part), false) < part.size()
-          && db.execute("SELECT id FROM " + name + " WHERE " + is(part), List.of(), NO_ROWS) > 0) {
-        return false;
-      }
+    if (rows.size() > MAX_CHANGED_ROWS) {
+      return delete(db, rows.subList(0, MAX_CHANGED_ROWS))
+          && delete(db, rows.subList(MAX_CHANGED_ROWS, rows.size()));
     }
-    return true;
+    String sql = locking(dialect.delete, rows, "SKIP LOCKED");
+    return db.execute(sql, List.of(), NO_ROWS, OutboxRow.bytes(rows), false) == rows.size()
+        || db.execute("SELECT id FROM " + name + " WHERE " + is(rows), List.of(), NO_ROWS) == 0;
   }
 
-  /** Sets the state and the error of the rows in their order, and fails at once at a locked one. */
+  /** Sets the state and the error of all the rows, or fails at once if one of them is locked. */
   void update(OutboxConnection db, List<OutboxRow> rows, State state, @Nullable String error)
       throws SQLException {
-    for (List<OutboxRow> part : split(rows)) {
-      String sql = locking(dialect.update.replace("{set}", "state = ?, error = ?"), part, "NOWAIT");
-      db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
-    }
-  }
-
-  private static List<List<OutboxRow>> split(List<OutboxRow> rows) {
-    return IntStream.iterate(0, from -> from < rows.size(), from -> from + MAX_LOCKED_ROWS)
-        .mapToObj(from -> rows.subList(from, Math.min(from + MAX_LOCKED_ROWS, rows.size())))
-        .toList();
+    String sql = locking(dialect.update.replace("{set}", "state = ?, error = ?"), rows, "NOWAIT");
+    db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
   }
 
   /** The LIMIT makes MySQL run the subquery by itself, instead of merging it into the join. */
