@@ -180,7 +180,6 @@ final class OutboxLatePuts {
     private final TransactionState state;
     private final ConnectionHolder holder;
     private final Sender sender;
-    private long bytes;
 
     Callbacks(TransactionState state, ConnectionHolder holder, Duration limit) {
       this.state = state;
@@ -212,7 +211,6 @@ final class OutboxLatePuts {
           state.afterCallbacks(this::storeOrSend);
         }
         rows.add(row);
-        bytes += row.bytes();
         pending.incrementAndGet();
       }
       return true;
@@ -220,13 +218,13 @@ final class OutboxLatePuts {
 
     /** Sends the rows if too many wait. Those that the server does not take go on waiting. */
     void makeRoom() {
-      if (rows.size() >= MAX_PENDING_ROWS || bytes >= MAX_PENDING_BYTES) {
+      if (rows.size() >= MAX_PENDING_ROWS || OutboxRow.bytes(rows) >= MAX_PENDING_BYTES) {
         while (!rows.isEmpty()) {
           RuntimeException failure = sender.send(rows.get(0));
           if (failure != null) {
             throw failure;
           }
-          bytes -= rows.remove(0).bytes();
+          rows.remove(0);
           pending.decrementAndGet();
         }
       }
@@ -236,7 +234,7 @@ final class OutboxLatePuts {
       boolean isStored = rows.isEmpty();
       holder.requested();
       try (Cleanup release = holder::released;
-          Cleanup restore = limitSilence(holder.getConnection(), bytes)) {
+          Cleanup restore = limitSilence(holder.getConnection(), OutboxRow.bytes(rows))) {
         isStored = isStored || store(holder.getConnection(), rows, fate(holder.getConnection()));
       } catch (SQLException | RuntimeException e) {
         LOG.warn("Cannot store the puts made after a commit: they are sent without the outbox", e);
@@ -249,7 +247,6 @@ final class OutboxLatePuts {
       }
       pending.addAndGet(-rows.size());
       rows.clear();
-      bytes = 0;
     }
 
     /**

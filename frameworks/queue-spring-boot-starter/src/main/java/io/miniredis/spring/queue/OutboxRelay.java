@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -219,18 +218,15 @@ final class OutboxRelay {
           lane(queue, Kind.VALUES).wake();
         }
       }
-      failure =
-          lanes.values().stream()
-              .map(OutboxLane::failure)
-              .filter(Objects::nonNull)
-              .findFirst()
-              .orElse(null);
+      String anyFailure = null;
       long idleNanos = nextSurvey - System.nanoTime();
       long holdNanos = 0;
       for (OutboxLane lane : lanes.values()) {
         idleNanos = Math.min(idleNanos, lane.nanosUntilDue());
         holdNanos = Math.max(holdNanos, lane.nanosToHoldConnection());
+        anyFailure = anyFailure == null ? lane.failure() : anyFailure;
       }
+      failure = anyFailure;
       if (holdNanos > 0) {
         idleNanos = Math.min(idleNanos, holdNanos);
       } else if (idleNanos > 0 && woken.isEmpty()) {

@@ -109,17 +109,10 @@ record OutboxRow(
     return cut.replace('\0', ' ').stripTrailing();
   }
 
-  static String groupKey(String group) {
-    return "group " + group;
-  }
-
-  static String jobKey(String jobId) {
-    return "job " + jobId;
-  }
-
-  /** Rows of a queue that share one of these are sent in order. */
+  /** Rows of a queue that share one of these are sent in order. Each is a column and its value. */
   List<String> keys() {
-    return group == null ? List.of(jobKey(jobId)) : List.of(jobKey(jobId), groupKey(group));
+    String job = "job_id " + jobId;
+    return group == null ? List.of(job) : List.of(job, "job_group " + group);
   }
 
   boolean isValue() {

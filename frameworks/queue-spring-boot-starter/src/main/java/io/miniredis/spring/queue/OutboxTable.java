@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ByteArrayResource;
@@ -290,20 +289,19 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     // meanwhile.
     Set<String> heldKeys = new HashSet<>();
     if (found.anyHeld) {
-      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId, OutboxRow::jobKey));
-      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group, OutboxRow::groupKey));
+      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId));
+      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group));
     }
     return new Page(rows, heldKeys, rows.size() < found.rows.size());
   }
 
-  /** Returns the keys for those values of a column that both the rows and a held row have. */
+  /** Returns those {@linkplain OutboxRow#keys keys} of a column that a held row has too. */
   private List<String> held(
       OutboxConnection db,
       String queue,
       String column,
       List<OutboxRow> rows,
-      Function<OutboxRow, @Nullable String> value,
-      UnaryOperator<String> key)
+      Function<OutboxRow, @Nullable String> value)
       throws SQLException {
     List<Object> parameters = new ArrayList<>();
     rows.stream().map(value).filter(Objects::nonNull).distinct().forEach(parameters::add);
@@ -316,7 +314,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
               .replace("{column}", column)
               .replace("{table}", name);
       parameters.addAll(List.of(queue, application));
-      db.execute(sql, parameters, row -> keys.add(key.apply(row.getString(1))));
+      db.execute(sql, parameters, row -> keys.add(column + " " + row.getString(1)));
     }
     return keys;
   }

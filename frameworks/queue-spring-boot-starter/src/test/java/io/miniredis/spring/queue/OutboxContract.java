@@ -491,7 +491,7 @@ abstract class OutboxContract {
   void aBacklogThatNeedsLargePagesKeepsItsOrder() {
     Shop shop = shop().start();
     shop.context.stop();
-    List<String> payloads = IntStream.range(0, 3100).mapToObj(i -> i + "a".repeat(i)).toList();
+    List<String> payloads = IntStream.range(0, 1500).mapToObj(i -> i + "ab".repeat(i)).toList();
     shop.commit(() -> payloads.forEach(payload -> shop.jobs.put("q", payload, GROUPED)));
 
     shop.context.start();

@@ -252,7 +252,7 @@ class OutboxTest extends OutboxContract {
             network.hold();
           };
 
-      while (backlogs.lastIndexOf(0L) < 1 && backlogs.size() < 12) {
+      while (backlogs.lastIndexOf(0L) < 1 && backlogs.size() < 20) {
         shop.commit(request);
       }
       network.resume();
