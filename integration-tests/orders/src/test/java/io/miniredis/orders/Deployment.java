@@ -60,8 +60,12 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  /** Starts only the database and its pooler. */
-  Deployment(Path directory, List<String> properties) throws IOException {
+  /**
+   * Starts only the database and its pooler.
+   *
+   * @param isLazy whether both instances have lazy connections, and not only the second
+   */
+  Deployment(Path directory, List<String> properties, boolean isLazy) throws IOException {
     connection = new SingleConnectionDataSource(postgres.url(), true);
     database = new JdbcTemplate(connection);
     database.execute("CREATE TABLE demand AS SELECT 0 AS orders, FALSE AS rush");
@@ -90,12 +94,14 @@ final class Deployment implements AutoCloseable {
                   .arguments("--cluster-secret", "orders")));
     }
     for (int share = 0; share < 2; share++) {
+      String fetch = isLazy || share == 1 ? "lazy" : "eager";
       instances.add(
           new Program(
               "instance-" + share,
               Launcher.mainClass(OrderApplication.class, "--share=" + share, properties)
                   .arguments(
                       "--spring.datasource.url=" + pooler.url(),
+                      "--spring.datasource.connection-fetch=" + fetch,
                       "--spring.data.redis.masterreplica.nodes=" + addresses())));
     }
   }

@@ -37,6 +37,7 @@ class OrdersTest {
   private static final int ROUNDS = Math.max(1, ORDERS / 1000);
   private static final boolean OUTBOX =
       Boolean.parseBoolean(System.getProperty("orders.outbox", "true"));
+  private static final int SIGTERM_STATUS = 143;
   private static final String START_WITHOUT_DATABASE =
       "(?s)Application run failed.*Caused by: org.postgresql.util.PSQLException";
 
@@ -59,7 +60,8 @@ class OrdersTest {
         List.of(
             "--mini-redis.queue.outbox.enabled=" + OUTBOX,
             "--mini-redis.queue.defaults.lease=" + (ROUNDS == 1 ? "3s" : "10s"));
-    try (Deployment started = new Deployment(directory, properties);
+    try (Deployment started =
+            new Deployment(directory, properties, Boolean.getBoolean("orders.lazy"));
         MiniRedisQueues queues =
             MiniRedisQueues.builder("redis://" + started.addresses()).lazyConnect(true).build()) {
       deployment = started;
@@ -76,15 +78,14 @@ class OrdersTest {
     }
   }
 
-  /** Overloads the pools, and meanwhile freezes instances, and finally kills both. */
+  /** Overloads the pools, and meanwhile freezes instances, shuts one down and kills the other. */
   private void rush(QueueAdmin<String> visits) throws InterruptedException {
     int visitsPerRound = ROUNDS == 1 ? 400 : 2000;
     deployment.leader();
     deployment.database.update("UPDATE demand SET rush = TRUE");
-    awaitVisits(visitsPerRound);
-    double oldest = 0;
+    double oldest = awaitVisits(ROUNDS == 1 ? 2000 : 20_000);
     for (int round = 0; round < 2 * ROUNDS; round++) {
-      oldest = Math.max(oldest, awaitVisits(visitsPerRound));
+      assertThatTheBacklogHasNotGrown();
       ChildProcess frozen = deployment.instances.get(round % 2).process();
       frozen.signal("STOP");
       if (OUTBOX) {
@@ -93,9 +94,10 @@ class OrdersTest {
         deployment.await("the other instance takes over", () -> count("COUNT(*) " + left) == 0);
       }
       frozen.signal("CONT");
-      awaitVisits(visitsPerRound / 2); // not measured: its open transactions have aged meanwhile
+      awaitVisits(visitsPerRound);
     }
-    deployment.instances.forEach(instance -> instance.process().kill());
+    deployment.instances.getLast().process().terminate().awaitExit(SIGTERM_STATUS);
+    deployment.instances.getFirst().process().kill();
     deployment.database.update("UPDATE demand SET rush = FALSE");
     deployment.await(
         "the outbox is empty", () -> !OUTBOX || count("COUNT(*) FROM mini_redis_outbox") == 0);
@@ -111,9 +113,23 @@ class OrdersTest {
     assertThat(jobs.stream().filter(id -> !lost.remove(id))).as("surplus jobs").isEmpty();
     // As without the outbox, a thread loses its job if it dies between the commit and its listener.
     assertThat(lost).hasSizeLessThanOrEqualTo(2 * Rush.CONNECTIONS).allMatch(id -> id % 2 == 1);
-    if (ROUNDS > 1) {
-      assertThat(oldest).as("seconds that a row has waited").isLessThan(1);
-    }
+  }
+
+  /**
+   * A relay waits for the pool like any request, at times for seconds. But it then catches up, so
+   * that fewer rows wait than threads do, although the overload goes on.
+   */
+  private void assertThatTheBacklogHasNotGrown() throws InterruptedException {
+    int limit = count("MAX(id) FROM visits") + 20_000;
+    deployment.await(
+        "the relays catch up",
+        () -> {
+          int backlog = OUTBOX ? count("COUNT(*) FROM mini_redis_outbox") : 0;
+          assertThat(count("MAX(id) FROM visits"))
+              .as("visits, while the backlog has grown to %d rows", backlog)
+              .isLessThan(limit);
+          return backlog < Rush.THREADS;
+        });
   }
 
   /** Waits for further visits, and returns the greatest age of a row meanwhile, in seconds. */

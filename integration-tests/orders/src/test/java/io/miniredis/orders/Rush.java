@@ -17,8 +17,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Component
 class Rush {
   static final int CONNECTIONS = 10;
-
-  private static final int THREADS = 200;
+  static final int THREADS = 200;
 
   private final JdbcTemplate database;
   private final TransactionTemplate transactions;
