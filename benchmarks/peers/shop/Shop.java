@@ -1,6 +1,7 @@
 import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import com.zaxxer.hikari.HikariDataSource;
 import io.miniredis.spring.queue.QueueListener;
 import io.miniredis.spring.queue.QueueTemplate;
 import java.io.BufferedReader;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -35,6 +37,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 @EnableAutoConfiguration
 public class Shop {
+  private static final long REQUEST_MILLIS = 100;
+
   private final AtomicInteger lastId = new AtomicInteger();
   private final Map<Integer, Long> committedAt = new ConcurrentHashMap<>();
   private final Map<Integer, Long> handledAt = new ConcurrentHashMap<>();
@@ -59,6 +63,8 @@ public class Shop {
           switch (words[0]) {
             case "orders" -> shop.orders(count, Integer.parseInt(words[2]), words[3]);
             case "latency" -> shop.latency(count);
+            case "arrivals" ->
+                shop.arrivals(count, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
             case "outage" -> shop.outage(count);
             case "missing" -> shop.missing(count);
             default -> throw new IllegalArgumentException(line);
@@ -164,6 +170,58 @@ public class Shop {
     List<Double> times = new ArrayList<>();
     committedAt.forEach((id, at) -> times.add((handledAt.get(id) - at) / 1e6));
     return count + " " + percentile(times, 50) + " " + percentile(times, 99);
+  }
+
+  /**
+   * Requests that arrive at random, and hold a connection for this percentage of the pool's time.
+   * Returns how many have failed, and the median response time of all in ms.
+   */
+  private String arrivals(int seconds, int poolSize, int load) {
+    reset();
+    resizePool(poolSize);
+    long count = seconds * 10L * poolSize * load / REQUEST_MILLIS;
+    long[] arrivals =
+        new Random(poolSize).longs(count, 0, TimeUnit.SECONDS.toNanos(seconds)).sorted().toArray();
+    List<Double> times = new CopyOnWriteArrayList<>();
+    AtomicInteger failed = new AtomicInteger();
+    long start = System.nanoTime();
+    try (ExecutorService requests = Executors.newCachedThreadPool()) {
+      for (long arrival : arrivals) {
+        sleepUntil(start + arrival);
+        requests.execute(
+            () -> {
+              try {
+                transactions.executeWithoutResult(
+                    transaction -> {
+                      sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REQUEST_MILLIS));
+                      place("orders");
+                    });
+              } catch (RuntimeException e) {
+                failed.incrementAndGet();
+              }
+              times.add(1000 * secondsSince(start + arrival));
+            });
+      }
+    }
+    requireHandled(arrivals.length - failed.get());
+    return failed + " " + percentile(times, 50);
+  }
+
+  private void resizePool(int size) {
+    HikariDataSource pool = (HikariDataSource) database.getDataSource();
+    pool.setMinimumIdle(size);
+    pool.setMaximumPoolSize(size);
+    pool.getHikariPoolMXBean().softEvictConnections();
+    if (!await(60, () -> pool.getHikariPoolMXBean().getTotalConnections() == size)) {
+      System.err.println("the pool has not reached " + size + " connections");
+      System.exit(1);
+    }
+  }
+
+  private static void sleepUntil(long nanoTime) {
+    for (long left; (left = nanoTime - System.nanoTime()) > 0; ) {
+      LockSupport.parkNanos(left);
+    }
   }
 
   /** Two orders and two other queries per second: failed queries, their median and maximum in ms. */
