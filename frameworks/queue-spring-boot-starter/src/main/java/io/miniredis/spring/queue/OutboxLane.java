@@ -1,6 +1,6 @@
 package io.miniredis.spring.queue;
 
-import static io.miniredis.spring.queue.OutboxRow.escape;
+import static io.miniredis.client.internal.LogText.escape;
 
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;

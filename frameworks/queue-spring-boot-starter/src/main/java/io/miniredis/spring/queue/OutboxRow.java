@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.client.internal.LogText.escape;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.Put;
@@ -45,7 +46,6 @@ record OutboxRow(
   private static final int MAX_QUEUE_LENGTH = 200;
   private static final int MAX_GROUP_LENGTH = 255;
   private static final int MAX_ID_LENGTH = 512;
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
   private static final Pattern ID_IN_BATCH = Pattern.compile("([0-9a-f-]{36})-[0-9]+");
 
   /**
@@ -164,13 +164,6 @@ record OutboxRow(
       payloads.add(payload);
     }
     return payloads;
-  }
-
-  /** Escapes the control characters of a producer's text, so that it cannot forge a log line. */
-  static String escape(String text) {
-    return CONTROL
-        .matcher(text)
-        .replaceAll(found -> String.format("\\\\u%04x", found.group().codePointAt(0)));
   }
 
   @Override

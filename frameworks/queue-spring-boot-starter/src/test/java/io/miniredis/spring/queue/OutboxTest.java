@@ -675,7 +675,7 @@ class OutboxTest extends OutboxContract {
             });
 
     assertThat(log)
-        .contains("job x\\u000a\\u001b[2JINFO audit of queue q", "job order:17/")
+        .contains("job x\\n\\u001b[2JINFO audit of queue q", "job order:17/")
         .doesNotContain("\u001b", "SECRET");
   }
 
