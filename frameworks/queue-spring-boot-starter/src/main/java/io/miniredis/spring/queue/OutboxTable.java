@@ -50,7 +50,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
       "id, CONCAT(created_at, ''), queue, job_group, job_id, error, command, byte_count";
 
   private static final int INLINE_BYTES = 8 << 10;
-  private static final int PAGE_BYTES = 4 << 20;
+  private static final long PAGE_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
   private static final int FIRST_SCAN_ROWS = 1000;
 
   /** The column {@code state}. */
@@ -181,7 +181,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
 
   /** Returns the first ready rows of a queue. */
   Page readFirst(OutboxConnection db, String queue, int max) throws SQLException {
-    int inlineBytes = Math.min(INLINE_BYTES, PAGE_BYTES / max);
+    int inlineBytes = (int) Math.min(INLINE_BYTES, PAGE_BYTES / max);
     return load(db, queue, select(db, queue, State.READY, row -> true, max, max, inlineBytes));
   }
 

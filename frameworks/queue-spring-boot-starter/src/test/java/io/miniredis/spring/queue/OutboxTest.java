@@ -583,6 +583,19 @@ class OutboxTest extends OutboxContract {
   }
 
   @Test
+  @Tag("slow")
+  void theRowsThatExceedTheBytesOfAPageFollowWithTheNextOne() {
+    Shop shop = shop().start();
+    shop.commit(
+        () -> {
+          shop.jobs.put("other", new byte[16 << 20]);
+          shop.jobs.put("other", "next");
+        });
+    Await.until("both are sent", () -> shop.rows() == 0);
+    assertThat(queue("other").size()).isEqualTo(2);
+  }
+
+  @Test
   void aBatchThatIsLargerThanTheQueueIsNotStuck() {
     server.execute("Q.ALTER", "q", "MAXSIZE", "1");
     Shop shop = shop().start();
