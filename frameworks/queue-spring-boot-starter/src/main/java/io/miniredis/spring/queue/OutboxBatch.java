@@ -1,5 +1,7 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.client.internal.LogText.escape;
+
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.NoSuchQueueException;
@@ -35,6 +37,7 @@ final class OutboxBatch {
   private static final long MAX_SEND_SECONDS = 60;
   private static final long UPLOAD_BYTES_PER_SECOND = 512 << 10;
   private static final int MAX_ERROR_LENGTH = 1000;
+  private static final long OVERHEAD_BYTES_PER_ROW = 1 << 10;
 
   /** What has become of a row. */
   enum Result {
@@ -77,7 +80,7 @@ final class OutboxBatch {
   OutboxBatch(MiniRedisQueues client, Page page, long readAt) {
     this.client = client;
     this.page = page;
-    bytes = page.rows().stream().mapToLong(OutboxRow::bytes).sum();
+    bytes = OutboxRow.bytes(page.rows());
     staleAt = readAt + TimeUnit.SECONDS.toNanos(MAX_SEND_SECONDS + bytes / UPLOAD_BYTES_PER_SECOND);
   }
 
@@ -86,7 +89,7 @@ final class OutboxBatch {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + page.rows().size() * OVERHEAD_BYTES_PER_ROW;
   }
 
   /** Starts to send the rows. The future completes when each has its outcome. */
@@ -170,16 +173,18 @@ final class OutboxBatch {
     if (problem instanceof QueueFullException) {
       return new Outcome(row, Result.FULL, null);
     }
-    boolean isTooLate =
+    // For a value, ERR means that it exceeds the limits of its job, or has the name of a step.
+    boolean isFinal =
         problem instanceof NoSuchJobException
             || problem instanceof NoSuchQueueException
             || (problem instanceof QueueCommandException refusal
-                && refusal.code().equals("TIMEDOUT"));
-    Result refused = isTooLate ? Result.UNDELIVERABLE : Result.HELD;
-    String error = Objects.requireNonNullElse(problem.getMessage(), problem.toString());
+                && row.isValue()
+                && List.of("TIMEDOUT", "ERR").contains(refusal.code()));
+    Result refused = isFinal ? Result.UNDELIVERABLE : Result.HELD;
+    String error = escape(Objects.requireNonNullElse(problem.getMessage(), problem.toString()));
     return new Outcome(
         row,
         problem instanceof QueueConnectionException ? Result.UNANSWERED : refused,
-        error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)).replace('\0', ' '));
+        error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
   }
 }

@@ -1,5 +1,7 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.client.internal.LogText.escape;
+
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class OutboxLane {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxLane.class);
 
+  private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MEMORY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -62,6 +66,7 @@ final class OutboxLane {
   private @Nullable OutboxBatch batch; // from its sending until its outcomes are recorded
   private CompletableFuture<?> server = CompletableFuture.completedFuture(null);
   private long notBefore = System.nanoTime();
+  private long sentAt;
   private long retriedUpTo; // the ID of the last held row that this round has retried
   private long readNanos;
   private @Nullable String failure;
@@ -81,7 +86,7 @@ final class OutboxLane {
     return policy.isQueueFull();
   }
 
-  /** The size of the rows that it keeps in memory; 0 unless it is sending a batch. */
+  /** The memory that its rows take; 0 unless it is sending a batch. */
   long bytes() {
     return batch == null ? 0 : batch.bytes();
   }
@@ -91,15 +96,21 @@ final class OutboxLane {
     return failure;
   }
 
-  boolean awaitsServer() {
-    return !server.isDone();
+  /** Whether it has a reply to wait for, or a step that is due. */
+  boolean isBusy() {
+    return !server.isDone() || nanosUntilDue() == 0;
   }
 
   /** The time until {@link #step} has work; Long.MAX_VALUE if that needs a commit or a reply. */
   long nanosUntilDue() {
-    return (mayHaveRows || batch != null) && !awaitsServer()
+    return (mayHaveRows || batch != null) && server.isDone()
         ? Math.max(0, notBefore - System.nanoTime())
         : Long.MAX_VALUE;
+  }
+
+  /** How much longer the relay keeps its connection for the reply to this lane's page. */
+  long nanosToHoldConnection() {
+    return batch == null ? 0 : sentAt + HOLD_NANOS - System.nanoTime();
   }
 
   /** Whether it has had nothing to do for so long that its policy may be forgotten. */
@@ -138,7 +149,7 @@ final class OutboxLane {
 
   private void fail(@Nullable String reason, @Nullable Throwable cause) {
     if (failure == null) {
-      LOG.warn("The rows of queue {} wait in the outbox: {}", queue, reason, cause);
+      LOG.warn(escape("The rows of queue " + queue + " wait in the outbox: " + reason), cause);
     }
     failure = reason;
   }
@@ -165,6 +176,7 @@ final class OutboxLane {
     OutboxBatch sending = new OutboxBatch(context.client, page, start);
     await(sending.send());
     batch = sending;
+    sentAt = System.nanoTime();
     return 0;
   }
 
@@ -217,7 +229,8 @@ final class OutboxLane {
             case UNDELIVERABLE -> State.UNDELIVERABLE;
           };
       if (after != null && (after != before || !Objects.equals(error, outcome.row().error()))) {
-        if (last == null || last.state != after || !Objects.equals(last.error, error)) {
+        boolean isAlike = last != null && last.state == after && Objects.equals(last.error, error);
+        if (last == null || !isAlike || last.rows.size() == OutboxTable.MAX_CHANGED_ROWS) {
           last = new Change(after, error, new ArrayList<>());
           changes.add(last);
         }
@@ -227,19 +240,21 @@ final class OutboxLane {
     for (Change change : changes) {
       context.table.update(context.db, change.rows, change.state, change.error);
     }
-    List<Change> refusals = changes.stream().filter(change -> change.error != null).toList();
+    logRefusals(changes, State.HELD, LOG::error);
+    logRefusals(changes, State.UNDELIVERABLE, LOG::warn);
+  }
+
+  private void logRefusals(List<Change> changes, State state, Consumer<String> log) {
+    List<Change> refusals =
+        changes.stream().filter(change -> change.state == state && change.error != null).toList();
     if (!refusals.isEmpty()) {
       OutboxRow row = refusals.get(0).rows.get(0);
       int others = refusals.stream().mapToInt(change -> change.rows.size()).sum() - 1;
-      LOG.error(
-          "Row {} of table {}, {}, was refused{}: {}. It stays in the table: see \"Refused rows\" in "
-              + Docs.URL
-              + "docs/guides/queue-spring.md",
-          row.id(),
-          context.table.name(),
-          row,
-          others == 0 ? "" : ", as were " + others + " more",
-          refusals.get(0).error);
+      log.accept(
+          ("Row " + row.id() + " of table " + context.table.name() + ", " + row + ", was refused")
+              + (others == 0 ? "" : ", as were " + others + " more")
+              + (": " + refusals.get(0).error + ". It stays in the table: see \"Refused rows\" in ")
+              + (Docs.URL + "docs/guides/queue-spring.md"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.client.internal.LogText.escape;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.Put;
@@ -67,7 +68,7 @@ record OutboxRow(
           "the outbox takes queue names of up to "
               + MAX_QUEUE_LENGTH
               + " characters, without NUL, was "
-              + queue);
+              + escape(queue));
     }
     String arguments =
         command.arguments().stream()
@@ -91,6 +92,10 @@ record OutboxRow(
         new Content(FORMAT, arguments, payload));
   }
 
+  static long bytes(List<OutboxRow> rows) {
+    return rows.stream().mapToLong(row -> row.bytes).sum();
+  }
+
   static LocalDateTime now() {
     return LocalDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS);
   }
@@ -104,17 +109,10 @@ record OutboxRow(
     return cut.replace('\0', ' ').stripTrailing();
   }
 
-  static String groupKey(String group) {
-    return "group " + group;
-  }
-
-  static String jobKey(String jobId) {
-    return "job " + jobId;
-  }
-
-  /** Rows of a queue that share one of these are sent in order. */
+  /** Rows of a queue that share one of these are sent in order. Each is a column and its value. */
   List<String> keys() {
-    return group == null ? List.of(jobKey(jobId)) : List.of(jobKey(jobId), groupKey(group));
+    String job = "job_id " + jobId;
+    return group == null ? List.of(job) : List.of(job, "job_group " + group);
   }
 
   boolean isValue() {
@@ -170,6 +168,6 @@ record OutboxRow(
 
   @Override
   public String toString() {
-    return (isValue() ? "a value for job " : "job ") + jobId + " of queue " + queue;
+    return escape((isValue() ? "a value for job " : "job ") + jobId + " of queue " + queue);
   }
 }

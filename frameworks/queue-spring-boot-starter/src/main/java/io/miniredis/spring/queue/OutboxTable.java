@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.spring.queue.OutboxConnection.NO_ROWS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.internal.StoredCommand;
@@ -22,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ByteArrayResource;
@@ -42,13 +42,15 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
 record OutboxTable(OutboxDialect dialect, String name, String application) {
   static final String DEFAULT_NAME = "mini_redis_outbox";
 
+  /** For one statement. MariaDB turns a much longer list into a join, which may lock other rows. */
+  static final int MAX_CHANGED_ROWS = 200;
+
   /** Times are read as text, since a driver may shift them by the time zone of the JVM. */
   private static final String HEAD =
       "id, CONCAT(created_at, ''), queue, job_group, job_id, error, command, byte_count";
 
-  private static final Reader NO_ROWS = row -> false;
   private static final int INLINE_BYTES = 8 << 10;
-  private static final int PAGE_BYTES = 4 << 20;
+  private static final long PAGE_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
   private static final int FIRST_SCAN_ROWS = 1000;
 
   /** The column {@code state}. */
@@ -57,7 +59,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     READY,
     /** Refused, or behind such a row of its job group or job. */
     HELD,
-    /** A value whose job is gone, or waits no longer. It is not retried, and holds up nothing. */
+    /** A value that its job can never take. It is not retried, and holds up nothing. */
     UNDELIVERABLE;
 
     String text() {
@@ -82,7 +84,11 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
       long rows,
       long refused,
       @Nullable String error,
-      LocalDateTime oldest) {}
+      LocalDateTime oldest) {
+    boolean is(State other) {
+      return state.equals(other.text());
+    }
+  }
 
   private record Selection(List<OutboxRow> rows, boolean isComplete, boolean anyHeld) {}
 
@@ -175,7 +181,8 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
 
   /** Returns the first ready rows of a queue. */
   Page readFirst(OutboxConnection db, String queue, int max) throws SQLException {
-    return load(db, queue, select(db, queue, State.READY, row -> true, max, max, INLINE_BYTES));
+    int inlineBytes = (int) Math.min(INLINE_BYTES, PAGE_BYTES / max);
+    return load(db, queue, select(db, queue, State.READY, row -> true, max, max, inlineBytes));
   }
 
   /**
@@ -223,7 +230,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
           return rows.size() < max;
         };
     List<String> parameters = List.of(application, queue, queue, application, queue, queue);
-    long count = db.execute(sql, parameters, reader, 0, limit > FIRST_SCAN_ROWS);
+    long count = db.execute(sql, parameters, reader, 0, limit > Math.max(max, FIRST_SCAN_ROWS));
     return new Selection(rows, rows.size() == max || count < limit, anyHeld[0]);
   }
 
@@ -282,20 +289,19 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     // meanwhile.
     Set<String> heldKeys = new HashSet<>();
     if (found.anyHeld) {
-      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId, OutboxRow::jobKey));
-      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group, OutboxRow::groupKey));
+      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId));
+      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group));
     }
     return new Page(rows, heldKeys, rows.size() < found.rows.size());
   }
 
-  /** Returns the keys for those values of a column that both the rows and a held row have. */
+  /** Returns those {@linkplain OutboxRow#keys keys} of a column that a held row has too. */
   private List<String> held(
       OutboxConnection db,
       String queue,
       String column,
       List<OutboxRow> rows,
-      Function<OutboxRow, @Nullable String> value,
-      UnaryOperator<String> key)
+      Function<OutboxRow, @Nullable String> value)
       throws SQLException {
     List<Object> parameters = new ArrayList<>();
     rows.stream().map(value).filter(Objects::nonNull).distinct().forEach(parameters::add);
@@ -308,7 +314,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
               .replace("{column}", column)
               .replace("{table}", name);
       parameters.addAll(List.of(queue, application));
-      db.execute(sql, parameters, row -> keys.add(key.apply(row.getString(1))));
+      db.execute(sql, parameters, row -> keys.add(column + " " + row.getString(1)));
     }
     return keys;
   }
@@ -319,7 +325,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
    */
   private static String is(List<OutboxRow> rows) {
     return ("id" + in(rows, row -> Long.toString(row.id())))
-        + (" AND created_at" + in(rows, row -> "'" + row.createdAt() + "'"));
+        + (" AND created_at" + in(rows, row -> "TIMESTAMP '" + row.createdAt() + "'"));
   }
 
   private static String in(List<OutboxRow> rows, Function<OutboxRow, String> sql) {
@@ -366,11 +372,14 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     return queues;
   }
 
-  /** Deletes those of the rows that are not locked, and returns whether all are gone. */
+  /** Deletes rows, and returns false if some are left because one is locked. */
   boolean delete(OutboxConnection db, List<OutboxRow> rows) throws SQLException {
-    long bytes = rows.stream().mapToLong(OutboxRow::bytes).sum();
+    if (rows.size() > MAX_CHANGED_ROWS) {
+      return delete(db, rows.subList(0, MAX_CHANGED_ROWS))
+          && delete(db, rows.subList(MAX_CHANGED_ROWS, rows.size()));
+    }
     String sql = locking(dialect.delete, rows, "SKIP LOCKED");
-    return db.execute(sql, List.of(), NO_ROWS, bytes, false) == rows.size()
+    return db.execute(sql, List.of(), NO_ROWS, OutboxRow.bytes(rows), false) == rows.size()
         || db.execute("SELECT id FROM " + name + " WHERE " + is(rows), List.of(), NO_ROWS) == 0;
   }
 

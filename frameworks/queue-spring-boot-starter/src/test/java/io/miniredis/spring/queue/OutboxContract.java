@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -297,6 +298,31 @@ abstract class OutboxContract {
     assertThat(sent()).containsExactlyInAnyOrder("a", "b");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void behindALazyRouterALatePutIsStoredAndCommitsNoPartOfThatWork(boolean autoCommit) {
+    Shop shop = poolOfOne(autoCommit);
+    LazyConnectionDataSourceProxy router = new LazyConnectionDataSourceProxy(shop.pool);
+    router.setReadOnlyDataSource(new DriverManagerDataSource(url()));
+    shop.with(router).start().context.stop();
+    JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url()));
+    List<Integer> committed = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          shop.jobs.put("q", "a", GROUPED);
+          committed.add(outside.queryForList(ALL_ROWS).size());
+          new JdbcTemplate(router).update("INSERT INTO orders VALUES (1)");
+          shop.jobs.put("q", "b", GROUPED);
+          committed.add(outside.queryForList("SELECT id FROM orders").size());
+        };
+
+    shop.commit(() -> listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(committed).containsExactly(1, 0);
+    assertThat(shop.count("orders")).isEqualTo(autoCommit ? 1 : 0);
+    assertThat(shop.rows()).isEqualTo(2);
+  }
+
   Shop poolOfOne(boolean autoCommit) {
     Shop shop = shop();
     shop.pool.setAutoCommit(autoCommit);
@@ -461,6 +487,20 @@ abstract class OutboxContract {
   }
 
   @Test
+  @Tag("slow")
+  void aBacklogThatNeedsLargePagesKeepsItsOrder() {
+    Shop shop = shop().start();
+    shop.context.stop();
+    List<String> payloads = IntStream.range(0, 1500).mapToObj(i -> i + "ab".repeat(i)).toList();
+    shop.commit(() -> payloads.forEach(payload -> shop.jobs.put("q", payload, GROUPED)));
+
+    shop.context.start();
+
+    Await.patiently("all are sent", () -> shop.rows() == 0);
+    assertThat(drain()).isEqualTo(payloads);
+  }
+
+  @Test
   void aFullQueuePausesOnlyItsOwnPuts() {
     server.execute("Q.ALTER", "q", "MAXSIZE", "1");
     Shop shop = shop().start();
@@ -493,7 +533,8 @@ abstract class OutboxContract {
 
     assertThat(sent()).containsExactly("a");
     assertThat(queue("q").admin().job("order").orElseThrow().sent()).isEmpty();
-    assertThat(shop.health().getDetails().toString()).contains("NOJOB");
+    assertThat(shop.database.queryForObject("SELECT error FROM mini_redis_outbox", String.class))
+        .contains("NOJOB");
   }
 
   @Test
