@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 
 /** TS.ADD, TS.MADD, TS.INCRBY and TS.DECRBY: add samples, and pass them to the compaction rules. */
 final class TsAdd {
+  private static final long SAMPLE_BYTES = 64; // with its share of the smallest chunk
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][-+]?\\d++)?");
   private static final String DUPLICATE =
@@ -88,6 +89,7 @@ final class TsAdd {
   void addAll(Call call) {
     TsArguments.requireArity(call, call.argc() % 3 == 1);
     TsArguments args = new TsArguments(call, call.argc());
+    reserveCompactions(call);
     call.reply().array(call.argc() / 3);
     for (int arg = 1; arg < call.argc(); arg += 3) {
       try {
@@ -97,6 +99,15 @@ final class TsAdd {
         errorStats.count(e.code());
       }
     }
+  }
+
+  /** Reserves memory for the samples that rules may add: one for each rule and sample. */
+  private static void reserveCompactions(Call call) {
+    long samples = 0;
+    for (int arg = 1; arg < call.argc(); arg += 3) {
+      samples += call.peek(arg) instanceof TimeSeriesValue series ? series.rules().size() : 0;
+    }
+    call.memory().reserve(samples * SAMPLE_BYTES);
   }
 
   private void addToExisting(TsArguments args, int arg, Sample sample) {

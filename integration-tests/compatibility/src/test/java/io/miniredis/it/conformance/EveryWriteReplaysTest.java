@@ -40,7 +40,7 @@ class EveryWriteReplaysTest {
       Map.of(
           "PUBLISH", "replicates only a message",
           "SPUBLISH", "replicates only a message",
-          "PFCOUNT", "only caches its estimate, which each server does for itself",
+          "PFCOUNT", "only caches its estimate",
           "PFDEBUG", "only changes the encoding",
           "FT.CONFIG SET", "changes a setting of one server",
           "XCFGSET", "the digest leaves out idempotent ids and their settings",

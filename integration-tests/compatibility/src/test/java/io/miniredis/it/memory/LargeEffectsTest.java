@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,13 +53,17 @@ class LargeEffectsTest {
   @AfterEach
   void theLogHasEveryChange() {
     assertThat(client.send("DEL", "other")).isEqualTo(":0");
+    run("CLIENT PAUSE 600000 WRITE"); // holds the timers of queues
     String digest = client.send("DEBUG", "DIGEST");
     assertThat(client.send("DEBUG", "LOADAOF")).isEqualTo("+OK");
     assertThat(client.send("DEBUG", "DIGEST")).isEqualTo(digest);
     assertThat(server.log()).doesNotContain("lost");
     server.assertHealthy();
+  }
 
-    client.pipeline("FLUSHALL", "DEBUG SET-ACTIVE-EXPIRE 1", "BGREWRITEAOF");
+  @BeforeEach
+  void empty() {
+    client.pipeline("CLIENT UNPAUSE", "FLUSHALL", "DEBUG SET-ACTIVE-EXPIRE 1", "BGREWRITEAOF");
     Await.until(
         "the file is empty again",
         () -> client.send("INFO", "persistence").contains("aof_rewrite_in_progress:0"));
@@ -119,6 +124,34 @@ class LargeEffectsTest {
           """)
   void aLongKeyIsNotLoggedForEachElement(String commands, String reply) {
     assertThat(run(commands)).isEqualTo(reply);
+  }
+
+  @Test
+  void deadJobsStayInTheirQueueOnceTheirLettersDoNotFit() {
+    run("Q.CREATE q DEADLETTER @; Q.MPUT q VALUES 2000 2000{#}; Q.GET q COUNT 2000; MULTI");
+    for (int id = 1; id <= 2000; id++) {
+      run("Q.FAIL q " + id + " DEAD");
+    }
+    assertThat(run("EXEC")).doesNotContain("-");
+    assertThat(run("Q.LEN @")).isNotIn(":0", ":2000");
+  }
+
+  @Test
+  void lettersThatNameALongOriginStopAtTheLimit() {
+    run("Q.CREATE q DEADLETTER d MAXDELIVERIES 1; Q.MPUT q VALUES 2000 2000{#}");
+    run("MULTI; Q.GET q COUNT 2000 LEASE 1; RENAME q @; EXEC");
+    Await.until("all have died", () -> run("Q.INFO @").contains("leased :0"));
+    assertThat(run("Q.LEN d")).isNotIn(":0", ":2000");
+  }
+
+  @Test
+  void samplesThatRulesWouldMultiplyAreRefused() {
+    run("TS.CREATE s");
+    for (int rule = 0; rule < 300; rule++) {
+      run("TS.CREATE % CHUNK_SIZE 48; TS.CREATERULE s % AGGREGATION sum 1".replace("%", "" + rule));
+    }
+    assertThat(run("TS.MADD 20000{s # 0.#}")).startsWith("-OOM");
+    assertThat(run("TS.GET s")).isEqualTo("[]");
   }
 
   @Test

@@ -43,9 +43,11 @@ final class DeadLetters {
    */
   static void deadLetter(Call call, QueueValue queue, QueueJob job, boolean leaseEnded) {
     byte[] key = queue.deadLetterKey();
+    long keys = key.length + 2L * call.length(1); // the letter names its origin
     if (key.length > 0
         && !queue.holdsGroupIfDead(job)
-        && hasRoomForCopy(call, job.payload(new Slice()).length() + job.flow().size())) {
+        && call.memory().mayDeliver(0) // earlier letters may have filled the change log
+        && hasRoomForCopy(call, keys + job.payload(new Slice()).length() + job.flow().size())) {
       Call other = call.linked(key);
       QueueValue target = target(other);
       if (target != null && target != queue) {
@@ -128,7 +130,7 @@ final class DeadLetters {
   /** Whether the heap has room to copy a payload into another job, and into the change log. */
   static boolean hasRoomForCopy(Call call, long bytes) {
     long copies = call.propagation().isPropagated() ? 2 : 1;
-    return call.memory().hasRoom(copies * bytes);
+    return !call.memory().isBeyondGrowth() && call.memory().hasRoom(copies * bytes);
   }
 
   /**

@@ -80,8 +80,7 @@ final class RepeatScheduler {
   }
 
   private static boolean hasRoom(Call call, RepeatingJob repeat) {
-    return !call.memory().isBeyondGrowth()
-        && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()).length());
+    return DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()).length());
   }
 
   /**
