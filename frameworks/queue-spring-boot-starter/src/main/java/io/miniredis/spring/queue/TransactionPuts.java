@@ -8,6 +8,7 @@ import io.miniredis.client.internal.PutProbes;
 import io.miniredis.protocol.Docs;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -56,6 +57,7 @@ final class TransactionPuts implements TransactionSynchronization {
 
   private static final int MAX_ID_BYTES = 512;
   private static final int MAX_HEADER_BYTES = 16 << 10;
+  private static final Duration MAX_TIME = Duration.ofDays(36_525);
 
   private static final Pattern REFUSED_ID =
       Pattern.compile("|0|-?[1-9][0-9]{0,18}|ALL|DELIVERY|RESULT", Pattern.CASE_INSENSITIVE);
@@ -164,8 +166,23 @@ final class TransactionPuts implements TransactionSynchronization {
     checkLength("ID", id);
     checkLength("job group", options.group());
     checkHeaders(options.headers());
-    Duration delay = options.delay();
-    checkAtLeast("ttl", options.ttl(), 1 + (delay == null ? 0 : delay.toMillis()));
+    checkTimes(options);
+  }
+
+  private static void checkTimes(PutOptions options) {
+    Instant readyAt = options.readyAt();
+    Instant now = Instant.now();
+    Duration delay = Objects.requireNonNullElse(options.delay(), Duration.ZERO);
+    if (readyAt != null && readyAt.isAfter(now)) {
+      delay = Duration.between(now, readyAt);
+    }
+    checkRange(readyAt == null ? "delay" : "time until readyAt", delay, 0);
+    checkRange("ttl", options.ttl(), 1 + delay.toMillis());
+    checkRange("time limit", options.timeLimit(), 1);
+    if (options.maxDelay() != null) {
+      checkRange("delay of a debounce", delay, 1);
+      checkRange("maximum delay", options.maxDelay(), delay.toMillis());
+    }
   }
 
   private static void checkLength(String name, @Nullable String text) {
@@ -191,10 +208,11 @@ final class TransactionPuts implements TransactionSynchronization {
     return (long) Short.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  private static void checkAtLeast(String name, @Nullable Duration time, long millis) {
-    if (time != null && time.toMillis() < millis) {
+  private static void checkRange(String name, @Nullable Duration time, long minMillis) {
+    if (time != null
+        && (time.compareTo(Duration.ofMillis(minMillis)) < 0 || time.compareTo(MAX_TIME) > 0)) {
       throw new IllegalArgumentException(
-          "the " + name + " must be at least " + millis + " ms, was " + time.toMillis());
+          "the " + name + " must be from " + minMillis + " ms to 100 years, was " + time);
     }
   }
 

@@ -22,6 +22,7 @@ import io.miniredis.client.SendResult;
 import io.miniredis.server.MiniRedis;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -392,6 +393,36 @@ class TransactionPutsTest {
               .hasMessageContaining("headers");
           assertThatThrownBy(() -> jobs.put("q", new Object())).hasMessageContaining("encode");
         });
+  }
+
+  @Test
+  void soDoesOneWithATimeThatTheServerWouldRefuse() {
+    Duration hour = Duration.ofHours(1);
+    Duration century = Duration.ofDays(36_525);
+    Duration tooLong = century.plusMillis(1);
+    PutOptions inTwoHours = PLAIN.withReadyAt(Instant.now().plus(hour.multipliedBy(2)));
+    List<PutOptions> refused =
+        List.of(
+            PLAIN.withReadyAt(Instant.parse("9999-12-31T00:00:00Z")),
+            PLAIN.withReadyAt(Instant.MAX),
+            PLAIN.withDelay(tooLong),
+            PLAIN.withTtl(tooLong),
+            PLAIN.withTimeLimit(tooLong),
+            PLAIN.withDebounce("doc", hour, tooLong),
+            PLAIN.withDebounce("doc", hour, hour).withDelay(hour.multipliedBy(2)),
+            inTwoHours.withTtl(hour));
+    commit(
+        () -> {
+          for (PutOptions options : refused) {
+            assertThatThrownBy(() -> jobs.put("q", "a", options))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("to 100 years");
+          }
+          jobs.put("q", "a", PLAIN.withDelay(century));
+          jobs.put("q", "a", inTwoHours.withTtl(century));
+          jobs.put("q", "past", PLAIN.withReadyAt(Instant.EPOCH).withTtl(hour));
+        });
+    assertThat(sent()).containsExactly("past");
   }
 
   @Test
