@@ -70,7 +70,7 @@ public final class LogText {
   }
 
   /** Copies an exception, its causes and its suppressed ones, with other messages. */
-  static Throwable withMessages(Throwable thrown, Function<Throwable, String> message) {
+  public static Throwable withMessages(Throwable thrown, Function<Throwable, String> message) {
     return copy(thrown, message, identitySet());
   }
 

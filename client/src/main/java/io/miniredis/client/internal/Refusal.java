@@ -31,6 +31,11 @@ record Refusal(String code, String message) {
     return error.startsWith("OOM ") ? new Refusal("OOM", error) : null;
   }
 
+  /** Whether Q.SEND has to wait for the end of a delivery, after which its job is replaced. */
+  static boolean isForReplacement(String error) {
+    return error.startsWith("TRYAGAIN a put replaces the job");
+  }
+
   boolean isForMemory() {
     return code.equals("OOM");
   }

@@ -60,6 +60,9 @@ final class Request<R> {
   /** Whether the command is valid only on the connection that it was first sent on. */
   boolean singleAttempt;
 
+  /** Whether Q.SEND fails at once, instead of being retried, while its job awaits replacement. */
+  boolean failsOnReplacement;
+
   /** Called before each retry. If it is set, the command is also retried after an OOM error. */
   @Nullable Runnable onRepeat;
 
@@ -312,7 +315,7 @@ final class Request<R> {
       if (refusal == null && error != null && onRepeat != null) {
         refusal = Refusal.ofFullServer(error);
       }
-      if (refusal != null) {
+      if (refusal != null && !(failsOnReplacement && Refusal.isForReplacement(refusal.message()))) {
         lastRefusal = refusal;
         refusals++;
         sender.refused(Request.this, refusal);

@@ -47,7 +47,8 @@ public record StoredCommand(
 
   /**
    * Sends it, and repeats it for up to {@code timeout} while no server accepts it. A put does not
-   * wait for room. Cancelling the future ends the repetitions.
+   * wait for room, nor a value for {@linkplain #awaitsReplacement a replacement}. Cancelling the
+   * future ends the repetitions.
    *
    * @param force whether a put may exceed the queue's MAXSIZE
    */
@@ -71,8 +72,9 @@ public record StoredCommand(
         name.equals(PUT) ? Keyword.PUT : name.equals(MPUT) ? Keyword.MPUT : Keyword.SEND;
     PendingCalls calls = callsOf(client, queue);
     SharedConnection link = calls.context().link();
-    CompletableFuture<?> reply =
-        link.send(new Request<>(keyword, all, true, answer -> true).within(Request.nanos(timeout)));
+    Request<Boolean> request = new Request<>(keyword, all, true, answer -> true);
+    request.failsOnReplacement = true;
+    CompletableFuture<?> reply = link.send(request.within(Request.nanos(timeout)));
     calls.durabilityWarning().afterPut(link, key);
     return reply;
   }
@@ -81,6 +83,11 @@ public record StoredCommand(
   public static boolean neverFits(@Nullable Throwable problem) {
     return problem instanceof QueueFullException
         && Replies.code(String.valueOf(problem.getMessage())).equals(Replies.BATCH_TOO_LARGE);
+  }
+
+  /** Whether a value has failed because a put replaces its job when the running delivery ends. */
+  public static boolean awaitsReplacement(Throwable problem) {
+    return Refusal.isForReplacement(String.valueOf(problem.getMessage()));
   }
 
   static PendingCalls callsOf(MiniRedisQueues client, String queue) {

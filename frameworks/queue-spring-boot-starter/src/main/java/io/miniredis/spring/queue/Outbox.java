@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -160,11 +162,11 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     if (holder == null) {
       throw refusal(row, "this transaction does not include the outbox's DataSource");
     }
-    Rows rows = state.attachment(this, Rows.class, Rows::new);
+    Rows rows = Rows.of(state, relay);
     holder.requested();
     try {
       Connection connection = holder.getConnection();
-      if (rows.queues.isEmpty() && !location.isReachedBy(connection)) {
+      if (rows.list.isEmpty() && !location.isReachedBy(connection)) {
         if (!location.refresh()) {
           LOG.warn("The relay's database cannot be compared now, so {} bypasses the outbox", row);
           return false;
@@ -174,7 +176,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
         }
       }
       table.insert(connection, row, holder.hasTimeout() ? holder.getTimeToLiveInSeconds() : 0);
-      rows.queues.add(row.queue());
+      rows.list.add(row);
       // Spring ignores a synchronization that is registered already.
       TransactionSynchronizationManager.registerSynchronization(rows);
       return true;
@@ -264,14 +266,35 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     stop();
   }
 
-  /** The queues for which one transaction has rows. */
-  private final class Rows implements TransactionSynchronization {
-    final Set<String> queues = new HashSet<>();
+  /** The rows that one transaction has inserted. */
+  static final class Rows implements TransactionSynchronization {
+    final List<OutboxRow> list = new ArrayList<>();
+    private final Map<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
+    private final OutboxRelay relay;
+
+    private Rows(OutboxRelay relay) {
+      this.relay = relay;
+    }
+
+    static Rows of(TransactionState state, OutboxRelay relay) {
+      return state.attachment(relay, Rows.class, () -> new Rows(relay));
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+      countAtSavepoint.put(savepoint, list.size());
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+      int kept = Math.min(countAtSavepoint.getOrDefault(savepoint, 0), list.size());
+      list.subList(kept, list.size()).clear();
+    }
 
     @Override
     public void afterCompletion(int status) {
       if (status != STATUS_ROLLED_BACK) {
-        queues.forEach(relay::wake);
+        list.stream().map(OutboxRow::queue).distinct().forEach(relay::wake);
       }
     }
   }

@@ -173,6 +173,9 @@ final class OutboxBatch {
     if (problem instanceof QueueFullException) {
       return new Outcome(row, Result.FULL, null);
     }
+    if (StoredCommand.awaitsReplacement(problem)) {
+      return new Outcome(row, Result.HELD, null); // no error: it ends with the job's delivery
+    }
     // For a value, ERR means that it exceeds the limits of its job, or has the name of a step.
     boolean isFinal =
         problem instanceof NoSuchJobException

@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import static java.sql.Connection.TRANSACTION_READ_COMMITTED;
 import static java.sql.Connection.TRANSACTION_READ_UNCOMMITTED;
 
+import io.miniredis.client.internal.LogText;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -73,6 +74,20 @@ final class OutboxConnection implements AutoCloseable {
     int before = connection.getNetworkTimeout();
     connection.setNetworkTimeout(Runnable::run, (timeoutSeconds(bytes) + 1) * 1000);
     return () -> connection.setNetworkTimeout(Runnable::run, before);
+  }
+
+  /**
+   * Returns a failure as it may be logged. A driver's message can quote a row, so it is kept only
+   * if its SQLSTATE is about the connection, permissions, the schema, resources, locks or timeouts.
+   */
+  static Throwable redact(Throwable failure) {
+    return LogText.withMessages(
+        failure,
+        each ->
+            each instanceof SQLException sql
+                    && !String.valueOf(sql.getSQLState()).matches("null|(08|28|42|5[357]|70|HYT).*")
+                ? sql.getClass().getName() + ": SQLSTATE " + sql.getSQLState()
+                : LogText.escape(each.toString()));
   }
 
   /** Returns the connection, in auto-commit mode. */
@@ -248,7 +263,7 @@ final class OutboxConnection implements AutoCloseable {
       connection.setAutoCommit(held.autoCommit);
       connection.setNetworkTimeout(Runnable::run, held.networkTimeout);
     } catch (SQLException e) {
-      LOG.debug("The connection of the outbox is broken", e);
+      LOG.debug("The connection of the outbox is broken", redact(e));
     }
   }
 }

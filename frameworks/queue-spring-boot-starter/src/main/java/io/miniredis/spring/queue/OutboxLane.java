@@ -138,7 +138,8 @@ final class OutboxLane {
     try {
       pause = answered != null ? record(answered) : mayRead ? read() : MEMORY_PAUSE_NANOS;
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-      fail(e.toString(), e);
+      Throwable redacted = OutboxConnection.redact(e);
+      fail(redacted.toString(), redacted);
       mayHaveRows = true;
       retriedUpTo = 0;
       pause = policy.afterObstacle();

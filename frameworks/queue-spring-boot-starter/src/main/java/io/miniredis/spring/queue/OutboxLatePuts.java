@@ -1,6 +1,7 @@
 package io.miniredis.spring.queue;
 
 import static io.miniredis.spring.queue.OutboxConnection.limitSilence;
+import static io.miniredis.spring.queue.OutboxConnection.redact;
 
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueConnectionException;
@@ -89,7 +90,7 @@ final class OutboxLatePuts {
 
   /**
    * Stores or sends a row. Returns false if the caller has to send it as without the outbox. Throws
-   * as a put does if too many rows wait, and the server does not take them.
+   * as a put does if rows have to be sent first, and the server cannot be reached.
    *
    * @param isOrdered whether it must not overtake earlier rows of its job group or job
    * @param limit how long to try the server with a row that cannot be stored
@@ -102,19 +103,24 @@ final class OutboxLatePuts {
         state == null || holder == null
             ? null
             : state.attachment(this, Callbacks.class, () -> new Callbacks(state, holder, limit));
-    if (callbacks != null) {
-      callbacks.makeRoom();
-    }
+    boolean hasRoom = callbacks == null || callbacks.makeRoom();
+    OutboxRow row = null;
     try {
-      OutboxRow row = encoder.get();
-      if (isShutDown && new Sender(limit, true).send(row) == null) {
+      row = encoder.get();
+      if ((isShutDown && new Sender(limit, true).send(row) == null)
+          || (callbacks == null
+              ? addElsewhere(row, null)
+              : hasRoom && callbacks.add(row, isOrdered))) {
         return true;
       }
-      return callbacks == null ? addElsewhere(row, null) : callbacks.add(row, isOrdered);
     } catch (SQLException | RuntimeException e) {
-      LOG.warn("Cannot store a put that was made after a commit: it is sent without the outbox", e);
-      return false;
+      LOG.warn("Cannot store a put after a commit: it is sent without the outbox", redact(e));
     }
+    RuntimeException failure = callbacks == null || row == null ? null : callbacks.sendStored(row);
+    if (failure != null) {
+      throw failure;
+    }
+    return false;
   }
 
   /** Adds a row although the connection of its transaction, if any, is in another database. */
@@ -177,14 +183,17 @@ final class OutboxLatePuts {
   /** The callbacks of a transaction that has ended, with the rows that wait for the last one. */
   private final class Callbacks {
     private final List<OutboxRow> rows = new ArrayList<>();
+    private final List<OutboxRow> stored = new ArrayList<>(); // by this transaction
     private final TransactionState state;
     private final ConnectionHolder holder;
     private final Sender sender;
+    private int refused; // the number of rows at the start that could not be sent to make room
 
     Callbacks(TransactionState state, ConnectionHolder holder, Duration limit) {
       this.state = state;
       this.holder = holder;
       sender = new Sender(limit, true);
+      stored.addAll(state.hasCommitted() ? Outbox.Rows.of(state, relay).list : List.of());
     }
 
     boolean add(OutboxRow row, boolean isOrdered) throws SQLException {
@@ -200,7 +209,11 @@ final class OutboxLatePuts {
           if (!location.isReachedBy(connection)) {
             return addElsewhere(row, holder);
           } else if (!mayBeBusy) {
-            return store(connection, List.of(row), Fate.COMMIT);
+            store(connection, List.of(row), Fate.COMMIT);
+            if (fate(connection) == Fate.UNKNOWN) {
+              stored.add(row); // a later put of the callbacks may be sent directly
+            }
+            return true;
           } else if (fate(connection) == Fate.UNKNOWN) {
             return false;
           }
@@ -216,18 +229,51 @@ final class OutboxLatePuts {
       return true;
     }
 
-    /** Sends the rows if too many wait. Those that the server does not take go on waiting. */
-    void makeRoom() {
-      if (rows.size() >= MAX_PENDING_ROWS || OutboxRow.bytes(rows) >= MAX_PENDING_BYTES) {
-        while (!rows.isEmpty()) {
-          RuntimeException failure = sender.send(rows.get(0));
-          if (failure != null) {
-            throw failure;
-          }
-          rows.remove(0);
+    /**
+     * Sends the rows if too many wait, and returns whether there is room then. A refused row goes
+     * on waiting to be stored, and so do the later rows of its job.
+     */
+    boolean makeRoom() {
+      if (!isFull()) {
+        return true;
+      }
+      while (refused < rows.size()) {
+        OutboxRow row = rows.get(refused);
+        boolean isHeld = rows.subList(0, refused).stream().anyMatch(row::hasJobOf);
+        RuntimeException failure = isHeld ? null : send(row);
+        if (failure instanceof QueueConnectionException) {
+          throw failure;
+        } else if (isHeld || failure != null) {
+          refused++;
+        } else {
+          rows.remove(refused);
           pending.decrementAndGet();
         }
       }
+      return !isFull();
+    }
+
+    private boolean isFull() {
+      return rows.size() >= MAX_PENDING_ROWS || OutboxRow.bytes(rows) >= MAX_PENDING_BYTES;
+    }
+
+    private @Nullable RuntimeException send(OutboxRow row) {
+      RuntimeException failure = sendStored(row);
+      return failure != null ? failure : sender.send(row);
+    }
+
+    /**
+     * Sends the stored rows of a row's job, so that it cannot overtake them. Their tokens absorb
+     * the relay's repetition. Returns null, or the failure to reach the server.
+     */
+    @Nullable RuntimeException sendStored(OutboxRow row) {
+      for (OutboxRow earlier : stored.stream().filter(row::hasJobOf).toList()) {
+        if (sender.send(earlier) instanceof QueueConnectionException failure) {
+          return failure;
+        }
+        stored.remove(earlier);
+      }
+      return null;
     }
 
     private void storeOrSend() {
@@ -237,16 +283,17 @@ final class OutboxLatePuts {
           Cleanup restore = limitSilence(holder.getConnection(), OutboxRow.bytes(rows))) {
         isStored = isStored || store(holder.getConnection(), rows, fate(holder.getConnection()));
       } catch (SQLException | RuntimeException e) {
-        LOG.warn("Cannot store the puts made after a commit: they are sent without the outbox", e);
+        LOG.warn("Cannot store puts after a commit: they are sent without the outbox", redact(e));
       }
       for (OutboxRow row : rows) {
-        RuntimeException failure = isStored ? null : sender.send(row);
+        RuntimeException failure = isStored ? null : send(row);
         if (failure != null) {
           LOG.error("Neither the outbox nor the server has taken {}: put it again", row, failure);
         }
       }
       pending.addAndGet(-rows.size());
       rows.clear();
+      refused = 0;
     }
 
     /**
@@ -264,9 +311,10 @@ final class OutboxLatePuts {
       }
       boolean rollsBack =
           pooled.getClass().getName().startsWith("com.zaxxer.hikari.")
-              && (has("newConnectionHolder") || has("newEntityManagerHolder"))
-              // H2 commits when the manager restores the isolation level.
-              && !(table.dialect() == OutboxDialect.H2 && has("previousIsolationLevel"));
+              // H2 commits when the isolation level is restored. JPA does not tell if it will be.
+              && (table.dialect() == OutboxDialect.H2
+                  ? has("newConnectionHolder") && !has("previousIsolationLevel")
+                  : has("newConnectionHolder") || has("newEntityManagerHolder"));
       return rollsBack ? Fate.ROLLBACK : Fate.UNKNOWN;
     }
 

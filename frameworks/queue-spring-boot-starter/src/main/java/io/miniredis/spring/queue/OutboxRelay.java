@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.spring.queue.OutboxConnection.redact;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -187,8 +188,8 @@ final class OutboxRelay {
       try {
         return turn();
       } catch (RuntimeException | Error e) {
-        LOG.error("The relay of the outbox has failed, retrying", e);
-        surveyed = OutboxStatus.unknown(e.toString());
+        LOG.error("The relay of the outbox has failed, retrying", redact(e));
+        surveyed = OutboxStatus.unknown(redact(e).toString());
         db.close();
         return SECONDS.toNanos(1);
       }
@@ -290,9 +291,10 @@ final class OutboxRelay {
     private void reportFailedSurvey(SQLException failed) {
       if (loop == this) {
         if (surveyed.isKnown()) {
-          LOG.warn("The outbox cannot count the rows of {}, retrying", table.name(), failed);
+          LOG.warn(
+              "The outbox cannot count the rows of {}, retrying", table.name(), redact(failed));
         }
-        surveyed = OutboxStatus.unknown(failed.toString());
+        surveyed = OutboxStatus.unknown(redact(failed).toString());
       }
     }
   }

@@ -115,6 +115,10 @@ record OutboxRow(
     return group == null ? List.of(job) : List.of(job, "job_group " + group);
   }
 
+  boolean hasJobOf(OutboxRow other) {
+    return jobId.equals(other.jobId) && queue.equals(other.queue);
+  }
+
   boolean isValue() {
     return command.equals(StoredCommand.SEND);
   }

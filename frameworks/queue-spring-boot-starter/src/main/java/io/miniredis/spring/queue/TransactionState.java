@@ -123,12 +123,21 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
 
   /** Returns what an owner keeps for this transaction, which is created at its first use. */
   <T> T attachment(Object owner, Class<T> type, Supplier<T> factory) {
-    return type.cast(attachments.computeIfAbsent(owner, absent -> factory.get()));
+    Object attachment = attachments.get(owner);
+    if (attachment == null) {
+      attachment = factory.get(); // which may ask for another attachment
+      attachments.put(owner, attachment);
+    }
+    return type.cast(attachment);
   }
 
   /** Runs an action after the callbacks of an {@link #ended} transaction, before its cleanup. */
   void afterCallbacks(Runnable action) {
     lastActions.add(action);
+  }
+
+  boolean hasCommitted() {
+    return committed;
   }
 
   boolean isWatched() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.miniredis.client.PutOptions;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.DatabaseServer;
 import io.miniredis.testkit.TcpProxy;
@@ -98,6 +99,36 @@ class OutboxOnPostgresTest extends OutboxContract {
 
       assertThat(sent()).containsExactly("a");
     }
+  }
+
+  @Test
+  void aFailureOfTheDatabaseIsLoggedWithoutTheRowThatItQuotes() {
+    Shop shop = poolOfOne(true).start();
+    shop.database.batchUpdate(
+        "ALTER TABLE orders ADD name TEXT UNIQUE DEFERRABLE INITIALLY DEFERRED",
+        "ALTER TABLE mini_redis_outbox ADD CHECK (state = 'ready' AND queue = 'q')");
+    String insert = "INSERT INTO orders VALUES (1, ?), (2, ?)";
+    String forged = "SECRET\nERROR forged";
+    PutOptions secret = GROUPED.withHeader("card", "SECRET");
+    Runnable listener =
+        () -> {
+          shop.jobs.put("other", "violates the check", secret);
+          shop.database.update(insert, forged, forged);
+          shop.jobs.put("q", "a", GROUPED);
+        };
+
+    String log =
+        Logs.of(
+            () -> {
+              shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+              shop.commit(() -> shop.jobs.put("q", "b", secret.withPriority(1)));
+              awaitRelay();
+            });
+
+    assertThat(log)
+        .contains("SQLSTATE 23505", "SQLSTATE 23514", "wait in the outbox")
+        .doesNotContain("SECRET", "forged");
+    assertThat(sent()).containsExactly("a");
   }
 
   @Test

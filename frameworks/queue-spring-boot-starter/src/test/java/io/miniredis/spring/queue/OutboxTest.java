@@ -13,6 +13,7 @@ import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.SendResult;
 import io.miniredis.client.internal.StoredCommand;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -313,6 +315,111 @@ class OutboxTest extends OutboxContract {
     assertThat(drain()).isEqualTo(payloads);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1000})
+  @Tag("slow")
+  void thoseThatTheServerRefusesAreStoredAndFailNoOtherPut(int refusals) {
+    Shop shop = poolOfOne(true).start();
+    shop.context.stop();
+    List<String> payloads = IntStream.range(0, 1005).mapToObj(i -> "a" + i).toList();
+    Runnable listener =
+        () -> {
+          shop.database.update("INSERT INTO orders VALUES (1)");
+          IntStream.range(0, refusals).forEach(i -> shop.jobs.send("q", "gone", "answer", "yes"));
+          payloads.forEach(payload -> shop.jobs.put("q", payload, GROUPED));
+          shop.database.update("INSERT INTO orders VALUES (2)");
+        };
+
+    shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+
+    assertThat(shop.count("orders")).isEqualTo(2);
+    shop.context.start();
+    Await.until("only the values are left", () -> shop.rows() == refusals);
+    assertThat(drain()).isEqualTo(payloads);
+  }
+
+  /** Its relay is stopped, and the outbox cannot tell what its pool does with open statements. */
+  private Shop behindAWrapper() {
+    Shop shop = poolOfOne(false);
+    shop.with(JdbcSpy.ofRelay(shop.pool, (method, arguments) -> {})).start().context.stop();
+    return shop;
+  }
+
+  private static Optional<SendResult> writeAndAnswer(Shop shop, String job) {
+    new JdbcTemplate(shop.source).update("MERGE INTO orders VALUES (1)");
+    return shop.jobs.send("q", job, "answer", "yes");
+  }
+
+  @Test
+  void aValueThatIsSentDirectlyFollowsTheRowsThatItsTransactionHasStoredForItsJob() {
+    Shop shop = behindAWrapper();
+    List<SendResult> results = new ArrayList<>();
+    Runnable listener =
+        () -> {
+          shop.jobs.put("q", "late", PLAIN.withId("late"));
+          results.add(writeAndAnswer(shop, "early").orElseThrow());
+          results.add(writeAndAnswer(shop, "late").orElseThrow());
+        };
+
+    shop.commit(
+        () -> {
+          Shop.listen(TransactionPhase.AFTER_COMMIT, listener);
+          shop.jobs.put("q", "unrelated");
+          shop.jobs.put("q", "early", PLAIN.withId("early"));
+        });
+
+    assertThat(results).containsExactly(SendResult.ACCEPTED, SendResult.ACCEPTED);
+    assertThat(drain()).containsExactly("early", "late");
+    shop.context.start();
+    Await.until("the relay has repeated them", () -> shop.rows() == 0);
+    assertThat(drain()).containsExactly("unrelated");
+  }
+
+  @Test
+  void butItSendsNoRowThatWasRolledBack() {
+    Shop shop = behindAWrapper();
+    List<SendResult> results = new ArrayList<>();
+    Runnable put = () -> shop.jobs.put("q", "dropped", PLAIN.withId("order"));
+    Runnable listener = () -> results.add(writeAndAnswer(shop, "order").orElseThrow());
+
+    shop.rollBack(
+        () -> {
+          Shop.listen(TransactionPhase.AFTER_ROLLBACK, listener);
+          put.run();
+        });
+    shop.commit(
+        () -> {
+          Shop.listen(TransactionPhase.AFTER_COMMIT, listener);
+          shop.rollBack(Propagation.NESTED, put);
+          shop.jobs.put("q", "kept");
+          shop.rollBack(Propagation.NESTED, put);
+        });
+
+    assertThat(results).containsExactly(SendResult.NO_SUCH_JOB, SendResult.NO_SUCH_JOB);
+    assertThat(sent()).isEmpty();
+  }
+
+  @Test
+  void aValueForAJobThatAwaitsItsReplacementWaitsAloneAndIsNoFailure() {
+    Shop shop = shop().start();
+    shop.jobs.put("q", "old", PLAIN.withId("doc"));
+    var running = queue("q").getNowait();
+    shop.jobs.put("q", "new", PLAIN.withReplace("doc"));
+
+    shop.commit(() -> shop.jobs.send("q", "doc", "answer", "yes"));
+    awaitRelay();
+    shop.commit(() -> shop.jobs.put("q", "unrelated"));
+
+    assertThat(sent()).containsExactly("unrelated");
+    assertThat(shop.rows()).isOne();
+    assertThat(shop.gauge("refused")).isZero();
+    assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+
+    queue("q").taskDone(running);
+    Await.until("the value is sent", () -> shop.rows() == 0);
+    assertThat(queue("q").admin().job("doc").orElseThrow().sent()).containsExactly("answer");
+  }
+
   /** Makes a thousand puts wait in memory while the server is silent. */
   private static void fillTheMemoryInAnOutage(Shop shop) {
     server.faults().on("Q.PUT").delay(Duration.ofHours(1));
@@ -413,6 +520,20 @@ class OutboxTest extends OutboxContract {
   void norOneThatH2CommitsWhenTheIsolationLevelIsRestored(boolean hasOutbox) {
     Shop shop = poolOfOne(false).with("mini-redis.queue.outbox.enabled=" + hasOutbox).start();
     TransactionTemplate serializable = new TransactionTemplate(shop.manager);
+    serializable.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
+
+    serializable.executeWithoutResult(status -> insertAndPutAfterTheCommit(shop));
+
+    assertThat(shop.count("orders")).isOne();
+    assertThat(sent()).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void norIfJpaRestoresIt(boolean hasOutbox) {
+    Shop shop = poolOfOne(false).with("mini-redis.queue.outbox.enabled=" + hasOutbox);
+    TransactionTemplate serializable = new TransactionTemplate(shop.withJpa().start().manager);
     serializable.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
 
     serializable.executeWithoutResult(status -> insertAndPutAfterTheCommit(shop));
