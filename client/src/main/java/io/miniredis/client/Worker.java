@@ -116,9 +116,10 @@ public interface Worker extends AutoCloseable {
    * <p>If the server does not answer, the worker ends one second after the grace period. If it is
    * stopped several times, the grace period that ends first applies.
    *
-   * <p>Called from the thread of a handler or a callback, of any worker or client, this method does
-   * not wait. The worker stops in the background with the same grace period, and the caller's job
-   * ends as usual.
+   * <p>Called from the thread of a handler, a step or a callback, of any worker or client, this
+   * method does not wait. The worker stops in the background with the same grace period. A handler
+   * that stops its own worker has at least five seconds to finish its job. In any other thread that
+   * a handler waits for, use {@link #stopAsync}.
    *
    * @param grace time limit for running handlers
    * @return whether all handlers finished in time; false if the call did not wait for them

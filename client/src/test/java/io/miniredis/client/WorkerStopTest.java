@@ -75,8 +75,41 @@ class WorkerStopTest {
         .containsExactly(3L, 2L, 0L);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"stop", "close", "close of the client", "step in another thread"})
+  void aHandlerThatStopsItsWorkerWithoutGraceFinishesAlone(String way) throws Exception {
+    queue.putAll(List.of("caller", "bystander"));
+    CountDownLatch interrupted = new CountDownLatch(1);
+    Handler<String> handler =
+        job -> {
+          if (job.payload().equals("bystander")) {
+            try {
+              block(job);
+            } finally {
+              interrupted.countDown();
+            }
+          }
+          running.await();
+          switch (way) {
+            case "stop" -> worker.get().stop(Duration.ZERO);
+            case "close" -> worker.get().close();
+            case "close of the client" -> queues.close();
+            default -> CompletableFuture.runAsync(() -> job.steps().run("a", queues::close)).get();
+          }
+          interrupted.await();
+          job.steps().run("last", () -> {});
+        };
+    Duration grace = way.equals("stop") ? LONG : Duration.ZERO;
+    worker.complete(Worker.builder(queue, handler).concurrency(2).grace(grace).start());
+
+    worker.get().join();
+
+    assertThat(info()).extracting(QueueInfo::totalDone, QueueInfo::ready).containsExactly(1L, 1L);
+  }
+
   @Test
-  void theGracePeriodAlsoLimitsTheHandlerThatHasStoppedItsWorker() throws Exception {
+  @Tag("slow")
+  void aHandlerThatHasStoppedItsWorkerHasOnlyALimitedTime() throws Exception {
     queue.put("a");
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
     Handler<String> handler =

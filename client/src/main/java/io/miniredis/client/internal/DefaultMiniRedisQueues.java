@@ -142,10 +142,15 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
       pendingCalls.workers().awaitAll();
       Threads.runCallback(this::disconnect);
     } else if (isFirst) {
-      Thread closer = new Thread(this::close, "mini-redis-close");
+      Thread closer = new Thread(this::finishClose, "mini-redis-close");
       closer.setDaemon(false);
       closer.start();
     }
+  }
+
+  private void finishClose() {
+    pendingCalls.workers().finishClose();
+    Threads.runCallback(this::disconnect);
   }
 
   /** A concurrent call returns only when the first has finished. */

@@ -131,7 +131,7 @@ final class DefaultSteps implements Steps {
   private <T> T runWork(String name, Callable<? extends T> work) {
     T value;
     try {
-      value = work.call();
+      value = Threads.callAsCallback(work);
     } catch (Throwable thrown) {
       byte[] failure = Suspension.isIn(thrown) ? null : StepFailures.encodeIfFinal(thrown);
       if (failure == null) {

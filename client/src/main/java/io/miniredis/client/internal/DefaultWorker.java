@@ -48,6 +48,9 @@ final class DefaultWorker implements Worker {
   /** How long a worker waits for the server to take jobs back. */
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The least time in which a handler that has stopped its own worker may finish its job. */
+  private static final Duration MIN_CALLER_GRACE = Duration.ofSeconds(5);
+
   /**
    * How long the worker stops prefetching jobs after a job was suspended, or the server refused a
    * command for lack of memory.
@@ -110,6 +113,8 @@ final class DefaultWorker implements Worker {
   private boolean batchScheduled; // a timer ends the wait for a batch
   private boolean stopping;
   private volatile boolean abandoned; // the grace period has ended before the worker
+  private volatile boolean interruptedBystanders;
+  private volatile boolean stoppedByHandler; // one of its own
   private long turns; // how often a thread has asked for its next jobs
   private boolean threadStartFailed;
   private boolean threadRetryScheduled;
@@ -791,7 +796,11 @@ final class DefaultWorker implements Worker {
       Threads.awaitUninterruptibly(terminated, RELEASE_NANOS);
       terminate();
     }
-    return !abandoned;
+    return endedInTime();
+  }
+
+  private boolean endedInTime() {
+    return !abandoned && !interruptedBystanders;
   }
 
   @Override
@@ -799,16 +808,70 @@ final class DefaultWorker implements Worker {
     return stopAsync(options.grace());
   }
 
-  CompletableFuture<Boolean> stopAsync(Duration grace) {
+  private CompletableFuture<Boolean> stopAsync(Duration grace) {
+    if (!noteCallingHandler() || grace.compareTo(MIN_CALLER_GRACE) >= 0) {
+      return stopWithin(grace);
+    }
+    CompletableFuture<Boolean> inTime = stopWithin(MIN_CALLER_GRACE);
+    terminated.thenRun(timer.after(Request.nanos(grace), this::interruptBystanders));
+    return inTime;
+  }
+
+  /** Stops the worker with one grace period for all handlers, even for one that calls this. */
+  CompletableFuture<Boolean> stopWithin(Duration grace) {
     stopFetching();
     terminated.thenRun(timer.after(Request.nanos(grace), this::abandonHandlers));
-    return terminated.thenApply(ended -> !abandoned);
+    return terminated.thenApply(ended -> endedInTime());
+  }
+
+  /** Marks the jobs of the calling thread, and returns whether it works for this worker. */
+  private boolean noteCallingHandler() {
+    List<LeasedJob> own = held.all().stream().filter(LeasedJob::runsInCurrentThread).toList();
+    own.forEach(job -> job.hasStoppedWorker = true);
+    if (own.isEmpty() && !equals(OF_THREAD.get())) { // a hook has no job
+      return false;
+    }
+    stoppedByHandler = true;
+    return true;
+  }
+
+  /**
+   * Ends the grace period of the handlers that have not stopped the worker themselves. Jobs that
+   * repeat a store are left to {@link #abandonHandlers}, since a release would discard their work.
+   */
+  private void interruptBystanders() {
+    List<LeasedJob> late = new ArrayList<>(held.all());
+    late.removeIf(job -> job.call == null || job.hasStoppedWorker || job.hasEnded());
+    late.removeAll(stores.waitingJobs());
+    if (!late.isEmpty()) {
+      interruptedBystanders = true;
+      releaseAndInterrupt(late);
+    }
+  }
+
+  private void releaseAndInterrupt(List<LeasedJob> jobs) {
+    List<LeasedJob> late = new ArrayList<>(jobs);
+    late.sort(Comparator.comparingLong(job -> job.raw.delivery()));
+    runner.release(late);
+    late.forEach(LeasedJob::abort);
   }
 
   @Override
   public void close() {
+    close(options.grace());
+  }
+
+  /**
+   * Closes the worker for a callback that could not wait, and leaves a calling handler its time.
+   */
+  void finishClose() {
+    boolean isTooShort = stoppedByHandler && options.grace().compareTo(MIN_CALLER_GRACE) < 0;
+    close(isTooShort ? MIN_CALLER_GRACE : options.grace());
+  }
+
+  private void close(Duration grace) {
     try {
-      stop(options.grace());
+      stop(grace);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -890,10 +953,7 @@ final class DefaultWorker implements Worker {
     }
     runner.interruptHooks();
     runner.giveUpStores();
-    List<LeasedJob> late = new ArrayList<>(held.all());
-    late.sort(Comparator.comparingLong(job -> job.raw.delivery()));
-    runner.release(late);
-    late.forEach(LeasedJob::abort);
+    releaseAndInterrupt(held.all());
     allReleased.thenCompose(all -> runner.whenIdle()).thenRun(() -> answered.complete(null));
     answered.thenRun(this::terminate);
     terminated.thenRun(timer.after(RELEASE_NANOS, this::terminate));

@@ -41,7 +41,7 @@ public interface Framework extends PutInterceptor {
 
   /** Like {@link Worker#stopAsync}, and ends the grace period at once. */
   static CompletableFuture<Boolean> stopNow(Worker worker) {
-    return ((DefaultWorker) worker).stopAsync(Duration.ZERO);
+    return ((DefaultWorker) worker).stopWithin(Duration.ZERO);
   }
 
   /** Whether a server has answered the client of a queue so far. */

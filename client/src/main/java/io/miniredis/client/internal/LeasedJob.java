@@ -34,6 +34,9 @@ final class LeasedJob {
   /** Whether the job must not start, because its queue or group is paused or its worker stops. */
   volatile boolean withheld;
 
+  /** Whether the job's handler has stopped its own worker. */
+  volatile boolean hasStoppedWorker;
+
   /** Whether an extension of the lease waits for its reply. */
   volatile boolean extending;
 
@@ -116,6 +119,14 @@ final class LeasedJob {
   synchronized @Nullable StepRunner endSteps() {
     handlerEnded = true;
     return stepRunner;
+  }
+
+  /** Whether the calling thread runs the job's handler, or one of its steps. */
+  boolean runsInCurrentThread() {
+    HandlerCall running = call;
+    StepRunner steps = stepRunner;
+    return (running != null && running.thread.equals(Thread.currentThread()))
+        || (steps != null && steps.isInsideStep());
   }
 
   long leaseNanos() {

@@ -153,7 +153,7 @@ final class StepRunner {
     }
   }
 
-  private boolean isInsideStep() {
+  synchronized boolean isInsideStep() {
     return running.stream().anyMatch(step -> step.watch.thread.equals(Thread.currentThread()));
   }
 

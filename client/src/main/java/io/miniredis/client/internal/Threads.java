@@ -1,12 +1,14 @@
 package io.miniredis.client.internal;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullUnmarked;
 
 /** Makes daemon threads, and knows which threads must not wait for a worker or a client to end. */
 final class Threads {
@@ -25,6 +27,18 @@ final class Threads {
     IN_CALLBACK.set(true);
     try {
       task.run();
+    } finally {
+      IN_CALLBACK.set(outer);
+    }
+  }
+
+  /** Like {@link #runCallback}, for code with a result. */
+  @NullUnmarked
+  static <T> T callAsCallback(Callable<T> task) throws Exception {
+    boolean outer = IN_CALLBACK.get();
+    IN_CALLBACK.set(true);
+    try {
+      return task.call();
     } finally {
       IN_CALLBACK.set(outer);
     }

@@ -180,6 +180,11 @@ final class Workers {
     }
   }
 
+  /** Waits until all workers have ended, after a callback has called {@link #stopAll}. */
+  void finishClose() {
+    running.forEach(DefaultWorker::finishClose);
+  }
+
   /** Adds the last commands of a worker, which may end before they are answered. */
   void addUnanswered(CompletableFuture<?> replies) {
     unanswered.add(replies);
