@@ -95,6 +95,12 @@ public class QueueAutoConfiguration {
         hasMicrometer() ? QueueMeters.of(beans, queues) : null);
   }
 
+  /** Takes a provider, since Spring would stop a bean that depends on the workers before them. */
+  @Bean
+  ShutdownPhaseTimeout queueShutdownPhaseTimeout(ObjectProvider<QueueWorkers> workers) {
+    return new ShutdownPhaseTimeout(workers.getObject());
+  }
+
   private static PutSender sender(Environment environment, BeanFactory beans) {
     return new PutSender(environment, beans, observations(beans), new Payloads(beans));
   }

@@ -136,9 +136,9 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
   }
 
   /**
-   * Interrupts the listeners that are still running when the beans are destroyed, and gives their
-   * jobs back. Spring's time limit for the shutdown phase has then passed, so the client must not
-   * wait for the rest of their grace period.
+   * Interrupts the listeners that are still running, and gives their jobs back. {@link
+   * ShutdownPhaseTimeout} calls it. It is also the destroy method, for a context that has failed to
+   * start.
    */
   void destroy() {
     stopWorkers().forEach(Framework::stopNow);

@@ -2,6 +2,8 @@ package io.miniredis.spring.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.client.Codec;
+import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ChildProcess;
@@ -15,8 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 
 /** The cases of stopping that {@link QueueWorkersStopSweepTest} lacks. */
 @Timeout(120)
@@ -70,6 +75,58 @@ class QueueWorkersTest {
       application.awaitExit();
     }
     assertThat(server.execute("Q.JOIN", "q", "TIMEOUT", "1").text()).isEqualTo("OK");
+  }
+
+  /** A resource that listeners use. Its stop waits for the listener, which fails without it. */
+  static class Resource implements SmartLifecycle {
+    final CountDownLatch inUse = new CountDownLatch(1);
+    final CountDownLatch stopped = new CountDownLatch(1);
+    final CountDownLatch returned = new CountDownLatch(1);
+    @Autowired MiniRedisQueues queues;
+    volatile long jobsWaitingAtStop;
+
+    @QueueListener(value = "q", maxDeliveries = "1")
+    void work() throws InterruptedException {
+      try {
+        inUse.countDown();
+        stopped.await();
+        throw new IllegalStateException("the resource is closed");
+      } finally {
+        returned.countDown();
+      }
+    }
+
+    @Override
+    public int getPhase() {
+      return 0;
+    }
+
+    @Override
+    public void start() {}
+
+    @Override
+    public boolean isRunning() {
+      return stopped.getCount() > 0;
+    }
+
+    @Override
+    public void stop() {
+      jobsWaitingAtStop = queues.queue("q", Codec.string()).size();
+      stopped.countDown();
+      Await.latch(returned);
+    }
+  }
+
+  @Test
+  void aListenerThatOutlastsTheShutdownPhaseGivesItsJobBackBeforeOtherBeansStop() {
+    server.execute("Q.PUT", "q", "a");
+    Resource resource;
+    try (AnnotationConfigApplicationContext context = start(server.uri(), Resource.class)) {
+      context.getBean(DefaultLifecycleProcessor.class).setTimeoutPerShutdownPhase(10);
+      resource = context.getBean(Resource.class);
+      Await.latch(resource.inUse);
+    }
+    assertThat(resource.jobsWaitingAtStop).isOne();
   }
 
   static class Slow {
