@@ -132,6 +132,46 @@ async def test_a_failure_shows_no_payload_and_escapes_names(server, mini_redis, 
     assert_clean(caplog)
 
 
+def quote(text, place):
+    error = ValueError(text if place != "note" else "harmless")
+    if place == "note":
+        error.add_note(text)
+    if place == "group":
+        raise ExceptionGroup("outer", [ExceptionGroup(text, [error])])
+    if place == "cause":
+        raise KeyError from error
+    try:
+        raise error
+    finally:
+        if place == "context":
+            raise KeyError
+
+
+@pytest.mark.parametrize("in_step", [False, True])
+@pytest.mark.parametrize("place", ["message", "note", "group", "cause", "context"])
+async def test_an_exception_of_a_handler_is_escaped_and_keeps_its_traceback(
+    server, caplog, place, in_step
+):
+    async def handle(job):
+        if in_step:
+            await job.steps.run("a", quote, job.payload, place)
+        quote(job.payload, place)
+
+    async with server.queue(max_deliveries=1) as queue, Worker(queue, handle):
+        await queue.put(HOSTILE)
+        await queue.join()
+    assert ESCAPED in caplog.text and "ValueError: " in caplog.text
+    assert ", in handle\n" in caplog.text or ", in quote\n" in caplog.text
+    assert_clean(caplog)
+
+
+async def test_a_harmless_exception_is_logged_as_it_is(server, caplog):
+    async with server.queue(max_deliveries=1) as queue, Worker(queue, lambda job: 1 / 0):
+        await queue.put("job")
+        await queue.join()
+    assert [each.exc_info[0] for each in caplog.records if each.exc_info] == [ZeroDivisionError]
+
+
 async def test_an_error_of_the_server_is_escaped(server):
     async with server.queue(max_deliveries=1) as queue:
         id = await queue.put("job")

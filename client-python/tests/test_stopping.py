@@ -348,7 +348,71 @@ async def test_handlers_that_end_their_worker_at_once_wait_for_nobody_and_finish
     assert (info["total-done"], info["total-delivered"], info["ready"]) == (3, 3, 2)
 
 
-async def test_a_handler_that_closes_its_queue_has_only_the_grace_period(server):
+@pytest.mark.parametrize("ends", ["the worker", "the queue"])
+async def test_a_handler_that_ends_a_worker_without_grace_finishes_alone(server, monkeypatch, ends):
+    monkeypatch.setattr("mini_redis._worker._MIN_CALLER_GRACE", 3600)
+    together = asyncio.Barrier(2)
+
+    async def handle(job):
+        await together.wait()
+        if job.payload == "bystander":
+            await asyncio.Event().wait()
+        worker.stop() if ends == "the worker" else await queue.aclose()
+        await server.job_is("ready", "jobs 2")
+        return await job.steps.run("last", lambda: 1)
+
+    async with server.queue(max_deliveries=1) as queue:
+        await queue.put_all(["caller", "bystander"])
+        with contextlib.suppress(QueueConnectionError):
+            await (worker := Worker(queue, handle, grace=0)).run()
+    assert [server.map(f"Q.JOB jobs {id}")["state"] for id in (1, 2)] == ["done", "ready"]
+
+
+@pytest.mark.parametrize("in_step", [False, True])
+@pytest.mark.parametrize("cleanup", ["passes", "raises", "returns"])
+@pytest.mark.parametrize("way", ["stop", "cancel", "aclose", "end of asyncio.run"])
+def test_the_job_of_a_cancelled_handler_goes_back_however_that_ends(
+    server, caplog, way, cleanup, in_step
+):
+    started = []
+
+    async def work():
+        started.append(True)
+        try:
+            await asyncio.Event().wait()
+        except asyncio.CancelledError:
+            if cleanup == "raises":
+                raise ConnectionError("the rollback has failed") from None
+            if cleanup == "passes":
+                raise
+
+    async def handle(job):
+        await (job.steps.run("a", work) if in_step else work())
+
+    async def main():
+        queue = server.queue(max_deliveries=1)
+        await queue.put_all(range(10))  # asyncio.run cancels their tasks in any order
+        worker = Worker(queue, handle, grace=0 if way == "stop" else 3600)
+        running = asyncio.create_task(worker.run())
+        await server.until(lambda: len(started) == 10)
+        if way == "aclose":
+            await queue.aclose()
+        elif way == "end of asyncio.run":
+            return
+        else:
+            worker.stop() if way == "stop" else running.cancel()
+        await asyncio.gather(running, return_exceptions=True)
+
+    asyncio.run(main())
+    info = server.map("Q.INFO jobs")
+    assert (info["ready"], info["total-delivered"]) == (10, 0)
+    assert "has failed in step" not in caplog.text
+    assert "has failed in delivery" not in caplog.text
+
+
+async def test_a_handler_that_closes_its_queue_has_only_a_limited_time(server, monkeypatch):
+    monkeypatch.setattr("mini_redis._worker._MIN_CALLER_GRACE", 0.02)
+
     async def handle(job):
         await queue.aclose()
         await asyncio.Event().wait()

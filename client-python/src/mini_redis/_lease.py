@@ -58,6 +58,10 @@ class Holder:
         """Whether the worker itself is being cancelled, or its queue closed."""
         return False
 
+    def is_cancelled_with_worker(self) -> bool:
+        """Whether its task is cancelled along with the worker's, as when asyncio.run ends."""
+        return False
+
     def stall(self) -> None:
         """The job waits for the server to accept a command."""
 
@@ -85,7 +89,7 @@ class Leases:
         for lease in reversed(list(self.held)):
             if lease not in but:
                 lease.release()
-                lease.interrupt("its queue was closed")
+                lease.abandon("its queue was closed")
 
     def add(self, lease: "Lease") -> None:
         self.held[lease] = None
@@ -126,7 +130,8 @@ class Lease:
         self.holder: Holder | None = None
         #: Whether its outcome is undecided.
         self.is_open = True
-        self.is_interrupted = False
+        self._is_interrupted = False
+        self._is_abandoned = False
         #: Done when the server has the outcome, or the lease is lost.
         self.ended = self.link.loop.create_future()
         #: The steps and threads that are running.
@@ -150,6 +155,15 @@ class Lease:
 
     def __repr__(self) -> str:
         return escape(f"job {text(self.id)} of queue {self.queue}")
+
+    @property
+    def is_interrupted(self) -> bool:
+        return self._is_interrupted or self.is_abandoned
+
+    @property
+    def is_abandoned(self) -> bool:
+        """Whether the end of its worker has cancelled the handler, even before `abandon`."""
+        return self._is_abandoned or bool(self.holder and self.holder.is_cancelled_with_worker())
 
     def command(self, name: str, *words: Any) -> Command:
         return (name, self.queue, self.id, *words, "DELIVERY", self.delivery)
@@ -205,8 +219,13 @@ class Lease:
         return reply
 
     def end(self, command: Command | Callable[[], Command], barrier: bool = False) -> None:
-        """Sends the outcome in the background. Only the first one counts."""
+        """Sends the outcome in the background. Only the first one counts.
+
+        A job whose worker has abandoned it is released, whatever its handler raises or returns.
+        """
         if self.is_open:
+            if self.is_abandoned:
+                command, barrier = self.command("Q.FAIL", "RELEASE"), True
             self.is_open = False
             if not self.work:
                 self._sent = self.link.expect(barrier)
@@ -235,10 +254,15 @@ class Lease:
         """Stops the handler, and gives each store one more attempt."""
         _resolve(self._no_time, reason)
         _resolve(self._unwanted)
-        if not self.is_interrupted:
-            self.is_interrupted = True
+        if not self._is_interrupted:
+            self._is_interrupted = True
             if self.holder:
                 self.holder.interrupt()
+
+    def abandon(self, reason: str) -> None:
+        """Interrupts the handler, and releases the job however that ends."""
+        self._is_abandoned = True
+        self.interrupt(reason)
 
     def lose(self) -> None:
         if not self.ended.done() and not self._is_sending:

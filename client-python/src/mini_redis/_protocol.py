@@ -14,8 +14,10 @@ from typing import Any, Literal, TypedDict
 from redis import exceptions
 
 from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown, escape
+from ._tracebacks import escape_traceback
 
 LOG = logging.getLogger("mini_redis")
+LOG.addFilter(escape_traceback)
 DEFAULT_URL = "redis://localhost:6379"
 
 #: A blocking command waits this long at a time, so that a silent connection is noticed.

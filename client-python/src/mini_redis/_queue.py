@@ -14,7 +14,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack, overload
 import redis.asyncio
 
 from ._codecs import JSON, Codec, describe_failure, encode_value
-from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown
+from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown, escape
 from ._failures import is_interruption
 from ._job import Job
 from ._lease import Leases, calling_handler
@@ -397,7 +397,7 @@ class Queue(Generic[T]):
                 sending.error = error
                 if not sending.awaited:
                     reason = f"{type(error).__name__}: {error}"  # a repr may have the payload
-                    LOG.error("%s %s has failed: %s", command[0], self.name, reason)
+                    LOG.error("%s %s has failed: %s", command[0], self.name, escape(reason))
                     self._unawaited.append(sending)
             except asyncio.CancelledError:
                 if not link.closed:

@@ -26,6 +26,8 @@ from ._threads import fail_if_dead, is_async, user_code
 T = TypeVar("T")
 
 _CLEANUP_TIMEOUT = 5.0
+#: The least time in which a handler that has stopped its own worker may finish its job.
+_MIN_CALLER_GRACE = 5.0
 #: Beyond its concurrency, a worker holds this many jobs that wait for a store.
 _MAX_STALLED = 1000
 #: The isolation level of a job that runs beside no other suspect.
@@ -77,6 +79,7 @@ class Worker(Generic[T]):
         #: Each task lasts until its handler has ended, and the server has the outcome.
         self._running: dict[asyncio.Task[None], Lease] = {}
         self._unbegun: set[_Run] = set()  # those whose task has not taken its first step
+        self._stoppers: set[Lease] = set()  # of the handlers that have called `stop`
         self._has_started = False
         self._link: Link | None = None
         self._is_stopped = False  # by `stop`, in any thread
@@ -160,10 +163,11 @@ class Worker(Generic[T]):
                 error = error or closed_error()
             self._note_failure(error)
             fetcher.cancel()
-            deadline = link.loop.time() + self._grace
+            start = link.loop.time()
             await asyncio.wait([fetcher], timeout=min(self._grace, _CLEANUP_TIMEOUT))
             if self._running:
-                await asyncio.wait(self._running, timeout=deadline - link.loop.time())
+                await asyncio.wait(self._running, timeout=start + self._grace - link.loop.time())
+            await self._await_callers(start + _MIN_CALLER_GRACE - link.loop.time())
         finally:
             self._is_ending = True
             fetcher.cancel()
@@ -176,11 +180,22 @@ class Worker(Generic[T]):
     def _wake(self, _: object = None) -> None:
         self._wake_up.set()
 
-    async def _abandon_handlers(self, link: Link, fetcher: asyncio.Task[None]) -> None:
-        leases = list(self._running.values())
+    async def _await_callers(self, timeout: float) -> None:
+        """Lets the handlers finish that have stopped this worker, and abandons the others."""
+        callers = self._stoppers | self._queue._leases.closers
+        tasks = [task for task, lease in self._running.items() if lease in callers]
+        if tasks and timeout > 0:
+            self._abandon([lease for lease in self._running.values() if lease not in callers])
+            await asyncio.wait(tasks, timeout=timeout)
+
+    def _abandon(self, leases: list[Lease]) -> None:
         for lease in leases:
             if lease.millis or lease.holder not in self._unbegun:  # otherwise it would be lost
-                lease.interrupt(_STOPPED)
+                lease.abandon(_STOPPED)
+
+    async def _abandon_handlers(self, link: Link, fetcher: asyncio.Task[None]) -> None:
+        leases = list(self._running.values())
+        self._abandon(leases)
         try:
             async with _at_most(_CLEANUP_TIMEOUT):
                 await asyncio.wait([fetcher])
@@ -201,8 +216,11 @@ class Worker(Generic[T]):
         """Starts no more handlers, and returns the jobs that have not started to the queue.
 
         It does not wait, so a handler may call it, in any thread. `run` returns when the running
-        jobs have ended, or after `grace`.
+        jobs have ended, or after `grace`. A handler that calls it has at least five seconds to
+        finish its job.
         """
+        if caller := calling_handler():
+            self._stoppers.add(caller)
         self._is_stopped = True
         if self._link:
             with contextlib.suppress(RuntimeError):  # the event loop is closed
@@ -298,7 +316,7 @@ class Worker(Generic[T]):
         elif job._isolation and lease.millis and not _admit_suspect(lease, job._isolation):
             lease.release(1)
         else:
-            run = lease.holder = _Run(self._slots, self._is_aborting)
+            run = lease.holder = _Run(self._slots, self._is_aborting, self._is_cancelled)
 
             self._unbegun.add(run)
 
@@ -319,7 +337,7 @@ class Worker(Generic[T]):
         lease, timer = job._lease, None
         self._unbegun.remove(run)
         try:
-            run.task = job._steps._handler = asyncio.current_task()
+            run.task = run.outer_task = job._steps._handler = asyncio.current_task()
             await run.resume()
             # If the event loop was blocked meanwhile, the job may be running elsewhere.
             if not (lease.is_interrupted or lease.may_have_expired() or self._must_return(lease)):
@@ -357,7 +375,9 @@ class Worker(Generic[T]):
             raise
         except BaseException as error:  # also SystemExit
             job.fail(type(error).__name__)  # counts only if the error could not be described
-            if postponement(error) is None:
+            if job._lease.is_abandoned:
+                LOG.warning("the handler of %s has failed in its cleanup", job, exc_info=True)
+            elif postponement(error) is None:
                 LOG.warning("%s has failed in delivery %d", job, job.deliveries, exc_info=True)
 
     def _handle_in_thread(self, job: Job[T]) -> Any:
@@ -379,7 +399,15 @@ class _Slots:
 class _Run(Holder):
     """A job in a worker. While it repeats a store, it leaves its slot to jobs that free memory."""
 
-    def __init__(self, slots: _Slots, is_worker_aborting: Callable[[], bool]) -> None:
+    def __init__(
+        self,
+        slots: _Slots,
+        is_worker_aborting: Callable[[], bool],
+        is_worker_cancelled: Callable[[], bool],
+    ) -> None:
+        #: The same as `task`, but also while the outcome is sent.
+        self.outer_task: asyncio.Task[Any] | None = None
+        self._is_worker_cancelled = is_worker_cancelled
         self._slots = slots
         self._is_worker_aborting = is_worker_aborting
         self._has_slot = False
@@ -392,6 +420,10 @@ class _Run(Holder):
 
     def is_stopping(self) -> bool:
         return self._is_worker_aborting()
+
+    def is_cancelled_with_worker(self) -> bool:
+        task = self.outer_task
+        return task is not None and task.cancelling() > 0 and self._is_worker_cancelled()
 
     def stall(self) -> None:
         if self._has_slot:
