@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import contextvars
 import functools
+import gc
 import inspect
 import os
 import queue
@@ -60,9 +61,10 @@ class Threads:
         return future
 
     def _take(self) -> "_Thread":
-        if not self._closed:
-            with contextlib.suppress(IndexError):
-                return self._idle.pop()
+        with contextlib.suppress(IndexError):
+            while not self._closed:
+                if (thread := self._idle.pop()).is_alive():  # it may have died without memory
+                    return thread
         thread = _Thread(self._idle)
         thread.start()
         self._all.append(thread)
@@ -145,6 +147,9 @@ def fail_if_dead(work: asyncio.Future[Any]) -> None:
 
     def fail() -> None:
         if not work.done():
+            # What has filled the memory may be in a cycle with the thread's exception. Without
+            # memory, the next thread dies as it starts, and Thread.start then never returns.
+            gc.collect()
             work.set_exception(RuntimeError("the thread has died without an outcome"))
 
     if (thread := _threads.get(work)) and not thread.is_alive():
