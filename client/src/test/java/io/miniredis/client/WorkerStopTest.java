@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,13 +149,15 @@ class WorkerStopTest {
     assertThat(info().ready()).isOne();
   }
 
-  @Test
+  /** Repeated, since the callback runs now in the worker's thread, now in the one that waits. */
+  @RepeatedTest(20)
   void theEndOfOneWorkerMayCloseTheClientOfAnother() throws Exception {
     queue.put("a");
     Worker busy = Worker.builder(queue, this::block).grace(LONG).start();
     Worker idle = Worker.builder(queues.queue("other", Codec.string()), job -> {}).start();
     running.await();
     CompletableFuture<Void> closed = idle.terminated().thenRun(queues::close);
+    idle.terminated().thenRun(() -> LockSupport.parkNanos(2_000_000)); // lets the waiter overtake
 
     idle.close();
     Await.until("the callback returns", closed::isDone);

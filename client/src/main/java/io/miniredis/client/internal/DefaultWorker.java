@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -767,7 +768,17 @@ final class DefaultWorker implements Worker {
 
   @Override
   public CompletableFuture<Void> terminated() {
-    return terminated.copy();
+    return whenTerminated(() -> null);
+  }
+
+  /**
+   * Returns a future for the application, whose dependents run as callbacks. That must hold in any
+   * thread, since one that merely waits for {@link #terminated} may help to run its dependents.
+   */
+  private <T extends @Nullable Object> CompletableFuture<T> whenTerminated(Supplier<T> result) {
+    CompletableFuture<T> own = new CompletableFuture<>();
+    terminated.thenRun(() -> Threads.runCallback(() -> own.complete(result.get())));
+    return own;
   }
 
   @Override
@@ -821,7 +832,7 @@ final class DefaultWorker implements Worker {
   CompletableFuture<Boolean> stopWithin(Duration grace) {
     stopFetching();
     terminated.thenRun(timer.after(Request.nanos(grace), this::abandonHandlers));
-    return terminated.thenApply(ended -> endedInTime());
+    return whenTerminated(this::endedInTime);
   }
 
   /** Marks the jobs of the calling thread, and returns whether it works for this worker. */
