@@ -22,11 +22,21 @@ import { IconButton } from './ui/parts.js';
 
 const { a, button, div, header, img, main, nav, span } = tags;
 
-/** @type {{ name: IconName, title: string, component: Component<{ params: Params }> }[]} */
+/**
+ * A view is created anew for each database, unless it has the picker, which would lose its focus
+ * and the letters typed so far. Such a view resets its other parts itself.
+ *
+ * @type {{
+ *   name: IconName,
+ *   title: string,
+ *   component: Component<{ params: Params }>,
+ *   hasPicker?: boolean,
+ * }[]}
+ */
 const VIEWS = [
   { name: 'overview', title: 'Overview', component: Overview },
-  { name: 'keys', title: 'Keys', component: Keys },
-  { name: 'queues', title: 'Queues', component: Queues },
+  { name: 'keys', title: 'Keys', component: Keys, hasPicker: true },
+  { name: 'queues', title: 'Queues', component: Queues, hasPicker: true },
   { name: 'search', title: 'Search', component: Search },
   { name: 'terminal', title: 'Commands', component: Terminal },
   { name: 'live', title: 'Live', component: Live },
@@ -46,7 +56,8 @@ function App() {
 /** @param {{ user: Bytes }} props */
 function Frame({ user }) {
   const { view, params } = useStore(route);
-  const { name, title, component } = VIEWS.find((each) => each.name === view) ?? VIEWS[0];
+  const { name, title, component, hasPicker } =
+    VIEWS.find((each) => each.name === view) ?? VIEWS[0];
   /** @type {preact.RefObject<HTMLElement>} */
   const content = useRef(null);
   const focusContent = () => content.current?.focus({ preventScroll: true });
@@ -72,7 +83,11 @@ function Frame({ user }) {
       h(Scope, { view: name }),
       h(Account, { user }),
     ),
-    main({ ref: content, tabIndex: -1 }, h(Banners), h(component, { key: params.db, params })),
+    main(
+      { ref: content, tabIndex: -1 },
+      h(Banners),
+      h(component, { key: hasPicker ? undefined : params.db, params }),
+    ),
   );
 }
 

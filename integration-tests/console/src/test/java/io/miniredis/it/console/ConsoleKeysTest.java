@@ -17,6 +17,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
 /** The tree of keys, the views of values, and their changes. */
@@ -126,6 +128,22 @@ class ConsoleKeysTest extends BrowserTestBase {
     browser.press(Keys.ARROW_DOWN);
 
     browser.sees("second");
+  }
+
+  /** The "d" of "db3" already selects db1, and a new picker would not know that it was typed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"keys", "queues"})
+  void thePickerOutlivesAChangeOfTheDatabaseAndTheContentDoesNot(String view) {
+    given("Q.PUT alpha x", "Q.PUT omega x", "MOVE omega 1");
+    open(view);
+    browser.sees("alpha", "db1 · 1 key");
+    browser.script("(window.picker = document.querySelector('.database select')).focus()");
+
+    browser.press("d");
+
+    browser.sees("omega");
+    browser.seesNo("alpha");
+    assertThat(browser.script("return document.activeElement === window.picker")).isEqualTo(true);
   }
 
   @Test

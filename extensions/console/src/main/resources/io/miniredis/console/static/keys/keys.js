@@ -19,10 +19,10 @@ export function Keys({ params }) {
       PageHead,
       { title: 'Keys' },
       h(DatabasePicker, { changes }),
-      h(NewKeyButton, { prefix: params.prefix ?? '', onDone: onTreeChange }),
+      h(NewKeyButton, { key: params.db, prefix: params.prefix ?? '', onDone: onTreeChange }),
     ),
     div(
-      { class: name === undefined ? 'split' : 'split has-detail' },
+      { key: params.db, class: name === undefined ? 'split' : 'split has-detail' },
       h(Tree, { params, changes }),
       name === undefined ? h(NoKey) : h(Key, { key: name, name, onTreeChange }),
     ),

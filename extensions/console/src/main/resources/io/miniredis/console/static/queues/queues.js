@@ -1,5 +1,5 @@
 // All queues at a glance, or the one that the URL names.
-import { useRef } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { call } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { compact, count, plural } from '../core/format.js';
@@ -30,7 +30,7 @@ const { span } = tags;
 export const Queues = ({ params }) =>
   params.queue === undefined
     ? h(QueueList, { params })
-    : h(Queue, { key: params.queue, name: params.queue, params });
+    : h(Queue, { key: `${params.db}/${params.queue}`, name: params.queue, params });
 
 /** @type {(name: Bytes, state: JobState, figure: { jobs: number, look: string }) => Child} */
 const figureCell = (name, state, { jobs, look }) =>
@@ -72,8 +72,11 @@ const columns = (rows) => [
 ];
 
 /** @param {{ params: Params }} props */
-function QueueList({ params: { q } }) {
-  const earlier = useRef(/** @type {Map<Bytes, QueueSample>} */ (new Map()));
+function QueueList({ params: { db, q } }) {
+  const earlier = useMemo(
+    () => ({ current: /** @type {Map<Bytes, QueueSample>} */ (new Map()) }),
+    [db],
+  );
   const list = useLoad(
     async (signal) => {
       const { total, queues, missing } = await call('queues', { text: q }, signal);
@@ -82,7 +85,7 @@ function QueueList({ params: { q } }) {
       );
       return { total, missing, rows: [...earlier.current].map(([name, info]) => ({ name, info })) };
     },
-    [q],
+    [db, q],
     POLL_MILLIS,
   );
 
@@ -92,7 +95,7 @@ function QueueList({ params: { q } }) {
       { title: 'Queues', note: list.data && plural(list.data.total, 'queue') },
       h(SearchBox, { label: 'Search queues', value: q, onSearch: (text) => go({ q: text }) }),
       h(DatabasePicker),
-      h(AddJobButton, { onDone: list.reload }),
+      h(AddJobButton, { key: db, onDone: list.reload }),
     ),
     h(
       Card,

@@ -1,4 +1,3 @@
-import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../core/api.js';
 import { tags } from '../core/dom.js';
 import { plural } from '../core/format.js';
@@ -9,9 +8,6 @@ const { label, option, select, span } = tags;
 
 const POLL_MILLIS = 10_000;
 const MAX_EMPTY = 256;
-
-/** Whether the picker had the focus when it was removed. Each database gets a new view and picker. */
-let hadFocus = false;
 
 /**
  * The databases, with the number of their keys if the user may know it.
@@ -25,15 +21,6 @@ export function DatabasePicker({ changes }) {
   const keys = data?.keys ?? {};
   const first = Array(Math.min(data?.count ?? 1, MAX_EMPTY)).keys();
   const numbers = [...new Set([...first, ...Object.keys(keys).map(Number), current])];
-  /** @type {preact.RefObject<HTMLSelectElement>} */
-  const ref = useRef(null);
-  useLayoutEffect(() => {
-    const picker = ref.current;
-    if (hadFocus) picker?.focus();
-    return () => {
-      hadFocus = document.activeElement === picker;
-    };
-  }, []);
   /** @type {preact.JSX.GenericEventHandler<HTMLSelectElement>} */
   const onChange = ({ currentTarget }) => {
     location.hash = href(view, { db: Number(currentTarget.value) || null });
@@ -42,7 +29,7 @@ export function DatabasePicker({ changes }) {
     { class: 'database' },
     span('Database'),
     select(
-      { ref, 'aria-label': 'Database', value: current, onChange },
+      { 'aria-label': 'Database', value: current, onChange },
       numbers
         .sort((a, b) => a - b)
         .map((db) =>
