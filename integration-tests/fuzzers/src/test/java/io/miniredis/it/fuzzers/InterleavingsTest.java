@@ -9,7 +9,6 @@ import io.miniredis.server.pubsub.Mailbox;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.pubsub.Subscriber;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.testkit.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,9 +25,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class InterleavingsTest {
-  /** At least as many as the control needs to find its race. */
-  private static final int SCHEDULES =
-      Integer.getInteger("schedules", Math.max(7, Sample.count(40)));
+  /**
+   * Lincheck draws schedules with a fixed seed, those with the fewest thread switches first. So a
+   * shorter run is no sample: it always misses the same races.
+   */
+  private static final int SCHEDULES = Integer.getInteger("schedules", 40);
 
   static volatile @Nullable Object escaped;
 
