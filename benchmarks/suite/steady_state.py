@@ -5,7 +5,8 @@ Redis gets the same batches, and runs only without --limit and --members. Waits 
 reads a key every 2 ms. The collector's figures come from its log, and include the fill; the CPU time does not.
 
 It fails after a full collection or an election, if resident memory exceeds twice the data plus 150 MiB, and with
---snapshots if a single server cannot load its data again. Times never fail it.
+--snapshots if a single server cannot load its data again. Times never fail it. The peak of the cache varies by a tenth
+with the timing of the collector, so it runs five times, and its median counts.
 """
 import concurrent.futures, contextlib, itertools, json, multiprocessing, os, pathlib, random, re, tempfile, time, typing
 
@@ -44,6 +45,7 @@ class Workload(typing.NamedTuple):
     variants: int = 61
     is_cache: bool = False
     most_turns: int = 1000
+    rounds: int = 1
 
     def batches(self, commands):
         """Returns a function that encodes a batch. It only joins prepared pieces, so that the client is fast."""
@@ -81,7 +83,7 @@ WORKLOADS = {
     "documents": Workload(20, lambda name, r: command("SET", name, r.text(25_000, 75_000))),
     "images": Workload(4, lambda name, r: command("SET", name, r.text(100_000, 500_000))),
     "sessions": Workload(100, lambda name, r: command("HSET", name, *(word for i in range(5) for word in (f"field{i}", r.text(120))))),
-    "cache": Workload(700, cached, lambda *_: b"", variants=5, is_cache=True),
+    "cache": Workload(700, cached, lambda *_: b"", variants=5, is_cache=True, rounds=5),
     "lists": Workload(200, lambda _, r: command("RPUSH", f"list:{r.item}", r.text(100, 500)),
                       lambda _, r: command("LPOP", f"list:{r.item}")),
     "sorted-set": Workload(200, lambda name, r: command("ZADD", "ranking", r.random(), name + NOISE[:50]),
@@ -215,8 +217,10 @@ def reload(server):
 
 
 def run(name, server, program, options, count, figures):
+    """Runs one round. Returns the number of full collections and of elections."""
     def add(row, sample):
-        figures.add(f"{name}: {row}", server, sample)
+        if row != RESIDENT or server not in figures.samples.get(f"{name}: {PEAK}", ()):  # the chart shows the first round
+            figures.add(f"{name}: {row}", server, sample)
 
     def term():
         return options.members > 1 and field(servers[0], "everything", "cluster_raft_term")
@@ -230,9 +234,13 @@ def run(name, server, program, options, count, figures):
             reload(servers[0])
     if server != REDIS:
         add(PAUSE, max(map(float, re.findall(r"Pause .* ([\d.]+)ms", log)), default=0))
-    data, peak = (figures.median(f"{name}: {row}", server) for row in (DATA, PEAK))
-    full = log.count("Pause Full")
-    if server == OURS and (full or elections or (not options.limit and peak > 2 * data + 150)):
+    return log.count("Pause Full"), elections
+
+
+def judge(name, outcomes, options, figures):
+    data, peak = (figures.median(f"{name}: {row}", OURS) for row in (DATA, PEAK))
+    full, elections = map(sum, zip(*outcomes))
+    if full or elections or (not options.limit and peak > 2 * data + 150):
         figures.failures[name] = f"{full} full collections, {elections} elections, {peak:.0f} MiB resident for {data:.0f} MiB of data"
 
 
@@ -246,7 +254,9 @@ def measure(options, figures):
             try:
                 if server == OURS and options.data and not WORKLOADS[name].is_cache:
                     count = count_batches(sized(WORKLOADS[name], options), program, options)
-                run(name, server, program, options, count, figures)
+                outcomes = [run(name, server, program, options, count, figures) for _ in range(WORKLOADS[name].rounds)]
+                if server == OURS:
+                    judge(name, outcomes, options, figures)
             except Failure as failure:
                 figures.failures[name] = f"{server}: {failure}"
                 break
@@ -260,7 +270,9 @@ def tables(figures):
     names = [name for name in WORKLOADS if f"{name}: {PAUSE}" in figures.samples]
     columns = DATA, PEAK, CPU, WAIT, PAUSE
     rows = [[f"`{name}`", *(cell(f"{name}: {column}") for column in columns)] for name in names]
-    return "\n\n".join([table(["Mini-Redis (Redis)", *columns], rows), *(f"`{name}` failed: {why}" for name, why in figures.failures.items())])
+    peaks = (f"The peak of `{name}` is the median of {WORKLOADS[name].rounds} rounds: {figures.spread(f'{name}: {PEAK}', OURS)} MiB."
+             for name in names if WORKLOADS[name].rounds > 1)
+    return "\n\n".join([table(["Mini-Redis (Redis)", *columns], rows), *peaks, *(f"`{name}` failed: {why}" for name, why in figures.failures.items())])
 
 
 def phrases(figures):
