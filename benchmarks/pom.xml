@@ -44,6 +44,15 @@
       <artifactId>jedis-mock</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The peer of a search index in startup. -->
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-analysis-common</artifactId>
+    </dependency>
     <!-- Annotations that Lettuce's Reactor refers to, without which the compiler complains. -->
     <dependency>
       <groupId>com.google.code.findbugs</groupId>
