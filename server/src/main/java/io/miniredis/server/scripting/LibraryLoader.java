@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class LibraryLoader {
   private static final String SOURCE = "@user_function";
   private static final long MAX_NANOS = 500_000_000;
+  // Ends the load under a test's frozen clock, which a busy event loop keeps from being advanced.
+  private static final long MAX_REAL_NANOS = 10 * MAX_NANOS;
   private static final int STEPS = 10_000;
   private static final int COMPILED_BYTES = 20; // heap size of compiled code per byte of source
   private static final int OWN_BYTES = 300;
@@ -102,9 +104,10 @@ final class LibraryLoader {
 
   private void run(LuaFunction main, boolean limited) {
     long end = clock.nanos() + MAX_NANOS;
+    long realEnd = System.nanoTime() + MAX_REAL_NANOS;
     rt.watch(
         () -> {
-          if (limited && clock.nanos() - end > 0) {
+          if (limited && (clock.nanos() - end > 0 || System.nanoTime() - realEnd > 0)) {
             throw new LuaState.Stopped("ERR FUNCTION LOAD timeout");
           }
           return STEPS;

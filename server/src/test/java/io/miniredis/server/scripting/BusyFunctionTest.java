@@ -7,6 +7,7 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -119,5 +120,12 @@ class BusyFunctionTest {
     assertThat(loading.read())
         .isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
     assertThat(client.send("FCALL", "again", "0")).contains("bad argument #1 to 'resume'");
+  }
+
+  @Test
+  @Tag("slow")
+  void loadingAlsoEndsWhileTheClockStandsStill() {
+    assertThat(client.send("FUNCTION", "LOAD", "#!lua name=x\nwhile true do end"))
+        .isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
   }
 }
