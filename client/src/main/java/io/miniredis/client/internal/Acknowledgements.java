@@ -17,7 +17,7 @@ final class Acknowledgements {
   static Request<Long> done(byte[] key, List<? extends Job<?>> jobs) {
     CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
     for (Job<?> job : jobs) {
-      arguments.add(PendingCalls.key(job.id()));
+      arguments.add(Utf8.bytes(job.id()));
     }
     arguments.add("DELIVERY");
     for (Job<?> job : jobs) {
@@ -28,7 +28,7 @@ final class Acknowledgements {
 
   static Request<Long> done(byte[] key, String id, long delivery, byte[] result) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery)
+        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery)
             .add("RESULT")
             .add(result);
     return done(arguments);
@@ -44,14 +44,14 @@ final class Acknowledgements {
 
   static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery);
+        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery);
     Duration delay = options.delay();
     if (delay != null) {
       arguments.add("DELAY").add(delay.toMillis());
     }
     String error = options.error();
     if (error != null) {
-      arguments.add("ERROR").add(PendingCalls.key(error));
+      arguments.add("ERROR").add(Utf8.bytes(error));
     }
     if (options.isDead()) {
       arguments.add("DEAD");
@@ -61,8 +61,7 @@ final class Acknowledgements {
 
   static Request<String> release(byte[] key, String id, long delivery) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery)
-            .add("RELEASE");
+        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery).add("RELEASE");
     return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
   }
 
@@ -81,31 +80,16 @@ final class Acknowledgements {
    */
   static Request<Long> extend(byte[] key, String id, long delivery, long millis) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)).add(millis), delivery);
+        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)).add(millis), delivery);
     return new Request<>(Keyword.EXTEND, arguments, true, Replies::number);
   }
 
   static Request<String> progress(
       byte[] key, String id, long delivery, int percent, String message) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)).add(percent), delivery);
+        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)).add(percent), delivery);
     return new Request<>(
-        Keyword.PROGRESS,
-        arguments.add("MESSAGE").add(PendingCalls.key(message)),
-        true,
-        Replies::text);
-  }
-
-  /**
-   * Creates Q.CHECK, which checks the leases of jobs of one queue. The reply has one status per
-   * job: {@code held}, {@code overtime} or {@code lost}.
-   */
-  static Request<List<String>> check(List<LeasedJob> jobs) {
-    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(jobs.get(0).raw.key());
-    for (LeasedJob job : jobs) {
-      arguments.add(PendingCalls.key(job.raw.id())).add(job.raw.delivery());
-    }
-    return new Request<>(Keyword.CHECK, arguments, true, Replies::texts);
+        Keyword.PROGRESS, arguments.add("MESSAGE").add(Utf8.bytes(message)), true, Replies::text);
   }
 
   private static CommandArgs<byte[], byte[]> delivery(

@@ -126,7 +126,7 @@ final class BlockingCommand<R> implements Request.Sender {
     if (established == null) {
       request.forgetAsk();
       context.topology().unreachable(node);
-      notConnected(node, Connector.cause(problem == null ? new NullPointerException() : problem));
+      notConnected(node, Futures.cause(problem == null ? new NullPointerException() : problem));
       return;
     }
     boolean send;
@@ -482,7 +482,7 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private void unblocked(int tries, @Nullable OptionalLong count, @Nullable Throwable problem) {
     if (problem != null && !context.pool().isClosed()) {
-      LOG.warn("CLIENT UNBLOCK failed: {}", Connector.cause(problem).toString());
+      LOG.warn("CLIENT UNBLOCK failed: {}", Futures.cause(problem).toString());
     }
     boolean refused = count == null || count.isEmpty();
     BlockingConnection free = null;

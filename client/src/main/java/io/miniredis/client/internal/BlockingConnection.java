@@ -1,8 +1,6 @@
 package io.miniredis.client.internal;
 
-import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.miniredis.client.QueueConnectionException;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -48,45 +46,6 @@ record BlockingConnection(
   }
 
   void send(Request<?> request, Request.Sender sender) {
-    send(connection, request, sender);
-  }
-
-  static void send(
-      StatefulRedisConnection<byte[], byte[]> connection,
-      Request<?> request,
-      Request.Sender sender) {
-    Request<?>.Attempt asking = request.takeAsking();
-    if (asking != null) {
-      dispatch(connection, asking);
-    }
-    dispatch(connection, request.attempt(sender));
-  }
-
-  private static void dispatch(
-      StatefulRedisConnection<byte[], byte[]> connection, Request<?>.Attempt attempt) {
-    try {
-      connection.dispatch(attempt);
-    } catch (RedisException refused) {
-      attempt.notSent();
-    }
-  }
-
-  /**
-   * A sender that never retries: it fails the request if the connection is lost or the server
-   * refuses the command.
-   */
-  static final class FailLost implements Request.Sender {
-    @Override
-    public void answered(Request<?> request) {}
-
-    @Override
-    public void refused(Request<?> request, Refusal refusal) {
-      request.result.completeExceptionally(new QueueConnectionException(refusal.message(), null));
-    }
-
-    @Override
-    public void lost(Request<?> request, boolean mayHaveRun) {
-      request.result.completeExceptionally(new QueueConnectionException("connection lost", null));
-    }
+    request.sendOn(connection, sender);
   }
 }

@@ -149,7 +149,7 @@ final class BlockingConnectionPool {
                     connection, node, Replies.number(id), shared, session, sameServer));
     Runnable stopTimer =
         connector.delayedExecutor().after(IDENTIFY_NANOS, () -> connector.close(connection));
-    BlockingConnection.send(connection, request, new BlockingConnection.FailLost());
+    request.sendOnceOn(connection);
     return request.result.whenComplete(
         (established, problem) -> {
           stopTimer.run();
@@ -166,10 +166,10 @@ final class BlockingConnectionPool {
   private CompletableFuture<Boolean> isSameServer(
       Node node, StatefulRedisConnection<byte[], byte[]> connection) {
     Request<String> own = serverAddress();
-    BlockingConnection.send(connection, own, new BlockingConnection.FailLost());
+    own.sendOnceOn(connection);
     return own.result
         .thenCombine(link.send(serverAddress().at(node)), String::equals)
-        .exceptionally(problem -> Connector.cause(problem) instanceof QueueCommandException);
+        .exceptionally(problem -> Futures.cause(problem) instanceof QueueCommandException);
   }
 
   private static Request<String> serverAddress() {

@@ -108,7 +108,7 @@ public final class Codecs {
   private static QueueCodecException withoutData(String message, Exception failure) {
     Throwable copy =
         LogText.withMessages(failure, each -> each.getClass().getName() + Json.position(each));
-    Throwable verdict = JobRunner.verdict(failure);
+    Throwable verdict = ErrorText.verdict(failure);
     Throwable cause =
         verdict instanceof DoNotRetryException
             ? new DoNotRetryException("the codec has ruled out a retry", copy)

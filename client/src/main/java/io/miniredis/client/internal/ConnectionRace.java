@@ -68,7 +68,7 @@ final class ConnectionRace<C> {
         .whenComplete(
             (connection, problem) -> {
               if (problem != null) {
-                failed(Connector.cause(problem));
+                failed(Futures.cause(problem));
               } else if (!winner.complete(connection)) {
                 close.accept(connection);
               }

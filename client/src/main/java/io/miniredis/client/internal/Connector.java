@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -175,7 +174,7 @@ final class Connector implements AutoCloseable {
                       .next())
           .exceptionally(
               problem -> {
-                result.completeExceptionally(cause(problem));
+                result.completeExceptionally(Futures.cause(problem));
                 return null;
               });
     } catch (RuntimeException e) {
@@ -282,15 +281,6 @@ final class Connector implements AutoCloseable {
     return closing;
   }
 
-  /** Returns the cause of a failed future, without the wrappers that futures add. */
-  static Throwable cause(Throwable problem) {
-    Throwable cause = problem;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
-  }
-
   /**
    * Returns a message for a connection failure that includes the underlying reason, which Lettuce
    * reports only in the exception's cause.
@@ -318,10 +308,10 @@ final class Connector implements AutoCloseable {
     delayedExecutor.close();
     channels.forEach(Channel::close);
     long limit = TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
-    Threads.awaitUninterruptibly(connecting.whenDone(), limit);
-    Threads.awaitUninterruptibly(
+    Futures.awaitUninterruptibly(connecting.whenDone(), limit);
+    Futures.awaitUninterruptibly(
         client.shutdownAsync(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
-    Threads.awaitUninterruptibly(
+    Futures.awaitUninterruptibly(
         resources.shutdown(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
   }
 

@@ -40,7 +40,7 @@ final class DeathWatch implements Runnable {
   }
 
   private CompletableFuture<QueueInfo> info(String name) {
-    return link.send(QueueCommands.info(PendingCalls.key(name)));
+    return link.send(QueueCommands.info(Utf8.bytes(name)));
   }
 
   private CompletableFuture<Void> compare(QueueInfo info) {
@@ -63,7 +63,7 @@ final class DeathWatch implements Runnable {
     long count = Math.min(deaths, MAX_JOBS);
     CommandArgs<byte[], byte[]> arguments =
         Request.arguments()
-            .addKey(PendingCalls.key(name))
+            .addKey(Utf8.bytes(name))
             .add("STATE")
             .add(state.name())
             .add(Math.max(0, all - count))

@@ -57,7 +57,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     this.pendingCalls = pendingCalls;
     this.link = pendingCalls.context().link();
     this.name = name;
-    this.key = PendingCalls.key(name);
+    this.key = Utf8.bytes(name);
     this.codec = codec;
     this.leaseMillis = leaseMillis;
   }
@@ -106,7 +106,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
         link.send(QueueCommands.alter(key, options))
             .exceptionallyCompose(
                 problem ->
-                    Connector.cause(problem) instanceof NoSuchQueueException
+                    Futures.cause(problem) instanceof NoSuchQueueException
                         ? link.send(QueueCommands.create(key, options))
                         : CompletableFuture.failedFuture(problem)));
   }
@@ -322,7 +322,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     raw.whenComplete(
         (jobs, problem) -> {
           if (problem != null) {
-            decoded.completeExceptionally(Connector.cause(problem));
+            decoded.completeExceptionally(Futures.cause(problem));
             return;
           }
           R read;
@@ -431,8 +431,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     }
     List<Request<Long>> requests = new ArrayList<>(byQueue.size());
     byQueue.forEach(
-        (queue, done) ->
-            requests.add(awaited(Acknowledgements.done(PendingCalls.key(queue), done))));
+        (queue, done) -> requests.add(awaited(Acknowledgements.done(Utf8.bytes(queue), done))));
     if (!requests.isEmpty()) {
       link.sendAll(requests);
     }
@@ -505,7 +504,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private static byte[] keyOf(Job<?> job) {
-    return PendingCalls.key(job.queue());
+    return Utf8.bytes(job.queue());
   }
 
   private static CompletableFuture<Void> toVoid(CompletableFuture<?> future) {
@@ -521,7 +520,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     } catch (Exception e) {
       throw Codecs.cannotEncode("the value " + name + " for job " + id, value, e);
     }
-    return change(Keyword.SEND, job(id).add(PendingCalls.key(name)).add(bytes))
+    return change(Keyword.SEND, job(id).add(Utf8.bytes(name)).add(bytes))
         .thenApply(accepted -> accepted ? SendResult.ACCEPTED : SendResult.ALREADY_SENT)
         .exceptionally(DefaultAsyncQueue::notSent);
   }
@@ -554,7 +553,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private CommandArgs<byte[], byte[]> job(String id) {
-    return Request.arguments().addKey(key).add(PendingCalls.key(id));
+    return Request.arguments().addKey(key).add(Utf8.bytes(id));
   }
 
   private CompletableFuture<Boolean> change(

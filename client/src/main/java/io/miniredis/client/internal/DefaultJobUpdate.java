@@ -25,13 +25,13 @@ final class DefaultJobUpdate<T> implements JobUpdate<T> {
 
   @Override
   public JobUpdate<T> priority(long priority) {
-    values.put("PRIORITY", PendingCalls.key(Long.toString(priority)));
+    values.put("PRIORITY", Utf8.bytes(Long.toString(priority)));
     return this;
   }
 
   @Override
   public JobUpdate<T> delay(Duration delay) {
-    values.put("DELAY", PendingCalls.key(Long.toString(Math.max(0, delay.toMillis()))));
+    values.put("DELAY", Utf8.bytes(Long.toString(Math.max(0, delay.toMillis()))));
     return this;
   }
 

@@ -54,7 +54,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
       queues.topology.open().join();
       return queues;
     } catch (RuntimeException e) {
-      throw queues.closeAfter(Connector.cause(e));
+      throw queues.closeAfter(Futures.cause(e));
     }
   }
 
@@ -63,7 +63,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
     try {
       queues.topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
-      Throwable cause = Connector.cause(e);
+      Throwable cause = Futures.cause(e);
       if (Connector.isRejection(cause) || isAboutCertificate(cause)) {
         throw queues.closeAfter(cause);
       }
@@ -119,7 +119,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
 
   @Override
   public <T> Job<T> getFrom(List<Queue<T>> queues) throws InterruptedException {
-    return DefaultQueue.awaitInterruptibly(getFromAsync(queues));
+    return Futures.awaitInterruptibly(getFromAsync(queues));
   }
 
   @Override
@@ -159,7 +159,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
       return;
     }
     disconnected = true;
-    Threads.awaitUninterruptibly(
+    Futures.awaitUninterruptibly(
         CompletableFuture.allOf(pendingCalls.closeGets(), pendingCalls.workers().whenAnswered()),
         RELEASE_NANOS);
     pendingCalls.durabilityWarning().awaitAnswer();

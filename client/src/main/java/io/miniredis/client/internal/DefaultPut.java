@@ -124,7 +124,7 @@ final class DefaultPut implements Put {
             Thread.currentThread(),
             new PutFuture<>(),
             sent);
-    DefaultQueue.await(new DefaultPut(call, options.withImmediate(), null, 0).send());
+    Futures.await(new DefaultPut(call, options.withImmediate(), null, 0).send());
     return sent.isDone() ? sent.join() : null;
   }
 
@@ -338,9 +338,7 @@ final class DefaultPut implements Put {
     QueueCommands.addPutOptions(arguments, options);
     String id = id();
     if (id != null) {
-      arguments
-          .add(call.batch ? "IDPREFIX" : "ID")
-          .add(PendingCalls.key(call.batch ? id + "-" : id));
+      arguments.add(call.batch ? "IDPREFIX" : "ID").add(Utf8.bytes(call.batch ? id + "-" : id));
     }
 
     if (call.followUp) {

@@ -1,5 +1,8 @@
 package io.miniredis.client.internal;
 
+import static io.miniredis.client.internal.Futures.await;
+import static io.miniredis.client.internal.Futures.awaitInterruptibly;
+
 import io.miniredis.client.Codec;
 import io.miniredis.client.Declaration;
 import io.miniredis.client.FailOptions;
@@ -13,14 +16,12 @@ import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueAdmin;
 import io.miniredis.client.QueueDefinition;
-import io.miniredis.client.QueueException;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.client.SendResult;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -256,32 +257,6 @@ final class DefaultQueue<T> implements Queue<T> {
     return new DefaultQueueAdmin<>(async);
   }
 
-  static <R> R await(CompletableFuture<R> future) {
-    try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw rethrown(e);
-    }
-  }
-
-  /**
-   * Waits for {@code future}. A result that arrives at the moment of an interrupt is returned, and
-   * the thread stays interrupted.
-   */
-  static <R> R awaitInterruptibly(CompletableFuture<R> future) throws InterruptedException {
-    try {
-      return future.get();
-    } catch (ExecutionException e) {
-      throw rethrown(e);
-    } catch (InterruptedException e) {
-      if (future.cancel(true)) {
-        throw e;
-      }
-      Thread.currentThread().interrupt();
-      return await(future);
-    }
-  }
-
   /**
    * Waits for a put. If it succeeds in spite of an interrupt, its ID is returned, and the thread
    * stays interrupted.
@@ -290,7 +265,7 @@ final class DefaultQueue<T> implements Queue<T> {
     try {
       return putter.get();
     } catch (ExecutionException e) {
-      throw rethrown(e);
+      throw Futures.rethrown(e);
     } catch (InterruptedException e) {
       putter.abortWait();
       R answer;
@@ -303,17 +278,6 @@ final class DefaultQueue<T> implements Queue<T> {
       Thread.currentThread().interrupt();
       return answer;
     }
-  }
-
-  /** Copies the exception, so that its stack trace is the caller's. */
-  private static RuntimeException rethrown(Exception wrapper) {
-    Throwable cause = wrapper.getCause();
-    if (cause instanceof QueueException problem) {
-      return Replies.copyOf(problem);
-    }
-    return cause instanceof RuntimeException unexpected
-        ? unexpected
-        : new QueueException(String.valueOf(cause), cause);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import static io.miniredis.client.internal.Futures.await;
+
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.ConsumerInfo;
@@ -35,7 +37,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     this.link = queue.pendingCalls().context().link();
     this.workers = queue.pendingCalls().workers();
     this.queueName = queue.name();
-    this.key = PendingCalls.key(queue.name());
+    this.key = Utf8.bytes(queue.name());
     this.codec = queue.codec();
   }
 
@@ -45,7 +47,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public QueueInfo info() {
-    return DefaultQueue.await(link.send(QueueCommands.info(key)));
+    return await(link.send(QueueCommands.info(key)));
   }
 
   @Override
@@ -62,7 +64,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     Request<String> request = QueueCommands.pause(key, group, duration);
     CompletableFuture<?> handled = workers.beforePause(queueName, group, duration, request.result);
     link.send(request);
-    DefaultQueue.await(handled);
+    await(handled);
   }
 
   @Override
@@ -75,14 +77,14 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     CompletableFuture<?> handled =
         request.result.thenRun(() -> workers.afterResume(queueName, group));
     link.send(request);
-    DefaultQueue.await(handled);
+    await(handled);
   }
 
   @Override
   public List<JobInfo<T>> peek(JobState state, int start, int count) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("STATE").add(state.name()).add(start).add(count);
-    return DefaultQueue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+    return await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
   }
 
   private List<JobInfo<T>> jobs(@Nullable Object reply) {
@@ -97,12 +99,12 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   public List<JobInfo<T>> finished(int start, int count) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("STATE").add("FINISHED").add(start).add(count);
-    return DefaultQueue.await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+    return await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
   }
 
   @Override
   public List<ConsumerInfo> consumers() {
-    return DefaultQueue.await(
+    return await(
         link.send(
             new Request<>(
                 Keyword.INFO,
@@ -116,10 +118,10 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public Optional<JobInfo<T>> job(String id) {
-    return DefaultQueue.await(
+    return await(
         link.send(
             new Request<>(
-                Keyword.JOB, arguments().add(PendingCalls.key(id)), true, reply -> job(reply))));
+                Keyword.JOB, arguments().add(Utf8.bytes(id)), true, reply -> job(reply))));
   }
 
   private Optional<JobInfo<T>> job(@Nullable Object reply) {
@@ -130,13 +132,10 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public List<StepInfo> steps(String id) {
-    return DefaultQueue.await(
+    return await(
         link.send(
             new Request<>(
-                Keyword.STEPS,
-                arguments().add(PendingCalls.key(id)),
-                true,
-                reply -> steps(id, reply))));
+                Keyword.STEPS, arguments().add(Utf8.bytes(id)), true, reply -> steps(id, reply))));
   }
 
   private List<StepInfo> steps(String id, @Nullable Object reply) {
@@ -150,44 +149,42 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public boolean retry(String id) {
-    return DefaultQueue.await(
-            link.send(QueueCommands.once(Keyword.RETRY, arguments().add(PendingCalls.key(id)))))
-        > 0;
+    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add(Utf8.bytes(id))))) > 0;
   }
 
   @Override
   public boolean retryFrom(String id, String step) {
     CommandArgs<byte[], byte[]> arguments =
-        arguments().add(PendingCalls.key(id)).add("FROM").add(PendingCalls.key(step));
-    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments))) > 0;
+        arguments().add(Utf8.bytes(id)).add("FROM").add(Utf8.bytes(step));
+    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments))) > 0;
   }
 
   @Override
   public long retryAll() {
-    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add("ALL"))));
+    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add("ALL"))));
   }
 
   @Override
   public long retryAllFrom(String step) {
     CommandArgs<byte[], byte[]> arguments =
-        arguments().add("ALL").add("FROM").add(PendingCalls.key(step));
-    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.RETRY, arguments)));
+        arguments().add("ALL").add("FROM").add(Utf8.bytes(step));
+    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments)));
   }
 
   @Override
   public long purge() {
-    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.PURGE, arguments())));
+    return await(link.send(QueueCommands.once(Keyword.PURGE, arguments())));
   }
 
   @Override
   public long purge(JobState state) {
-    return DefaultQueue.await(
+    return await(
         link.send(QueueCommands.once(Keyword.PURGE, arguments().add("STATE").add(state.name()))));
   }
 
   @Override
   public GroupInfo group(String name) {
-    return DefaultQueue.await(
+    return await(
         link.send(
             new Request<>(
                 Keyword.INFO,
@@ -224,10 +221,10 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
         keyword == Keyword.PEEK ? arguments().add("CURSOR") : arguments();
     arguments.add(cursor).add("COUNT").add(PAGE);
     if (group != null) {
-      arguments.add("GROUP").add(PendingCalls.key(group));
+      arguments.add("GROUP").add(Utf8.bytes(group));
     }
     List<@Nullable Object> reply =
-        DefaultQueue.await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
+        await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
     return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
   }
 
@@ -248,12 +245,12 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public long purgeGroup(String name) {
-    return DefaultQueue.await(link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name))));
+    return await(link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name))));
   }
 
   @Override
   public long purgeGroup(String name, JobState state) {
-    return DefaultQueue.await(
+    return await(
         link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name).add("STATE").add(state.name()))));
   }
 
@@ -286,17 +283,17 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   }
 
   private void store(Schedule<T> schedule) {
-    DefaultQueue.await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
+    await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
   }
 
   @Override
   public List<RepeatInfo<T>> repeats() {
-    return DefaultQueue.await(link.send(QueueCommands.repeats(key, codec)));
+    return await(link.send(QueueCommands.repeats(key, codec)));
   }
 
   @Override
   public boolean unrepeat(String name) {
-    return DefaultQueue.await(
-        link.send(QueueCommands.flag(Keyword.UNREPEAT, arguments().add(PendingCalls.key(name)))));
+    return await(
+        link.send(QueueCommands.flag(Keyword.UNREPEAT, arguments().add(Utf8.bytes(name)))));
   }
 }

@@ -297,7 +297,7 @@ final class DefaultSteps implements Steps {
     }
     CommandArgs<byte[], byte[]> arguments = withDelivery(named(name));
     for (Section<?, ?> section : sections) {
-      arguments.add("INTO").add(PendingCalls.key(section.queue().name()));
+      arguments.add("INTO").add(Utf8.bytes(section.queue().name()));
       if (puts) {
         List<byte[]> payloads = encodePayloads(name, section);
         QueueCommands.addPutOptions(arguments, intercepted(name, section, payloads));
@@ -313,7 +313,7 @@ final class DefaultSteps implements Steps {
     }
     if (sections.isEmpty()) {
       String queue = children.isEmpty() ? job.queue : children.get(0).queue().name();
-      arguments.add("INTO").add(PendingCalls.key(queue)).add("VALUES").add(0);
+      arguments.add("INTO").add(Utf8.bytes(queue)).add("VALUES").add(0);
     }
     try {
       if (!runner.send(name, QueueCommands.text(Keyword.GATHER, arguments)).equals("leased")) {
@@ -487,7 +487,7 @@ final class DefaultSteps implements Steps {
     List<String> passed = order.reach(name);
     if (!passed.isEmpty()) {
       CommandArgs<byte[], byte[]> arguments = withDelivery(named(name).add("")).add("AFTER");
-      passed.forEach(each -> arguments.add(PendingCalls.key(each)));
+      passed.forEach(each -> arguments.add(Utf8.bytes(each)));
       runner.send(name, QueueCommands.text(Keyword.STEP, arguments));
     }
     // Steps in other threads have another order in each replay.
@@ -500,7 +500,7 @@ final class DefaultSteps implements Steps {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) { // it would be stored as another
       throw misuse("the name of a step has an unpaired surrogate: " + name);
     }
-    int length = PendingCalls.key(name).length;
+    int length = Utf8.bytes(name).length;
     if (length < 1 || length > MAX_NAME_LENGTH) {
       throw misuse(
           "the name of a step must have from 1 to " + MAX_NAME_LENGTH + " bytes, had " + length);
@@ -569,11 +569,11 @@ final class DefaultSteps implements Steps {
   }
 
   private CommandArgs<byte[], byte[]> ofJob() {
-    return Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id()));
+    return Request.arguments().addKey(job.raw.key()).add(Utf8.bytes(job.raw.id()));
   }
 
   private CommandArgs<byte[], byte[]> named(String name) {
-    return ofJob().add(PendingCalls.key(name));
+    return ofJob().add(Utf8.bytes(name));
   }
 
   private CommandArgs<byte[], byte[]> withDelivery(CommandArgs<byte[], byte[]> arguments) {

@@ -634,7 +634,7 @@ final class DefaultWorker implements Worker {
         .start(this::runJobs)
         .exceptionally(
             problem -> {
-              onThreadNotStarted(Connector.cause(problem));
+              onThreadNotStarted(Futures.cause(problem));
               return null;
             });
   }
@@ -804,7 +804,7 @@ final class DefaultWorker implements Worker {
       throw new IllegalStateException(impossible);
     } finally {
       abandonHandlers();
-      Threads.awaitUninterruptibly(terminated, RELEASE_NANOS);
+      Futures.awaitUninterruptibly(terminated, RELEASE_NANOS);
       terminate();
     }
     return endedInTime();

@@ -153,7 +153,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
 
   @Override
   public WorkerBuilder<T> name(String name) {
-    int length = PendingCalls.key(name).length;
+    int length = Utf8.bytes(name).length;
     if (length < 1 || length > MAX_NAME_LENGTH) {
       throw new IllegalArgumentException(
           "a name must have from 1 to " + MAX_NAME_LENGTH + " bytes, had " + length);

@@ -98,7 +98,7 @@ final class Discovery {
             })
         .exceptionallyCompose(
             problem ->
-                String.valueOf(Connector.cause(problem).getMessage()).startsWith("ERR unknown")
+                String.valueOf(Futures.cause(problem).getMessage()).startsWith("ERR unknown")
                     ? askServer(sentinel, true)
                     : CompletableFuture.failedFuture(problem));
   }
@@ -184,7 +184,7 @@ final class Discovery {
     Request<List<@Nullable Object>> request =
         new Request<>(
             keyword, arguments, true, reply -> reply == null ? List.of() : Replies.list(reply));
-    BlockingConnection.send(connection, request, new BlockingConnection.FailLost());
+    request.sendOnceOn(connection);
     return request.result;
   }
 }

@@ -43,6 +43,6 @@ final class DurabilityWarning {
 
   /** Waits briefly for the reply, so that a program that ends after one put is warned too. */
   void awaitAnswer() {
-    Threads.awaitUninterruptibly(answer, TimeUnit.MILLISECONDS.toNanos(500));
+    Futures.awaitUninterruptibly(answer, TimeUnit.MILLISECONDS.toNanos(500));
   }
 }

@@ -1,11 +1,14 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.DoNotRetryException;
+import io.miniredis.client.RetryLaterException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a failure as the error of a job: one line with its causes, then a bounded stack trace.
+ * Examines the causes of a failure, and describes it as the error of a job: one line with its
+ * causes, then a bounded stack trace.
  */
 final class ErrorText {
   private static final int MAX_SUMMARY_LENGTH = 1000;
@@ -67,6 +70,21 @@ final class ErrorText {
         .map(type::cast)
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * Returns the outermost cause that overrides the retry policy: {@link DoNotRetryException},
+   * {@link RetryLaterException} or the server's OOM error. Null if there is none.
+   */
+  static @Nullable Throwable verdict(Throwable failure) {
+    for (Throwable each : chain(failure)) {
+      if (each instanceof DoNotRetryException
+          || each instanceof RetryLaterException
+          || Replies.hasCode(each, "OOM")) {
+        return each;
+      }
+    }
+    return null;
   }
 
   /** Returns a failure and its causes. */

@@ -128,15 +128,14 @@ final class Fetcher {
               } else if (fetch.count() == 0) { // the next regular fetch reports a lasting problem
                 arrived.accept(fetch, List.of());
               } else {
-                onFailure(fetch, wasIdle, Connector.cause(problem));
+                onFailure(fetch, wasIdle, Futures.cause(problem));
               }
               return null;
             })
         .whenComplete(
             (nothing, error) -> {
               if (error != null) {
-                LOG.error(
-                    "fetching from {} has failed unexpectedly", names, Connector.cause(error));
+                LOG.error("fetching from {} has failed unexpectedly", names, Futures.cause(error));
               }
               changeAndCheckFinished(() -> unfinished--);
             });
@@ -209,7 +208,7 @@ final class Fetcher {
     }
     QueueException failure = get == null ? null : get.failure();
     failure = failure == null ? refusal : failure;
-    return failure == null ? link.failure(PendingCalls.key(names.get(0))) : failure;
+    return failure == null ? link.failure(Utf8.bytes(names.get(0))) : failure;
   }
 
   /**

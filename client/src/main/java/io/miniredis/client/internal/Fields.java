@@ -113,7 +113,7 @@ public final class Fields {
           all.add(
               switch (name) {
                 case "payload", "value", "result" -> value;
-                case "headers" -> PendingCalls.key(readable(value));
+                case "headers" -> Utf8.bytes(readable(value));
                 default -> readable(value);
               });
         });

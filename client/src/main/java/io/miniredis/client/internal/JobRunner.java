@@ -256,7 +256,7 @@ final class JobRunner {
   }
 
   private void report(LeasedJob job, @Nullable Throwable failure, long start) {
-    if (failure != null && verdict(failure) instanceof RetryLaterException later) {
+    if (failure != null && ErrorText.verdict(failure) instanceof RetryLaterException later) {
       pauseIfAsked(job, later); // first, since other threads are starting jobs
     }
     notifyListener(job, failure, start);
@@ -371,7 +371,7 @@ final class JobRunner {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     return options
         .threads()
-        .start(() -> Workers.complete(ended, () -> runHook(job, hook)))
+        .start(() -> Futures.complete(ended, () -> runHook(job, hook)))
         .thenCompose(started -> ended);
   }
 
@@ -499,7 +499,7 @@ final class JobRunner {
     Duration delay = postponement(failure);
     if (delay != null) {
       String message = job + " is postponed by " + delay.toMillis() + " ms: " + summary;
-      if (verdict(failure) instanceof RetryLaterException) {
+      if (ErrorText.verdict(failure) instanceof RetryLaterException) {
         LOG.debug(message);
       } else {
         options.warnings().warn(message, null);
@@ -514,7 +514,7 @@ final class JobRunner {
     StepRunner steps = job.stepRunner;
     String step = steps == null ? null : steps.failures.stepOf(failure);
     if (step != null) {
-      request.arguments.add("STEP").add(PendingCalls.key(step));
+      request.arguments.add("STEP").add(Utf8.bytes(step));
     }
     CompletableFuture<Boolean> died =
         request
@@ -570,26 +570,11 @@ final class JobRunner {
   }
 
   /**
-   * Returns the outermost cause that overrides the retry policy: {@link DoNotRetryException},
-   * {@link RetryLaterException} or the server's OOM error. Null if there is none.
-   */
-  static @Nullable Throwable verdict(Throwable failure) {
-    for (Throwable each : ErrorText.chain(failure)) {
-      if (each instanceof DoNotRetryException
-          || each instanceof RetryLaterException
-          || Replies.hasCode(each, "OOM")) {
-        return each;
-      }
-    }
-    return null;
-  }
-
-  /**
    * Returns the delay for a failure that uses no attempt (RetryLater or OOM), or null for any
    * other.
    */
   private static @Nullable Duration postponement(Throwable failure) {
-    Throwable verdict = verdict(failure);
+    Throwable verdict = ErrorText.verdict(failure);
     if (verdict instanceof RetryLaterException later) {
       return later.delay();
     }
@@ -600,7 +585,7 @@ final class JobRunner {
     FailOptions how;
     try {
       how =
-          verdict(failure) instanceof DoNotRetryException
+          ErrorText.verdict(failure) instanceof DoNotRetryException
               ? FailOptions.defaults().withoutRetry()
               : options.retry().afterFailure(job.attempt(), failure);
     } catch (RuntimeException e) {
@@ -617,14 +602,14 @@ final class JobRunner {
    * succeeded and only the reply was lost.
    */
   private static boolean isLostReply(Throwable problem) {
-    return Connector.cause(problem).getCause() instanceof NotLeasedException;
+    return Futures.cause(problem).getCause() instanceof NotLeasedException;
   }
 
   private CompletableFuture<String> stateOf(LeasedJob job) {
     return link.send(
         new Request<>(
             Keyword.JOB,
-            Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
+            Request.arguments().addKey(job.raw.key()).add(Utf8.bytes(job.raw.id())),
             true,
             reply -> reply == null ? "" : new Fields(reply).text("state")));
   }
@@ -682,7 +667,7 @@ final class JobRunner {
         outcome.whenComplete(
             (reply, problem) -> {
               if (problem != null) {
-                onFailure.accept(Connector.cause(problem));
+                onFailure.accept(Futures.cause(problem));
               }
             }));
   }

@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.NotLeasedException;
 import io.miniredis.client.Worker;
 import java.util.ArrayList;
@@ -201,10 +202,15 @@ final class LeasedJobs {
     return limitAt != null && limitAt - now < Math.min(LAST_CALL_NANOS, job.leaseNanos() / 2);
   }
 
+  /** Sends Q.CHECK. It replies {@code held}, {@code overtime} or {@code lost} for each job. */
   private CompletableFuture<Void> check(List<LeasedJob> ofOneQueue) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(ofOneQueue.get(0).raw.key());
+    for (LeasedJob job : ofOneQueue) {
+      arguments.add(Utf8.bytes(job.raw.id())).add(job.raw.delivery());
+    }
     return context
         .link()
-        .send(Acknowledgements.check(ofOneQueue))
+        .send(new Request<>(Keyword.CHECK, arguments, true, Replies::texts))
         .thenAccept(
             states -> {
               for (int i = 0; i < states.size(); i++) {
@@ -278,7 +284,7 @@ final class LeasedJobs {
         .send(
             new Request<>(
                 Keyword.JOB,
-                Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
+                Request.arguments().addKey(job.raw.key()).add(Utf8.bytes(job.raw.id())),
                 true,
                 LeasedJobs::reason))
         .exceptionally(problem -> "its lease is lost")

@@ -268,7 +268,7 @@ final class NodeConnection implements Request.Sender {
               if (problem == null) {
                 connected(established);
               } else {
-                notConnected(Connector.cause(problem));
+                notConnected(Futures.cause(problem));
               }
             });
   }

@@ -1,7 +1,6 @@
 package io.miniredis.client.internal;
 
 import io.miniredis.client.MiniRedisQueues;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -129,24 +128,12 @@ final class PendingCalls {
       List<String> queues, long leaseMillis, @Nullable String worker, Runnable mayBeIdle) {
     return new PendingGets(
         context,
-        keys(queues),
+        queues.stream().map(Utf8::bytes).toList(),
         leaseMillis,
         worker,
         this::release,
         () -> queues.forEach(declarations::restore),
         mayBeIdle);
-  }
-
-  static List<byte[]> keys(List<String> queues) {
-    List<byte[]> keys = new ArrayList<>(queues.size());
-    for (String queue : queues) {
-      keys.add(key(queue));
-    }
-    return keys;
-  }
-
-  static byte[] key(String queue) {
-    return queue.getBytes(StandardCharsets.UTF_8);
   }
 
   /**

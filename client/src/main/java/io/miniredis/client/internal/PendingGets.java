@@ -52,7 +52,7 @@ final class PendingGets {
     this.context = clientContext;
     this.sharedArguments = GetArguments.shared(keys, leaseMillis);
     if (worker != null) {
-      sharedArguments.add("CONSUMER").add(PendingCalls.key(worker));
+      sharedArguments.add("CONSUMER").add(Utf8.bytes(worker));
     }
     this.ofWorker = worker != null;
     this.release = release;
@@ -272,7 +272,7 @@ final class PendingGets {
     }
     mayBeIdle.run();
     for (Getter getter : all) {
-      getter.completeExceptionally(Connector.cause(problem));
+      getter.completeExceptionally(Futures.cause(problem));
     }
   }
 

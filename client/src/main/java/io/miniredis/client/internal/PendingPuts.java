@@ -76,7 +76,7 @@ final class PendingPuts {
 
   private void onNowaitReply(
       Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
-    boolean isFull = problem != null && Connector.cause(problem) instanceof QueueFullException;
+    boolean isFull = problem != null && Futures.cause(problem) instanceof QueueFullException;
     boolean waits;
     lock.lock();
     try {
@@ -200,7 +200,7 @@ final class PendingPuts {
 
     private void finish(@Nullable List<String> answer, @Nullable Throwable problem) {
       if (problem != null) {
-        completeExceptionally(Connector.cause(problem));
+        completeExceptionally(Futures.cause(problem));
       } else {
         complete(answer);
       }

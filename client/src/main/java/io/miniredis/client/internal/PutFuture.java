@@ -34,7 +34,7 @@ final class PutFuture<R> extends CompletableFuture<R> {
               if (problem == null) {
                 complete(answer);
               } else {
-                completeExceptionally(Connector.cause(problem));
+                completeExceptionally(Futures.cause(problem));
               }
             });
   }

@@ -92,7 +92,7 @@ public final class PutProbes {
         refusal = owner.await(owner.probe(this), kind.queue, limit);
       }
       if (refusal instanceof QueueConnectionException || (refusal != null && isForPut)) {
-        throw Replies.copyOf(refusal);
+        throw Futures.copyOf(refusal);
       }
     }
   }
@@ -131,7 +131,7 @@ public final class PutProbes {
       return probe.outcome.join();
     }
     Refusal refusal = probe.request.lastRefusal;
-    QueueException failure = context.link().failure(PendingCalls.key(queue));
+    QueueException failure = context.link().failure(Utf8.bytes(queue));
     QueueException reason =
         failure == null && refusal != null ? Replies.error(refusal.message()) : failure;
     return new QueueConnectionException(
@@ -160,7 +160,7 @@ public final class PutProbes {
   }
 
   private static Request<Boolean> request(Kind kind, int bytes) {
-    CommandArgs<byte[], byte[]> all = Request.arguments().addKey(PendingCalls.key(kind.queue));
+    CommandArgs<byte[], byte[]> all = Request.arguments().addKey(Utf8.bytes(kind.queue));
     if (!kind.isBatch) {
       all.add(new byte[bytes]);
     }

@@ -29,7 +29,7 @@ final class QueueCommands {
     CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
     ApiAccess.get()
         .values(options)
-        .forEach((name, value) -> arguments.add(name).add(PendingCalls.key(value)));
+        .forEach((name, value) -> arguments.add(name).add(Utf8.bytes(value)));
     return arguments;
   }
 
@@ -60,7 +60,7 @@ final class QueueCommands {
 
   /** Creates a Q.UNREPEAT that is safe to retry, for a declaration, which ignores the reply. */
   static Request<Long> unrepeat(byte[] key, String name) {
-    return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(PendingCalls.key(name)));
+    return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(Utf8.bytes(name)));
   }
 
   /** Creates a blocking Q.JOIN, whose result is false if the wait was cancelled. */
@@ -73,7 +73,7 @@ final class QueueCommands {
   }
 
   static Request<Optional<byte[]>> result(byte[] key, String id, boolean nowait) {
-    CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(PendingCalls.key(id));
+    CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(Utf8.bytes(id));
     return new Request<>(
         Keyword.RESULT,
         nowait ? job.add("NOWAIT") : new WaitArguments(job),
@@ -95,7 +95,7 @@ final class QueueCommands {
   /** The key, and the option GROUP unless the group is null. */
   static CommandArgs<byte[], byte[]> arguments(byte[] key, @Nullable String group) {
     CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
-    return group == null ? arguments : arguments.add("GROUP").add(PendingCalls.key(group));
+    return group == null ? arguments : arguments.add("GROUP").add(Utf8.bytes(group));
   }
 
   static Request<String> shutdown(byte[] key, boolean immediate) {
@@ -162,13 +162,12 @@ final class QueueCommands {
     addMillis(arguments, "TTL", options.ttl());
     String group = options.group();
     if (group != null) {
-      arguments.add("GROUP").add(PendingCalls.key(group));
+      arguments.add("GROUP").add(Utf8.bytes(group));
     }
     options
         .headers()
         .forEach(
-            (name, value) ->
-                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
+            (name, value) -> arguments.add("HEADER").add(Utf8.bytes(name)).add(Utf8.bytes(value)));
     if (options.isReplace()) {
       arguments.add("REPLACE");
     }

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param deliveries number of deliveries, including this one
  * @param delivery the unique number of this delivery, for acknowledgements
  * @param leaseMillis the length of the lease, if a worker has asked for it
- * @param isolation for a worker: 0, or after lost leases {@link Quarantine#SUSPECT} or {@link
- *     Quarantine#ALONE}
+ * @param isolation 0, or after lost leases one of the levels of the worker's {@code Quarantine}
  */
 public record RawJob(
     byte[] key,

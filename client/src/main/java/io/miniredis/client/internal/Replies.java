@@ -3,10 +3,8 @@ package io.miniredis.client.internal;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.NotLeasedException;
-import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.QueueCommandException;
 import io.miniredis.client.QueueConnectionException;
-import io.miniredis.client.QueueEmptyException;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.QueueShutDownException;
@@ -101,52 +99,16 @@ final class Replies {
 
   /** Whether a command has failed with this error code. */
   static boolean hasCode(Throwable problem, String code) {
-    return Connector.cause(problem) instanceof QueueCommandException refused
+    return Futures.cause(problem) instanceof QueueCommandException refused
         && refused.code().equals(code);
   }
 
   /** Returns the exception of a failed future as a {@link QueueException}. */
   static QueueException asQueueException(Throwable problem) {
-    Throwable cause = Connector.cause(problem);
+    Throwable cause = Futures.cause(problem);
     return cause instanceof QueueException known
         ? known
         : new QueueException(cause.toString(), cause);
-  }
-
-  /**
-   * Copies an exception, with the stack trace of this thread and the original as its cause or
-   * suppressed exception.
-   */
-  static QueueException copyOf(QueueException problem) {
-    String message = String.valueOf(problem.getMessage());
-    QueueException copy;
-    if (problem instanceof QueueFullException) {
-      copy = new QueueFullException(message);
-    } else if (problem instanceof QueueEmptyException) {
-      copy = new QueueEmptyException(message);
-    } else if (problem instanceof QueueShutDownException) {
-      copy = new QueueShutDownException(message);
-    } else if (problem instanceof NoSuchQueueException) {
-      copy = new NoSuchQueueException(message);
-
-    } else if (problem instanceof NoSuchJobException) {
-      copy = new NoSuchJobException(message);
-
-    } else if (problem instanceof QueueCommandException) {
-      copy = new QueueCommandException(message);
-    } else if (problem instanceof NotLeasedException not) {
-      copy = new NotLeasedException(message, not.ids());
-    } else if (problem instanceof QueueCodecException codec) {
-      copy = new QueueCodecException(message, codec);
-    } else if (problem instanceof QueueConnectionException lost) {
-      copy = new QueueConnectionException(message, lost.getCause());
-    } else {
-      copy = new QueueException(message, problem.getCause());
-    }
-    if (copy.getCause() == null) {
-      copy.addSuppressed(problem);
-    }
-    return copy;
   }
 
   /** Returns the IDs at the end of an error: {@code NOTLEASED there is no such lease: 17 18}. */

@@ -1,5 +1,7 @@
 package io.miniredis.client.internal;
 
+import io.lettuce.core.RedisException;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.protocol.Command;
@@ -172,12 +174,25 @@ final class Request<R> {
       return null;
     }
     forgetAsk();
-    return new Request<>(Keyword.ASKING, arguments(), true, Replies::text)
-        .attempt(new BlockingConnection.FailLost());
+    return new Request<>(Keyword.ASKING, arguments(), true, Replies::text).attempt(new FailLost());
   }
 
   Attempt attempt(Sender sender) {
     return new Attempt(sender);
+  }
+
+  /** Sends an attempt on a connection that no other thread uses, after ASKING if it needs that. */
+  void sendOn(StatefulRedisConnection<byte[], byte[]> connection, Sender sender) {
+    Request<?>.Attempt asking = takeAsking();
+    if (asking != null) {
+      asking.dispatch(connection);
+    }
+    attempt(sender).dispatch(connection);
+  }
+
+  /** Like {@link #sendOn}, and fails the request where another sender would retry it. */
+  void sendOnceOn(StatefulRedisConnection<byte[], byte[]> connection) {
+    sendOn(connection, new FailLost());
   }
 
   /** Completes the request as if the server had replied nil. */
@@ -262,6 +277,25 @@ final class Request<R> {
      * negated size when its reply arrives.
      */
     default void uploading(int bytes) {}
+  }
+
+  /**
+   * A sender that never retries: it fails the request if the connection is lost or the server
+   * refuses the command.
+   */
+  private static final class FailLost implements Sender {
+    @Override
+    public void answered(Request<?> request) {}
+
+    @Override
+    public void refused(Request<?> request, Refusal refusal) {
+      request.result.completeExceptionally(new QueueConnectionException(refusal.message(), null));
+    }
+
+    @Override
+    public void lost(Request<?> request, boolean mayHaveRun) {
+      request.result.completeExceptionally(new QueueConnectionException("connection lost", null));
+    }
   }
 
   /** One attempt, as a Lettuce command. */
@@ -363,6 +397,14 @@ final class Request<R> {
       if (!isDone()) {
         super.cancel();
         sender.lost(Request.this, true);
+      }
+    }
+
+    private void dispatch(StatefulRedisConnection<byte[], byte[]> connection) {
+      try {
+        connection.dispatch(this);
+      } catch (RedisException refused) {
+        notSent();
       }
     }
 

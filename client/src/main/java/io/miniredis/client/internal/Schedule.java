@@ -37,8 +37,7 @@ record Schedule<T>(
    * @param ifMissing whether to leave alone a schedule of this name that exists or was removed
    */
   Request<Boolean> request(byte[] key, byte[] encodedPayload, boolean ifMissing) {
-    CommandArgs<byte[], byte[]> arguments =
-        Request.arguments().addKey(key).add(PendingCalls.key(name));
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key).add(Utf8.bytes(name));
     if (every == null) {
       arguments.add("CRON").add(cron);
     } else {
@@ -52,7 +51,7 @@ record Schedule<T>(
     }
     String group = options.group();
     if (group != null) {
-      arguments.add("GROUP").add(PendingCalls.key(group));
+      arguments.add("GROUP").add(Utf8.bytes(group));
     }
     if (options.priority() != 0) {
       arguments.add("PRIORITY").add(options.priority());

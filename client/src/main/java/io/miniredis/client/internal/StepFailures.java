@@ -32,14 +32,14 @@ final class StepFailures {
   static byte @Nullable [] encodeIfFinal(Throwable thrown) {
     StepFailedException nested = ErrorText.find(thrown, StepFailedException.class);
     if (nested != null) {
-      return PendingCalls.key(nested.errorType() + SEPARATOR + nested.errorMessage());
+      return Utf8.bytes(nested.errorType() + SEPARATOR + nested.errorMessage());
     }
-    if (!(JobRunner.verdict(thrown) instanceof DoNotRetryException reason)) {
+    if (!(ErrorText.verdict(thrown) instanceof DoNotRetryException reason)) {
       return null;
     }
     String message = Objects.requireNonNullElse(reason.getMessage(), "");
     String start = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
-    return PendingCalls.key(reason.getClass().getName() + SEPARATOR + start);
+    return Utf8.bytes(reason.getClass().getName() + SEPARATOR + start);
   }
 
   /**

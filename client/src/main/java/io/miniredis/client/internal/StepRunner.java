@@ -284,7 +284,7 @@ final class StepRunner {
       throw job.notLeased();
     }
     try {
-      return DefaultQueue.await(reply);
+      return Futures.await(reply);
     } catch (QueueException e) {
       if (e instanceof NotLeasedException
           || e.getCause() instanceof NotLeasedException

@@ -53,12 +53,12 @@ public record StoredCommand(
    * @param force whether a put may exceed the queue's MAXSIZE
    */
   public CompletableFuture<?> send(MiniRedisQueues client, Duration timeout, boolean force) {
-    byte[] key = PendingCalls.key(queue);
+    byte[] key = Utf8.bytes(queue);
     CommandArgs<byte[], byte[]> all = Request.arguments().addKey(key);
     if (name.equals(PUT)) {
       all.add(payloads.get(0));
     }
-    arguments.forEach(argument -> all.add(PendingCalls.key(argument)));
+    arguments.forEach(argument -> all.add(Utf8.bytes(argument)));
     if (name.equals(SEND)) {
       all.add(payloads.get(0));
     } else {

@@ -2,11 +2,7 @@ package io.miniredis.client.internal;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullUnmarked;
 
@@ -53,27 +49,6 @@ final class Threads {
   static ThreadFactory network(String poolName) {
     ThreadFactory netty = new DefaultThreadFactory(poolName, true);
     return task -> netty.newThread(() -> runCallback(task));
-  }
-
-  /**
-   * Waits until a future is done or {@code nanos} have passed, without depending on a timer thread.
-   * An interrupt does not end the wait, and stays set.
-   */
-  static void awaitUninterruptibly(Future<?> future, long nanos) {
-    long deadline = System.nanoTime() + nanos;
-    boolean interrupted = false;
-    for (long left = nanos; left > 0 && !future.isDone(); left = deadline - System.nanoTime()) {
-      try {
-        future.get(left, TimeUnit.NANOSECONDS);
-      } catch (InterruptedException e) {
-        interrupted = true;
-      } catch (ExecutionException | TimeoutException ended) {
-        break;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Numbered platform threads, with the context class loader of the calling thread. */

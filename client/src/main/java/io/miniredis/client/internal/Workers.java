@@ -60,25 +60,15 @@ final class Workers {
     return task -> {
       CompletableFuture<Void> started = new CompletableFuture<>();
       Runnable create = () -> factory.newThread(() -> Threads.runCallback(task)).start();
-      return startOn(platformThreads, () -> complete(started, create))
+      return startOn(platformThreads, () -> Futures.complete(started, create))
           .thenCompose(pooled -> started);
     };
   }
 
   private static CompletableFuture<Void> startOn(Executor executor, Runnable task) {
     CompletableFuture<Void> started = new CompletableFuture<>();
-    complete(started, () -> executor.execute(() -> Threads.runCallback(task)));
+    Futures.complete(started, () -> executor.execute(() -> Threads.runCallback(task)));
     return started;
-  }
-
-  /** Runs an action, and completes a future with its outcome. */
-  static void complete(CompletableFuture<Void> outcome, Runnable action) {
-    try {
-      action.run();
-      outcome.complete(null);
-    } catch (RuntimeException | Error e) {
-      outcome.completeExceptionally(e);
-    }
   }
 
   /**

@@ -30,7 +30,7 @@ class AckArgumentsTest {
         Request.arguments()
             .addKey(KEY)
             .add("7")
-            .add(PendingCalls.key("größe"))
+            .add(Utf8.bytes("größe"))
             .add("DELIVERY")
             .add(5)
             .add(Long.MAX_VALUE);

@@ -39,7 +39,7 @@ class DefaultQueueTest {
           }
         };
     Thread.currentThread().interrupt();
-    assertThat(DefaultQueue.awaitInterruptibly(get)).isEqualTo("job");
+    assertThat(Futures.awaitInterruptibly(get)).isEqualTo("job");
     assertThat(Thread.interrupted()).isTrue();
   }
 

@@ -78,7 +78,7 @@ class NewerServerTest {
     String reply = "*2 " + job.replace("ID", "a") + job.replace("ID", "b");
     JobsOutput output = new JobsOutput();
     new RedisStateMachine()
-        .decode(Unpooled.wrappedBuffer(PendingCalls.key(reply.replace(" ", "\r\n"))), output);
+        .decode(Unpooled.wrappedBuffer(Utf8.bytes(reply.replace(" ", "\r\n"))), output);
     assertThat(Replies.jobs(output.get()))
         .map(raw -> raw.id() + raw.delivery())
         .containsExactly("a7", "b7");

@@ -1,0 +1,136 @@
+package io.miniredis.client.internal;
+
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueEmptyException;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueFullException;
+import io.miniredis.client.QueueShutDownException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Waits for futures, and turns their failures into the exceptions that callers get. */
+final class Futures {
+  private Futures() {}
+
+  /** Returns the cause of a failed future, without the wrappers that futures add. */
+  static Throwable cause(Throwable problem) {
+    Throwable cause = problem;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  static <R> R await(CompletableFuture<R> future) {
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw rethrown(e);
+    }
+  }
+
+  /**
+   * Waits for {@code future}. A result that arrives at the moment of an interrupt is returned, and
+   * the thread stays interrupted.
+   */
+  static <R> R awaitInterruptibly(CompletableFuture<R> future) throws InterruptedException {
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      throw rethrown(e);
+    } catch (InterruptedException e) {
+      if (future.cancel(true)) {
+        throw e;
+      }
+      Thread.currentThread().interrupt();
+      return await(future);
+    }
+  }
+
+  /**
+   * Waits until a future is done or {@code nanos} have passed, without depending on a timer thread.
+   * An interrupt does not end the wait, and stays set.
+   */
+  static void awaitUninterruptibly(Future<?> future, long nanos) {
+    long deadline = System.nanoTime() + nanos;
+    boolean interrupted = false;
+    for (long left = nanos; left > 0 && !future.isDone(); left = deadline - System.nanoTime()) {
+      try {
+        future.get(left, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      } catch (ExecutionException | TimeoutException ended) {
+        break;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Runs an action, and completes a future with its outcome. */
+  static void complete(CompletableFuture<Void> outcome, Runnable action) {
+    try {
+      action.run();
+      outcome.complete(null);
+    } catch (RuntimeException | Error e) {
+      outcome.completeExceptionally(e);
+    }
+  }
+
+  /** Copies the exception, so that its stack trace is the caller's. */
+  static RuntimeException rethrown(Exception wrapper) {
+    Throwable cause = wrapper.getCause();
+    if (cause instanceof QueueException problem) {
+      return copyOf(problem);
+    }
+    return cause instanceof RuntimeException unexpected
+        ? unexpected
+        : new QueueException(String.valueOf(cause), cause);
+  }
+
+  /**
+   * Copies an exception, with the stack trace of this thread and the original as its cause or
+   * suppressed exception.
+   */
+  static QueueException copyOf(QueueException problem) {
+    String message = String.valueOf(problem.getMessage());
+    QueueException copy;
+    if (problem instanceof QueueFullException) {
+      copy = new QueueFullException(message);
+    } else if (problem instanceof QueueEmptyException) {
+      copy = new QueueEmptyException(message);
+    } else if (problem instanceof QueueShutDownException) {
+      copy = new QueueShutDownException(message);
+    } else if (problem instanceof NoSuchQueueException) {
+      copy = new NoSuchQueueException(message);
+
+    } else if (problem instanceof NoSuchJobException) {
+      copy = new NoSuchJobException(message);
+
+    } else if (problem instanceof QueueCommandException) {
+      copy = new QueueCommandException(message);
+    } else if (problem instanceof NotLeasedException not) {
+      copy = new NotLeasedException(message, not.ids());
+    } else if (problem instanceof QueueCodecException codec) {
+      copy = new QueueCodecException(message, codec);
+    } else if (problem instanceof QueueConnectionException lost) {
+      copy = new QueueConnectionException(message, lost.getCause());
+    } else {
+      copy = new QueueException(message, problem.getCause());
+    }
+    if (copy.getCause() == null) {
+      copy.addSuppressed(problem);
+    }
+    return copy;
+  }
+}
