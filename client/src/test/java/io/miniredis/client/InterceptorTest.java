@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ class InterceptorTest {
         new Framework() {
           @Override
           public CompletableFuture<List<String>> intercept(Put put) {
-            deferred.add(Framework.withIds(put));
+            deferred.add(FrameworkSupport.withIds(put));
             return CompletableFuture.completedFuture(deferred.get(0).ids());
           }
         });

@@ -98,7 +98,7 @@ final class BlockingCommand<R> implements Request.Sender {
   static <R> BlockingCommand<R> start(
       ClientContext clientContext, Request<R> request, Runnable reconnected) {
     BlockingCommand<R> wait = new BlockingCommand<>(clientContext, request, reconnected);
-    clientContext.pool().register(wait);
+    clientContext.pool.register(wait);
     wait.connect();
     return wait;
   }
@@ -113,9 +113,9 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private void connect() {
     if (!request.result.isDone()) {
-      Node node = context.topology().nodeOf(request);
+      Node node = context.topology.nodeOf(request);
       context
-          .pool()
+          .pool
           .acquire(node)
           .whenComplete((established, problem) -> connected(node, established, problem));
     }
@@ -125,7 +125,7 @@ final class BlockingCommand<R> implements Request.Sender {
       Node node, @Nullable BlockingConnection established, @Nullable Throwable problem) {
     if (established == null) {
       request.forgetAsk();
-      context.topology().unreachable(node);
+      context.topology.unreachable(node);
       notConnected(node, Futures.cause(problem == null ? new NullPointerException() : problem));
       return;
     }
@@ -145,7 +145,7 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (!send) {
-      context.pool().release(established);
+      context.pool.release(established);
       return;
     }
     if (again) {
@@ -164,7 +164,7 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private long nextTimeoutMillis() {
     long longest =
-        Math.min(context.pool().commands() * TIMEOUT_MILLIS_PER_COMMAND, MAX_TIMEOUT_MILLIS);
+        Math.min(context.pool.commands() * TIMEOUT_MILLIS_PER_COMMAND, MAX_TIMEOUT_MILLIS);
     if (longest <= MIN_TIMEOUT_MILLIS) {
       return MIN_TIMEOUT_MILLIS;
     }
@@ -175,9 +175,8 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   private void notConnected(Node node, Throwable problem) {
-    if (context.pool().isClosed() || Connector.isRejection(problem)) {
-      request.result.completeExceptionally(
-          new QueueConnectionException("cannot connect: " + Connector.describe(problem), problem));
+    if (context.pool.isClosed() || Connector.isRejection(problem)) {
+      request.result.completeExceptionally(Connector.cannotConnect(problem));
     } else {
       retry("cannot connect to " + node + ": " + Connector.describe(problem));
     }
@@ -217,7 +216,7 @@ final class BlockingCommand<R> implements Request.Sender {
       request.refusals = 0;
       accept();
       beginAttempt();
-      moved = used.isStale() || !used.node().equals(context.topology().nodeOf(request));
+      moved = used.isStale() || !used.node().equals(context.topology.nodeOf(request));
       if (moved) {
         connection = null;
         sent = false;
@@ -226,7 +225,7 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (moved) {
-      context.pool().release(used);
+      context.pool.release(used);
       connect();
     } else {
       used.send(request, this);
@@ -346,14 +345,14 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (used != null && used.node().equals(node)) {
-      context.pool().close(used);
+      context.pool.close(used);
     }
   }
 
   private void closeSilent(BlockingConnection used) {
     LOG.info(
         "{} has not answered {} in time, closing the connection", used.node(), request.keyword);
-    context.pool().close(used);
+    context.pool.close(used);
   }
 
   /** Whether a server is believed to have accepted the command, so that it is now blocked there. */
@@ -387,7 +386,7 @@ final class BlockingCommand<R> implements Request.Sender {
   private @Nullable String currentProblem() {
     boolean silent = !replied && ticks >= (sent ? dueTicks : 0) + TICKS_UNTIL_SILENT;
     return trouble == null && silent
-        ? context.topology().nodeOf(request) + " does not answer"
+        ? context.topology.nodeOf(request) + " does not answer"
         : trouble;
   }
 
@@ -407,7 +406,7 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (free != null) {
-      context.pool().release(free);
+      context.pool.release(free);
     }
   }
 
@@ -415,7 +414,7 @@ final class BlockingCommand<R> implements Request.Sender {
   public void refused(Request<?> returned, Refusal refusal) {
     BlockingConnection used = connection();
     if (used != null) {
-      context.topology().refused(used.node(), request, refusal);
+      context.topology.refused(used.node(), request, refusal);
     }
     failed(refusal.mayHaveRun(), refusal.message());
   }
@@ -438,9 +437,9 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (old != null) {
-      context.pool().close(old);
+      context.pool.close(old);
     }
-    if (context.pool().isClosed()) {
+    if (context.pool.isClosed()) {
       request.result.completeExceptionally(
           new QueueConnectionException("the client was closed", null));
     } else {
@@ -481,7 +480,7 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   private void unblocked(int tries, @Nullable OptionalLong count, @Nullable Throwable problem) {
-    if (problem != null && !context.pool().isClosed()) {
+    if (problem != null && !context.pool.isClosed()) {
       LOG.warn("CLIENT UNBLOCK failed: {}", Futures.cause(problem).toString());
     }
     boolean refused = count == null || count.isEmpty();
@@ -508,11 +507,11 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (free != null) {
-      context.pool().release(free);
+      context.pool.release(free);
     } else if (waiting && refused) {
       BlockingConnection stuck = connection();
       if (stuck != null) {
-        context.pool().close(stuck);
+        context.pool.close(stuck);
       }
     } else if (waiting) {
       context.timer().after(DelayedExecutor.backoff(tries), () -> unblock(tries + 1));

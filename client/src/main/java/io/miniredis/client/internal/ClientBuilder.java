@@ -95,10 +95,7 @@ public final class ClientBuilder implements MiniRedisQueues.Builder {
         sentinel.applyAuthentication(sentinelLogin);
       }
     }
-    Seeds seeds = new Seeds(own, login);
-    return lazy
-        ? DefaultMiniRedisQueues.open(seeds, tls.build())
-        : DefaultMiniRedisQueues.connect(seeds, tls.build());
+    return DefaultMiniRedisQueues.open(new Seeds(own, login), tls.build(), lazy);
   }
 
   private SslOptions.Builder tls() {

@@ -1,12 +1,106 @@
 package io.miniredis.client.internal;
 
-/**
- * The networking parts that all queues and workers of a client share.
- *
- * @param link sends non-blocking commands
- * @param pool has the connections for blocking commands
- * @param timer runs timeouts, retries and heartbeats
- * @param topology knows which node serves a key
- */
-record ClientContext(
-    SharedConnection link, BlockingConnectionPool pool, DelayedExecutor timer, Topology topology) {}
+import io.lettuce.core.SslOptions;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.QueueConnectionException;
+import java.security.cert.CertificateException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens and closes the network connections that all queues and workers of a client share. */
+final class ClientContext {
+  private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
+  private static final int OPEN_SECONDS = 5;
+
+  final Topology topology;
+  final BlockingConnectionPool pool;
+  private final Seeds seeds;
+  private final Connector connector;
+  private final SharedConnection link;
+
+  ClientContext(Seeds seeds, SslOptions tls) {
+    this.seeds = seeds;
+    connector = new Connector(seeds, tls);
+    topology = new Topology(connector, seeds);
+    link = new SharedConnection(connector, topology, this::closeSilent);
+    pool = new BlockingConnectionPool(connector, link);
+  }
+
+  private void closeSilent(Node node) {
+    pool.closeSilent(node);
+  }
+
+  /** Waits until a seed has answered, or throws a {@link QueueConnectionException}. */
+  void connect() {
+    try {
+      topology.open().join();
+    } catch (RuntimeException e) {
+      throw Connector.cannotConnect(Futures.cause(e));
+    }
+  }
+
+  /** Like {@link #connect}, but waits briefly, and throws only if a retry cannot help. */
+  void connectLazily() {
+    try {
+      topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      Throwable cause = Futures.cause(e);
+      if (Connector.isRejection(cause) || isAboutCertificate(cause)) {
+        throw Connector.cannotConnect(cause);
+      }
+      LOG.warn(
+          "cannot connect to {} yet, retrying: {}",
+          seeds.nodes(),
+          cause instanceof TimeoutException ? "no answer" : Connector.describe(cause));
+    }
+  }
+
+  /**
+   * Whether a connection has failed because of a certificate. A server's rejection of ours is a TLS
+   * alert, which can be recognized only by its message.
+   */
+  private static boolean isAboutCertificate(Throwable problem) {
+    return ErrorText.chain(problem).stream()
+        .anyMatch(
+            each ->
+                each instanceof CertificateException
+                    || (each instanceof SSLException
+                        && String.valueOf(each.getMessage())
+                            .matches(".*(certificate|unknown_ca).*")));
+  }
+
+  /** Sends the commands that do not block. */
+  SharedConnection link() {
+    return link;
+  }
+
+  /** Runs timeouts, retries and heartbeats. */
+  DelayedExecutor timer() {
+    return connector.delayedExecutor();
+  }
+
+  /** Whether a server has ever answered. */
+  boolean hasConnected() {
+    return topology.hasConnected();
+  }
+
+  boolean isClosed() {
+    return pool.isClosed();
+  }
+
+  /** Fails the commands that wait, and all later ones. */
+  void failCommands() {
+    connector.closing();
+    pool.close();
+    link.close();
+  }
+
+  /** Closes the connections and ends their threads, after {@link #failCommands}. */
+  void close() {
+    connector.close();
+  }
+}

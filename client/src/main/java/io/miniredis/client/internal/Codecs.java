@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,12 @@ public final class Codecs {
   private static final byte[] NULL = "\0null".getBytes(StandardCharsets.US_ASCII);
 
   private final Map<Type, Codec<?>> ofFramework = new ConcurrentHashMap<>();
-  volatile @Nullable Framework framework;
+  private volatile @Nullable Supplier<@Nullable Object> frameworkMapper;
+
+  /** Registers a framework, which supplies its Jackson mapper, or null for the default one. */
+  void useMapperOf(Supplier<@Nullable Object> framework) {
+    frameworkMapper = framework;
+  }
 
   /**
    * Returns the codec to use in place of {@code codec}. If a framework is registered, a {@link
@@ -33,11 +39,11 @@ public final class Codecs {
    */
   @SuppressWarnings("unchecked") // each codec is kept under its type
   <V> Codec<V> bind(Codec<V> codec) {
-    Framework host = framework;
-    if (host == null || !(codec instanceof JsonCodec<V> json)) {
+    Supplier<@Nullable Object> framework = frameworkMapper;
+    if (framework == null || !(codec instanceof JsonCodec<V> json)) {
       return Objects.requireNonNull(codec, "codec");
     }
-    Object mapper = host.jsonMapper();
+    Object mapper = framework.get();
     return (Codec<V>)
         ofFramework.computeIfAbsent(ApiAccess.get().type(json), type -> Json.codec(mapper, type));
   }

@@ -17,6 +17,7 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.NettyCustomizer;
 import io.miniredis.client.QueueCommandException;
+import io.miniredis.client.QueueConnectionException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -288,6 +289,10 @@ final class Connector implements AutoCloseable {
   static String describe(Throwable problem) {
     Throwable root = rootOf(problem);
     return problem.getMessage() + (root == problem ? "" : ": " + root.getMessage());
+  }
+
+  static QueueConnectionException cannotConnect(Throwable problem) {
+    return new QueueConnectionException("cannot connect: " + describe(problem), problem);
   }
 
   private static Throwable rootOf(Throwable problem) {

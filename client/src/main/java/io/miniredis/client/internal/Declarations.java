@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.Codec;
 import io.miniredis.client.Declaration;
 import java.util.List;
 import java.util.Map;
@@ -16,24 +17,26 @@ import org.jspecify.annotations.Nullable;
 final class Declarations {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private final SharedConnection link;
   private final RoundRobin checks;
   private final Map<String, List<DefaultDeclaration>> byQueue = new ConcurrentHashMap<>();
 
-  Declarations(DelayedExecutor timer) {
-    checks = new RoundRobin(timer, PERIOD_NANOS);
+  Declarations(ClientContext context) {
+    link = context.link();
+    checks = new RoundRobin(context.timer(), PERIOD_NANOS);
   }
 
-  <T> DefaultDeclaration add(DefaultAsyncQueue<T> queue, DefaultQueueDefinition<T> definition) {
-    DefaultDeclaration added = new DefaultDeclaration(queue, definition);
+  <T> DefaultDeclaration add(String queue, Codec<T> codec, DefaultQueueDefinition<T> definition) {
+    DefaultDeclaration added = new DefaultDeclaration(link, queue, codec, definition);
     byQueue.merge(
-        queue.name(),
+        queue,
         List.of(added),
         (older, newest) -> Stream.concat(newest.stream(), older.stream()).toList());
     Runnable stopChecks = checks.add(added::pass);
     added.onClose(
         () -> {
           stopChecks.run();
-          byQueue.computeIfPresent(queue.name(), (name, all) -> without(all, added));
+          byQueue.computeIfPresent(queue, (name, all) -> without(all, added));
         });
     added.pass();
     return added;

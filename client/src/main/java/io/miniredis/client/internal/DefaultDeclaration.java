@@ -65,17 +65,18 @@ final class DefaultDeclaration implements Declaration {
     }
   }
 
-  <T> DefaultDeclaration(DefaultAsyncQueue<T> queue, DefaultQueueDefinition<T> definition) {
-    this.link = queue.pendingCalls().context().link();
-    this.queue = queue.name();
-    this.key = queue.key();
+  <T> DefaultDeclaration(
+      SharedConnection link, String queue, Codec<T> codec, DefaultQueueDefinition<T> definition) {
+    this.link = link;
+    this.queue = queue;
+    this.key = Utf8.bytes(queue);
     QueueOptions options = definition.options();
-    steps.add(new Step("queue " + queue.name(), () -> setOptions(options), () -> create(options)));
+    steps.add(new Step("queue " + queue, () -> setOptions(options), () -> create(options)));
     for (Schedule<T> schedule : definition.schedules()) {
-      byte[] payload = schedule.encodePayload(queue.codec());
+      byte[] payload = schedule.encodePayload(codec);
       steps.add(
           new Step(
-              "schedule " + schedule.name() + " of queue " + queue.name(),
+              "schedule " + schedule.name() + " of queue " + queue,
               () -> send(schedule.request(key, payload, false)),
               () -> send(schedule.request(key, payload, true))));
     }
@@ -83,14 +84,14 @@ final class DefaultDeclaration implements Declaration {
       List<String> names = definition.schedules().stream().map(Schedule::name).toList();
       steps.add(
           new Step(
-              "the schedules of queue " + queue.name(),
+              "the schedules of queue " + queue,
               () -> CompletableFuture.completedFuture(null),
               () -> warnOfRemoved(names).thenApply(nothing -> false)));
     }
     if (definition.ownsSchedules()) {
       steps.add(
           new Step(
-              "the dropped schedules of queue " + queue.name(),
+              "the dropped schedules of queue " + queue,
               () -> removeDropped(definition),
               () -> CompletableFuture.completedFuture(false)));
     }

@@ -78,7 +78,7 @@ final class DefaultPut implements Put {
             batch,
             maxWait,
             false,
-            DefaultWorker.isHandlerThread(),
+            Workers.ofCurrentThread() != null,
             queue.pendingCalls().nextToken(),
             queue.pendingCalls().interceptors().ofPuts(),
             Thread.currentThread(),

@@ -4,7 +4,6 @@ import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.Job;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.Steps;
-import io.miniredis.client.Worker;
 import io.miniredis.client.internal.Fetcher.Fetch;
 import io.miniredis.client.internal.WorkerHealth.Wait;
 import java.time.Duration;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every way to end a worker begins with {@link #stopFetching}. It then ends in {@link
  * #endIfNothingLeft}, or in {@link #abandonHandlers} at the earliest end of a grace period.
  */
-final class DefaultWorker implements Worker {
+final class DefaultWorker implements Workers.Running {
   private static final long THREAD_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a worker waits for the server to take jobs back. */
@@ -63,8 +62,6 @@ final class DefaultWorker implements Worker {
    * this much. Each such command keeps a value in memory, and each step also blocks a thread.
    */
   private static final int MAX_EXTRA_REPEATS = 1000;
-
-  private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
 
   private final WorkerOptions options;
   private final DelayedExecutor timer;
@@ -166,19 +163,8 @@ final class DefaultWorker implements Worker {
             });
   }
 
-  /** Whether the calling thread runs the handlers of a worker. */
-  static boolean isHandlerThread() {
-    return OF_THREAD.get() != null;
-  }
-
-  /**
-   * Starts no further job of a queue or job group that is about to be paused.
-   *
-   * @param group null for the whole queue
-   * @param duration null for a pause without an end
-   * @param answered the reply to Q.PAUSE, which the caller sends next
-   */
-  void beforePause(
+  @Override
+  public void beforePause(
       String queue,
       @Nullable String group,
       @Nullable Duration duration,
@@ -194,15 +180,16 @@ final class DefaultWorker implements Worker {
         });
   }
 
-  /** Replaces the fetch that may have overtaken a Q.PAUSE, once that is answered. */
-  void afterPause(String queue) {
+  @Override
+  public void afterPause(String queue) {
     if (names.contains(queue)) {
       releaseSurplus();
       fetcher.restart();
     }
   }
 
-  void afterResume(String queue, @Nullable String group) {
+  @Override
+  public void afterResume(String queue, @Nullable String group) {
     changeAndDispatch(() -> pauses.onResumed(queue, group));
   }
 
@@ -660,7 +647,7 @@ final class DefaultWorker implements Worker {
   }
 
   private void runJobs() {
-    OF_THREAD.set(this);
+    Workers.markHandlerThread(this);
     List<LeasedJob> batch = nextBatch(null, 0);
     while (batch != null) {
       long start = options.prefetchesAutomatically() ? System.nanoTime() : 0;
@@ -728,6 +715,11 @@ final class DefaultWorker implements Worker {
   @Override
   public Optional<QueueException> fetchFailure() {
     return terminated.isDone() ? Optional.empty() : Optional.ofNullable(health.failure());
+  }
+
+  @Override
+  public void checkHealth() {
+    health.check();
   }
 
   private @Nullable QueueException serverFailure() {
@@ -828,8 +820,8 @@ final class DefaultWorker implements Worker {
     return inTime;
   }
 
-  /** Stops the worker with one grace period for all handlers, even for one that calls this. */
-  CompletableFuture<Boolean> stopWithin(Duration grace) {
+  @Override
+  public CompletableFuture<Boolean> stopWithin(Duration grace) {
     stopFetching();
     terminated.thenRun(timer.after(Request.nanos(grace), this::abandonHandlers));
     return whenTerminated(this::endedInTime);
@@ -839,7 +831,7 @@ final class DefaultWorker implements Worker {
   private boolean noteCallingHandler() {
     List<LeasedJob> own = held.all().stream().filter(LeasedJob::runsInCurrentThread).toList();
     own.forEach(job -> job.hasStoppedWorker = true);
-    if (own.isEmpty() && !equals(OF_THREAD.get())) { // a hook has no job
+    if (own.isEmpty() && !equals(Workers.ofCurrentThread())) { // a hook has no job
       return false;
     }
     stoppedByHandler = true;
@@ -872,10 +864,8 @@ final class DefaultWorker implements Worker {
     close(options.grace());
   }
 
-  /**
-   * Closes the worker for a callback that could not wait, and leaves a calling handler its time.
-   */
-  void finishClose() {
+  @Override
+  public void finishClose() {
     boolean isTooShort = stoppedByHandler && options.grace().compareTo(MIN_CALLER_GRACE) < 0;
     close(isTooShort ? MIN_CALLER_GRACE : options.grace());
   }
@@ -934,11 +924,8 @@ final class DefaultWorker implements Worker {
     return unstarted;
   }
 
-  /**
-   * Ends the grace period of a stopping worker: gives the jobs of the running handlers back, and
-   * interrupts those. The worker ends when the server has answered, or that is overdue.
-   */
-  void abandonHandlers() {
+  @Override
+  public void abandonHandlers() {
     List<LeasedJob> lost;
     CompletableFuture<?> allReleased;
     CompletableFuture<Void> answered = new CompletableFuture<>();

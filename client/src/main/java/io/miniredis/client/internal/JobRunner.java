@@ -43,13 +43,12 @@ final class JobRunner {
   private static final Duration POSTPONE_DELAY = Duration.ofSeconds(1);
 
   private final SharedConnection link;
-  private final BlockingConnectionPool pool;
-  private final DelayedExecutor timer;
+  private final ClientContext context;
   private final LeasedJobs held;
   private final RetryingSender stores;
   private final Runnable suspended;
   private final WorkerOptions options;
-  private final Interceptors interceptors;
+  private final JobInterceptorChain interceptors;
   private final Workers workers;
   private final Body body;
   private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
@@ -93,16 +92,15 @@ final class JobRunner {
       Runnable suspended,
       WorkerOptions options,
       Body body) {
-    ClientContext context = client.context();
+    this.context = client.context();
     this.workers = client.workers();
     this.link = context.link();
-    this.pool = context.pool();
-    this.timer = context.timer();
+
     this.held = held;
     this.stores = stores;
     this.suspended = suspended;
     this.options = options;
-    this.interceptors = client.interceptors();
+    this.interceptors = new JobInterceptorChain(client.interceptors());
     this.body = body;
     this.newBatcher = queue -> new AckBatcher(this::acknowledge);
   }
@@ -112,7 +110,7 @@ final class JobRunner {
    * Quarantine} does not let it run now, postpones it and returns false.
    */
   boolean admitSuspect(LeasedJob job) {
-    if (Quarantine.admit(job, pool::isClosed)) {
+    if (Quarantine.admit(job, context::isClosed)) {
       options
           .warnings()
           .alwaysWarn(
@@ -379,9 +377,11 @@ final class JobRunner {
     Duration limit = options.timeLimit();
     return limit == null
         ? () -> {}
-        : timer.after(
-            Request.nanos(limit),
-            () -> jobs.forEach(job -> timeOut(job, "its time limit of " + limit)));
+        : context
+            .timer()
+            .after(
+                Request.nanos(limit),
+                () -> jobs.forEach(job -> timeOut(job, "its time limit of " + limit)));
   }
 
   /**

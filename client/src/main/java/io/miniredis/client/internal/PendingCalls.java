@@ -38,7 +38,7 @@ final class PendingCalls {
 
   PendingCalls(ClientContext clientContext) {
     this.context = clientContext;
-    this.declarations = new Declarations(clientContext.timer());
+    this.declarations = new Declarations(clientContext);
     this.workers = new Workers(clientContext.timer());
     this.probes = new PutProbes(clientContext, declarations);
     this.puts =

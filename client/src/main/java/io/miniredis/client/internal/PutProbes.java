@@ -148,7 +148,7 @@ public final class PutProbes {
     Probe probe = probes.get(check.kind);
     if (probe == null) {
       Request<Boolean> request = request(check.kind, check.bytes);
-      Probe created = new Probe(request, context.topology().nodeOf(request));
+      Probe created = new Probe(request, context.link().nodeOf(request));
       probe = probes.putIfAbsent(check.kind, created);
       if (probe == null) {
         send(check.kind, created);

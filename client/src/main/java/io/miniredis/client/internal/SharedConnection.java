@@ -80,6 +80,11 @@ final class SharedConnection {
     return replyTimeoutNanos;
   }
 
+  /** Returns the node that would get a request now. */
+  Node nodeOf(Request<?> request) {
+    return topology.nodeOf(request);
+  }
+
   /** Returns the connection to a node; it connects on demand. */
   NodeConnection to(Node node) {
     return connectionOf(connections, node);

@@ -1,6 +1,7 @@
 package io.miniredis.client.internal;
 
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.Worker;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * The running workers of a client, and the threads that they share: a pool for handlers, and a
  * watchdog.
  *
- * <p>The watchdog checks each {@link WorkerHealth}. It has a thread of its own, so that it can
+ * <p>The watchdog checks the health of each worker. It has a thread of its own, so that it can
  * report a dead or blocked event loop. As the client's only non-daemon thread, it also keeps the
  * JVM alive.
  */
@@ -28,17 +29,65 @@ final class Workers {
   private static final long CHECK_MILLIS = 1000;
   private static final String THREAD_PREFIX = "mini-redis-worker-";
   private static final long DEATH_WATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
 
   private final ExecutorService platformThreads =
       Executors.newCachedThreadPool(Threads.platform(THREAD_PREFIX));
   private final RoundRobin deathWatches;
-  private final Set<DefaultWorker> running = ConcurrentHashMap.newKeySet();
+  private final Set<Running> running = ConcurrentHashMap.newKeySet();
   private final PendingFutures unanswered = new PendingFutures();
   private boolean hasWatchdog;
   private boolean closing;
 
   Workers(DelayedExecutor timer) {
     deathWatches = new RoundRobin(timer, DEATH_WATCH_NANOS);
+  }
+
+  /** What a client needs from a worker. It keeps this layer independent of the worker's. */
+  interface Running extends Worker {
+    /**
+     * Starts no further job of a queue or job group that is about to be paused.
+     *
+     * @param group null for the whole queue
+     * @param duration null for a pause without an end
+     * @param answered the reply to Q.PAUSE, which the caller sends next
+     */
+    void beforePause(
+        String queue,
+        @Nullable String group,
+        @Nullable Duration duration,
+        CompletableFuture<?> answered);
+
+    /** Replaces the fetch that may have overtaken a Q.PAUSE, once that is answered. */
+    void afterPause(String queue);
+
+    void afterResume(String queue, @Nullable String group);
+
+    void checkHealth();
+
+    /** Stops the worker with one grace period for all handlers, even for one that calls this. */
+    CompletableFuture<Boolean> stopWithin(Duration grace);
+
+    /**
+     * Ends the grace period of a stopping worker: gives the jobs of the running handlers back, and
+     * interrupts those. The worker ends when the server has answered, or that is overdue.
+     */
+    void abandonHandlers();
+
+    /**
+     * Closes the worker for a callback that could not wait, and leaves a calling handler its time.
+     */
+    void finishClose();
+  }
+
+  /** Records that the calling thread runs the handlers of a worker. */
+  static void markHandlerThread(Worker worker) {
+    OF_THREAD.set(worker);
+  }
+
+  /** Returns the worker whose handlers the calling thread runs, or null. */
+  static @Nullable Worker ofCurrentThread() {
+    return OF_THREAD.get();
   }
 
   /** Starts the threads of handlers. It never blocks, since network threads call it. */
@@ -72,7 +121,7 @@ final class Workers {
   }
 
   /**
-   * Calls {@link DefaultWorker#beforePause} of every worker. The calling thread does not tell whose
+   * Calls {@link Running#beforePause} of every worker. The calling thread does not tell whose
    * handler pauses, since a handler may use other threads.
    *
    * @param answered the reply to Q.PAUSE, which the caller sends next
@@ -102,7 +151,7 @@ final class Workers {
    *
    * @throws QueueConnectionException if the client is closed
    */
-  synchronized void watch(DefaultWorker worker, CompletableFuture<Void> terminated) {
+  synchronized void watch(Running worker, CompletableFuture<Void> terminated) {
     if (closing) {
       throw new QueueConnectionException("the client is closed", null);
     }
@@ -119,7 +168,7 @@ final class Workers {
   private void runWatchdog() {
     while (awaitNextCheck()) {
       try {
-        running.forEach(worker -> worker.health.check());
+        running.forEach(Running::checkHealth);
       } catch (OutOfMemoryError e) {
         // Logging needs memory too. Later checks report what the full heap has broken.
       } catch (RuntimeException | LinkageError e) {
@@ -145,7 +194,7 @@ final class Workers {
     return hasWatchdog;
   }
 
-  private synchronized void ended(DefaultWorker worker) {
+  private synchronized void ended(Running worker) {
     running.remove(worker);
     if (running.isEmpty()) {
       notifyAll();
@@ -157,14 +206,14 @@ final class Workers {
     synchronized (this) {
       closing = true;
     }
-    running.forEach(DefaultWorker::stopAsync);
+    running.forEach(Running::stopAsync);
   }
 
   /** Waits until all workers have ended. An interrupt ends their grace periods, and stays set. */
   void awaitAll() {
-    for (DefaultWorker worker : running) {
+    for (Running worker : running) {
       if (Thread.currentThread().isInterrupted()) {
-        running.forEach(DefaultWorker::abandonHandlers);
+        running.forEach(Running::abandonHandlers);
       }
       worker.close();
     }
@@ -172,7 +221,7 @@ final class Workers {
 
   /** Waits until all workers have ended, after a callback has called {@link #stopAll}. */
   void finishClose() {
-    running.forEach(DefaultWorker::finishClose);
+    running.forEach(Running::finishClose);
   }
 
   /** Adds the last commands of a worker, which may end before they are answered. */

@@ -155,14 +155,14 @@ class DeclarationTest {
       its.declare(OLD);
       try (Worker worker = Worker.builder(its, job -> {}).start()) {
         CompletableFuture<String> put = its.async().put("a");
-        assertThat(Framework.hasConnected(its)).isFalse();
+        assertThat(FrameworkSupport.hasConnected(its)).isFalse();
         assertThat(worker.fetchFailure()).isPresent();
 
         network.target(server.port());
         put.get();
         queue.join();
         awaitOldVersion();
-        assertThat(Framework.hasConnected(its)).isTrue();
+        assertThat(FrameworkSupport.hasConnected(its)).isTrue();
         Await.until("a healthy worker", () -> worker.fetchFailure().isEmpty());
       }
     }

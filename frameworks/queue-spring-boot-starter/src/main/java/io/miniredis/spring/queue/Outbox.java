@@ -2,7 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -138,7 +138,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
 
   /** As {@link #add(OutboxRow, TransactionState)}, for a put. */
   boolean add(Put put, TransactionState state) {
-    if (!Framework.isOf(put, client)) {
+    if (!FrameworkSupport.isOf(put, client)) {
       throw new IllegalStateException(
           "the outbox sends with the primary MiniRedisQueues bean, but the "
               + put
@@ -213,7 +213,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   /** As {@link #addLate(Supplier, boolean, Duration)}, for a put. */
   boolean addLate(Put put, Duration limit) {
     boolean isOrdered = put.options().group() != null || put.options().id() != null;
-    return Framework.isOf(put, client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
+    return FrameworkSupport.isOf(put, client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
   }
 
   /** See {@link OutboxLatePuts#add}. */

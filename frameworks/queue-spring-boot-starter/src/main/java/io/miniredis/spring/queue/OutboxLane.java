@@ -5,7 +5,7 @@ import static io.miniredis.client.internal.LogText.escape;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import io.miniredis.protocol.Docs;
 import io.miniredis.spring.queue.OutboxBatch.Outcome;
 import io.miniredis.spring.queue.OutboxBatch.Result;
@@ -268,9 +268,9 @@ final class OutboxLane {
       // A server that comes back empty first needs the queue's options, which a put would not set.
       Queue<byte[]> target = context.client.queue(queue, Codec.bytes());
       await(
-          Framework.check(target)
+          FrameworkSupport.check(target)
               .whenAnswered()
-              .thenCompose(answered -> Framework.restoreDeclarations(target)));
+              .thenCompose(answered -> FrameworkSupport.restoreDeclarations(target)));
       return policy.afterSilence();
     }
     failure = null;

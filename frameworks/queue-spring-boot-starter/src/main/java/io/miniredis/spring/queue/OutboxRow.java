@@ -4,7 +4,7 @@ import static io.miniredis.client.internal.LogText.escape;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.Put;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import io.miniredis.client.internal.StoredCommand;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -58,7 +58,7 @@ record OutboxRow(
   record Content(int format, String arguments, byte[] payload) {}
 
   static OutboxRow of(Put put) {
-    return of(Framework.stored(put), put.options().group(), put.ids().get(0));
+    return of(FrameworkSupport.stored(put), put.options().group(), put.ids().get(0));
   }
 
   static OutboxRow of(StoredCommand command, @Nullable String group, String jobId) {

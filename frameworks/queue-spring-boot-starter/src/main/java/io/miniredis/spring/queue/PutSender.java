@@ -7,6 +7,7 @@ import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.spring.queue.TransactionPuts.Target;
 import java.time.Duration;
@@ -84,18 +85,19 @@ final class PutSender implements Framework {
 
   @Override
   public CompletableFuture<List<String>> intercept(Put original) {
-    Put put = Framework.withIds(original);
+    Put put = FrameworkSupport.withIds(original);
     Duration limit = Objects.requireNonNullElse(put.options().retryFor(), timeout);
     Observation parent = observations.getCurrentObservation();
     if (put.options().isImmediate() || !isInTransaction()) {
-      return observe(put, parent, traced -> send(Framework.withDefaultWait(traced, limit), limit));
+      return observe(
+          put, parent, traced -> send(FrameworkSupport.withDefaultWait(traced, limit), limit));
     }
     TransactionState state = TransactionState.current();
-    if (Framework.needsReply(put) && state != null) {
+    if (FrameworkSupport.needsReply(put) && state != null) {
       throw new IllegalStateException(
           "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
     }
-    boolean usesOutbox = usesOutbox() && !Framework.needsReply(put);
+    boolean usesOutbox = usesOutbox() && !FrameworkSupport.needsReply(put);
     if (usesOutbox) {
       TransactionPuts.check(put.options());
       if (state != null && takesRows(state) && write(put, parent, state)) {
@@ -111,12 +113,12 @@ final class PutSender implements Framework {
                 traced ->
                     usesOutbox && outbox().addLate(traced, limit)
                         ? CompletableFuture.completedFuture(traced.ids())
-                        : send(force ? Framework.forced(traced) : traced, limit));
-    Target target = new Target(Framework.check(put), failoverTimeout);
+                        : send(force ? FrameworkSupport.forced(traced) : traced, limit));
+    Target target = new Target(FrameworkSupport.check(put), failoverTimeout);
     return TransactionPuts.defer(
-            Framework.forced(put), target, limit, () -> afterCommit.apply(true))
+            FrameworkSupport.forced(put), target, limit, () -> afterCommit.apply(true))
         ? CompletableFuture.completedFuture(put.ids())
-        : afterCommit.apply(!Framework.hasOwnWait(put));
+        : afterCommit.apply(!FrameworkSupport.hasOwnWait(put));
   }
 
   /**
@@ -140,7 +142,7 @@ final class PutSender implements Framework {
     BooleanSupplier addLate = () -> usesOutbox && outbox().addLate(row, true, timeout);
     return TransactionPuts.deferValue(
             description,
-            new Target(Framework.check(queue), failoverTimeout),
+            new Target(FrameworkSupport.check(queue), failoverTimeout),
             () -> {
               try {
                 return addLate.getAsBoolean()

@@ -4,7 +4,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.function.Supplier;
@@ -42,7 +42,7 @@ public class QueueAutoConfiguration {
   @ConditionalOnMissingBean
   MiniRedisQueues miniRedisQueues(Environment environment, ConfigurableListableBeanFactory beans) {
     RedisAddress address = new RedisAddress(environment, beans);
-    return Framework.open(address.uris(), address.tls());
+    return FrameworkSupport.open(address.uris(), address.tls());
   }
 
   /**

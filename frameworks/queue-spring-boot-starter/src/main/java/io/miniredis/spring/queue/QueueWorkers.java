@@ -2,7 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
           throw Listener.failure(listener.method(), e);
         }
       }
-      if (listeners.stream().map(Listener::queue).anyMatch(Framework::hasConnected)) {
+      if (listeners.stream().map(Listener::queue).anyMatch(FrameworkSupport::hasConnected)) {
         awaitAnswers(declarations);
       }
       return declarations;
@@ -141,7 +141,7 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
    * start.
    */
   void destroy() {
-    stopWorkers().forEach(Framework::stopNow);
+    stopWorkers().forEach(FrameworkSupport::stopNow);
     stop();
   }
 

@@ -2,7 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkSupport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +100,7 @@ final class RedisAddress {
   }
 
   private List<RedisURI.Builder> fromProperties() {
-    List<RedisURI> url = text("url").map(Framework::parseUri).orElse(List.of());
+    List<RedisURI> url = text("url").map(FrameworkSupport::parseUri).orElse(List.of());
     RedisURI server =
         url.stream()
             .findFirst()
@@ -195,7 +195,7 @@ final class RedisAddress {
         .bind("spring.data.redis." + name, Bindable.listOf(String.class))
         .orElseGet(List::of)
         .stream()
-        .flatMap(node -> Framework.parseUri("redis://" + node.strip()).stream())
+        .flatMap(node -> FrameworkSupport.parseUri("redis://" + node.strip()).stream())
         .toList();
   }
 
