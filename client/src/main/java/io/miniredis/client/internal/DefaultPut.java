@@ -1,6 +1,5 @@
 package io.miniredis.client.internal;
 
-import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutInterceptor;
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * A put on its way through the interceptors to the server.
  *
  * <p>It is immutable. {@link #send} passes a copy to the next interceptor, and after the last one
- * sends Q.PUT or Q.MPUT, through {@link PendingPuts} if it may wait for room. The command has an
- * idempotency token, so it can be retried after a lost reply without making a second job.
+ * sends its {@link PutCommand}, through {@link PendingPuts} if it may wait for room. The command
+ * has an idempotency token, so it can be retried after a lost reply without making a second job.
  */
 final class DefaultPut implements Put {
   /** The {@code maxWait} value that makes a put fail at once if the queue is full. */
@@ -194,13 +193,8 @@ final class DefaultPut implements Put {
 
   /** Returns the command of this put, to be sent later and by any client. */
   StoredCommand stored() {
-    CommandArgs<byte[], byte[]> arguments = Request.arguments();
-    addOptions(arguments);
-    return new StoredCommand(
-        (call.batch ? Keyword.MPUT : Keyword.PUT).toString(),
-        queue(),
-        StoredCommand.words(arguments),
-        call.payloads);
+    String name = call.batch ? StoredCommand.MPUT : StoredCommand.PUT;
+    return new StoredCommand(name, queue(), encodeOptions(), call.payloads);
   }
 
   private DefaultPut withWait(Duration maxWait, boolean force) {
@@ -301,22 +295,9 @@ final class DefaultPut implements Put {
    * @param nowait whether it fails if the queue is full, instead of blocking
    */
   Request<List<String>> request(boolean nowait) {
-    CommandArgs<byte[], byte[]> first = Request.arguments().addKey(call.queue.key());
-    if (!call.batch) {
-      first.add(call.payloads.get(0));
-    }
-    addOptions(first);
-    CommandArgs<byte[], byte[]> last = nowait ? first.add("NOWAIT") : Request.arguments();
-    if (call.batch) {
-      last.add("VALUES").add(call.payloads.size());
-      call.payloads.forEach(last::add);
-    }
     Request<List<String>> request =
-        new Request<>(
-            call.batch ? Keyword.MPUT : Keyword.PUT,
-            nowait ? first : new WaitArguments(first, last),
-            true,
-            this::read);
+        new PutCommand(call.queue.key(), call.batch, call.payloads, encodeOptions())
+            .request(nowait ? PutCommand.Mode.NOWAIT : PutCommand.Mode.WAIT, this::read);
     Duration maxWait = call.maxWait;
     long timeout =
         nowait && maxWait != null && !NOWAIT.equals(maxWait)
@@ -334,20 +315,9 @@ final class DefaultPut implements Put {
         : time.toNanos();
   }
 
-  private void addOptions(CommandArgs<byte[], byte[]> arguments) {
-    QueueCommands.addPutOptions(arguments, options);
-    String id = id();
-    if (id != null) {
-      arguments.add(call.batch ? "IDPREFIX" : "ID").add(Utf8.bytes(call.batch ? id + "-" : id));
-    }
-
-    if (call.followUp) {
-      arguments.add("FOLLOWUP");
-    }
-    if (call.force) {
-      arguments.add("FORCE");
-    }
-    arguments.add("TOKEN").add(call.token);
+  private List<String> encodeOptions() {
+    return PutCommand.encodeOptions(
+        options, call.batch, id(), call.followUp, call.force, call.token);
   }
 
   private List<String> read(@Nullable Object reply, boolean mayHaveRun) {

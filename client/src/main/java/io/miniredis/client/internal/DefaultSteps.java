@@ -300,9 +300,7 @@ final class DefaultSteps implements Steps {
       arguments.add("INTO").add(Utf8.bytes(section.queue().name()));
       if (puts) {
         List<byte[]> payloads = encodePayloads(name, section);
-        QueueCommands.addPutOptions(arguments, intercepted(name, section, payloads));
-        arguments.add("VALUES").add(payloads.size());
-        payloads.forEach(arguments::add);
+        PutCommand.addChildren(arguments, intercepted(name, section, payloads), payloads);
       } else {
         arguments.add("DIGESTS").add(section.payloads().size());
         digests(section).forEach(arguments::add);
@@ -313,7 +311,8 @@ final class DefaultSteps implements Steps {
     }
     if (sections.isEmpty()) {
       String queue = children.isEmpty() ? job.queue : children.get(0).queue().name();
-      arguments.add("INTO").add(Utf8.bytes(queue)).add("VALUES").add(0);
+      PutCommand.addChildren(
+          arguments.add("INTO").add(Utf8.bytes(queue)), PutOptions.defaults(), List.of());
     }
     try {
       if (!runner.send(name, QueueCommands.text(Keyword.GATHER, arguments)).equals("leased")) {

@@ -1,9 +1,11 @@
 package io.miniredis.client.internal;
 
-import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -160,26 +162,14 @@ public final class PutProbes {
   }
 
   private static Request<Boolean> request(Kind kind, int bytes) {
-    CommandArgs<byte[], byte[]> all = Request.arguments().addKey(Utf8.bytes(kind.queue));
-    if (!kind.isBatch) {
-      all.add(new byte[bytes]);
-    }
-    if (kind.isFollowUp) {
-      all.add("FOLLOWUP");
-    }
-    if (kind.hasPriority) {
-      all.add("PRIORITY").add(1);
-    }
-    all.add("FORCE").add("DRYRUN");
-    if (kind.isBatch) {
-      int parts = 1 + bytes / LARGE_BYTES; // a single one might exceed proto-max-bulk-len
-      byte[] part = new byte[bytes / parts];
-      all.add("VALUES").add(parts);
-      for (int i = 0; i < parts; i++) {
-        all.add(part);
-      }
-    }
-    return new Request<>(kind.isBatch ? Keyword.MPUT : Keyword.PUT, all, true, reply -> true)
+    int parts = kind.isBatch ? 1 + bytes / LARGE_BYTES : 1; // one might exceed proto-max-bulk-len
+    List<byte[]> payloads = Collections.nCopies(parts, new byte[bytes / parts]);
+    PutOptions options =
+        kind.hasPriority ? PutOptions.defaults().withPriority(1) : PutOptions.defaults();
+    List<String> words =
+        PutCommand.encodeOptions(options, kind.isBatch, null, kind.isFollowUp, false, null);
+    return new PutCommand(Utf8.bytes(kind.queue), kind.isBatch, payloads, words)
+        .request(PutCommand.Mode.DRYRUN, (reply, repeated) -> true)
         .within(Request.FOREVER)
         .persistent();
   }

@@ -3,12 +3,10 @@ package io.miniredis.client.internal;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.JobState;
-import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueInfo;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.client.RepeatInfo;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -139,47 +137,5 @@ final class QueueCommands {
    */
   static Request<Long> once(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
     return new Request<>(keyword, arguments, false, Replies::number);
-  }
-
-  /** Appends the options to a command, except for the ID. */
-  static void addPutOptions(CommandArgs<byte[], byte[]> arguments, PutOptions options) {
-    Long priority = options.priority();
-    if (priority != null) {
-      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
-      arguments.add("PRIORITY").add(priority.longValue());
-    }
-    addMillis(arguments, "DELAY", options.delay());
-    addMillis(arguments, "MAXDELAY", options.maxDelay());
-    Instant at = options.readyAt();
-    if (at != null) {
-      arguments.add("AT").add(at.toEpochMilli());
-    }
-    Integer maxDeliveries = options.maxDeliveries();
-    if (maxDeliveries != null) {
-      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
-    }
-    addMillis(arguments, "TIMELIMIT", options.timeLimit());
-    addMillis(arguments, "TTL", options.ttl());
-    String group = options.group();
-    if (group != null) {
-      arguments.add("GROUP").add(Utf8.bytes(group));
-    }
-    options
-        .headers()
-        .forEach(
-            (name, value) -> arguments.add("HEADER").add(Utf8.bytes(name)).add(Utf8.bytes(value)));
-    if (options.isReplace()) {
-      arguments.add("REPLACE");
-    }
-    if (options.isReset()) {
-      arguments.add("RESET");
-    }
-  }
-
-  private static void addMillis(
-      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
-    if (time != null) {
-      arguments.add(option).add(time.toMillis());
-    }
   }
 }

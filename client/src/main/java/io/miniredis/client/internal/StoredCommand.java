@@ -4,11 +4,7 @@ import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueFullException;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -54,29 +50,25 @@ public record StoredCommand(
    */
   public CompletableFuture<?> send(MiniRedisQueues client, Duration timeout, boolean force) {
     byte[] key = Utf8.bytes(queue);
-    CommandArgs<byte[], byte[]> all = Request.arguments().addKey(key);
-    if (name.equals(PUT)) {
-      all.add(payloads.get(0));
-    }
-    arguments.forEach(argument -> all.add(Utf8.bytes(argument)));
-    if (name.equals(SEND)) {
-      all.add(payloads.get(0));
-    } else {
-      all.add(force ? "FORCE" : "NOWAIT");
-    }
-    if (name.equals(MPUT)) {
-      all.add("VALUES").add(payloads.size());
-      payloads.forEach(all::add);
-    }
-    Keyword keyword =
-        name.equals(PUT) ? Keyword.PUT : name.equals(MPUT) ? Keyword.MPUT : Keyword.SEND;
+
     PendingCalls calls = callsOf(client, queue);
     SharedConnection link = calls.context().link();
-    Request<Boolean> request = new Request<>(keyword, all, true, answer -> true);
+    Request<Boolean> request = request(key, force);
     request.failsOnReplacement = true;
     CompletableFuture<?> reply = link.send(request.within(Request.nanos(timeout)));
     calls.durabilityWarning().afterPut(link, key);
     return reply;
+  }
+
+  private Request<Boolean> request(byte[] key, boolean force) {
+    if (!name.equals(SEND)) {
+      return new PutCommand(key, name.equals(MPUT), payloads, arguments)
+          .request(
+              force ? PutCommand.Mode.FORCE : PutCommand.Mode.NOWAIT, (reply, repeated) -> true);
+    }
+    CommandArgs<byte[], byte[]> all = Request.arguments().addKey(key);
+    arguments.forEach(argument -> all.add(Utf8.bytes(argument)));
+    return new Request<>(Keyword.SEND, all.add(payloads.get(0)), true, reply -> true);
   }
 
   /** Whether a batch has failed because it exceeds MAXSIZE even in an empty queue. */
@@ -92,23 +84,5 @@ public record StoredCommand(
 
   static PendingCalls callsOf(MiniRedisQueues client, String queue) {
     return DefaultAsyncQueue.of(client.queue(queue, Codec.bytes())).pendingCalls();
-  }
-
-  /** Returns arguments that are text. Lettuce reveals them only as RESP. */
-  static List<String> words(CommandArgs<byte[], byte[]> arguments) {
-    ByteBuf resp = Unpooled.buffer();
-    arguments.encode(resp);
-    List<String> words = new ArrayList<>(arguments.count());
-    while (resp.isReadable()) {
-      String header = line(resp, resp.bytesBefore((byte) '\r'));
-      words.add(line(resp, Integer.parseInt(header.substring(1))));
-    }
-    return words;
-  }
-
-  private static String line(ByteBuf resp, int length) {
-    String text = resp.readCharSequence(length, StandardCharsets.UTF_8).toString();
-    resp.skipBytes(2);
-    return text;
   }
 }

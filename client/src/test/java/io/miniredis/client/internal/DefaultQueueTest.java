@@ -56,8 +56,7 @@ class DefaultQueueTest {
     List<Boolean> followUps = new CopyOnWriteArrayList<>();
     queues.interceptPuts(
         put -> {
-          followUps.add(
-              ((DefaultPut) put).request(true).arguments.toCommandString().contains("FOLLOWUP"));
+          followUps.add(((DefaultPut) put).stored().arguments().contains("FOLLOWUP"));
           return put.send();
         });
     queue.put("a");
