@@ -4,7 +4,11 @@ import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.FailOptions;
 import io.miniredis.client.Job;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the commands that end or extend a delivery. Each contains the delivery number, so that a
@@ -66,10 +70,34 @@ final class Acknowledgements {
   }
 
   /**
+   * Gives jobs back to the server without using up an attempt. Each goes to the head of its queue,
+   * so the last is sent first, which restores their order.
+   *
+   * @param release returns the request for a job, or null to skip the job
+   * @return completes when the server has answered all of them
+   */
+  static <J> CompletableFuture<Void> releaseInOrder(
+      SharedConnection link, List<J> jobs, Function<J, @Nullable Request<String>> release) {
+    List<Request<String>> requests = new ArrayList<>(jobs.size());
+    for (int i = jobs.size() - 1; i >= 0; i--) {
+      Request<String> request = release.apply(jobs.get(i));
+      if (request != null) {
+        requests.add(request);
+      }
+    }
+    link.sendAll(requests);
+    return Futures.allOf(requests.stream().map(request -> request.result));
+  }
+
+  static Request<String> release(RawJob job) {
+    return release(job.key(), job.id(), job.delivery());
+  }
+
+  /**
    * Creates the request that returns a job to its queue after a delay, without using up an attempt.
    */
   static Request<String> postpone(RawJob job, Duration delay) {
-    Request<String> request = release(job.key(), job.id(), job.delivery());
+    Request<String> request = release(job);
     request.arguments.add("DELAY").add(delay.toMillis());
     return request;
   }

@@ -48,8 +48,14 @@ final class Declarations {
     return others.isEmpty() ? null : others;
   }
 
-  boolean has(String queue) {
-    return byQueue.containsKey(queue);
+  /**
+   * Handles the failure of a put with a priority, which a queue that the server has lost refuses
+   * until it is declared again. The future says whether to retry the put, and never fails.
+   */
+  CompletableFuture<Boolean> restoreForPriority(String queue, Throwable problem) {
+    return Replies.hasCode(problem, "ERR") && byQueue.containsKey(queue)
+        ? restore(queue).completeOnTimeout(null, 1, TimeUnit.SECONDS).thenApply(restored -> true)
+        : CompletableFuture.completedFuture(false);
   }
 
   /**
@@ -73,7 +79,6 @@ final class Declarations {
   }
 
   private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> futures) {
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-        .exceptionally(refused -> null);
+    return Futures.allOf(futures).exceptionally(refused -> null);
   }
 }

@@ -333,7 +333,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
             return;
           }
           if (!decoded.complete(read)) {
-            pendingCalls.release(jobs);
+            PendingGets.release(link, jobs);
           }
         });
     decoded.whenComplete(
@@ -432,11 +432,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     List<Request<Long>> requests = new ArrayList<>(byQueue.size());
     byQueue.forEach(
         (queue, done) -> requests.add(awaited(Acknowledgements.done(Utf8.bytes(queue), done))));
-    if (!requests.isEmpty()) {
-      link.sendAll(requests);
-    }
-    return CompletableFuture.allOf(
-        requests.stream().map(request -> request.result).toArray(CompletableFuture<?>[]::new));
+    link.sendAll(requests);
+    return Futures.allOf(requests.stream().map(request -> request.result));
   }
 
   @Override

@@ -122,11 +122,7 @@ final class DefaultDeclaration implements Declaration {
     return storedSchedules()
         .thenCompose(
             stored ->
-                CompletableFuture.allOf(
-                    stored.stream()
-                        .filter(definition::hasDropped)
-                        .map(this::remove)
-                        .toArray(CompletableFuture<?>[]::new)));
+                Futures.allOf(stored.stream().filter(definition::hasDropped).map(this::remove)));
   }
 
   private CompletableFuture<?> remove(String schedule) {

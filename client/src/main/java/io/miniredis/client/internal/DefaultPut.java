@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -262,16 +261,13 @@ final class DefaultPut implements Put {
     if (options.priority() == null) {
       return sent;
     }
-    // A queue that the server has lost takes no priority until it is declared again.
     return sent.exceptionallyCompose(
         problem ->
-            Replies.hasCode(problem, "ERR") && client.declarations().has(queue())
-                ? client
-                    .declarations()
-                    .restore(queue())
-                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
-                    .thenCompose(restored -> sendOnce())
-                : CompletableFuture.failedFuture(problem));
+            client
+                .declarations()
+                .restoreForPriority(queue(), problem)
+                .thenCompose(
+                    retry -> retry ? sendOnce() : CompletableFuture.failedFuture(problem)));
   }
 
   private CompletableFuture<List<String>> sendOnce() {
@@ -280,7 +276,7 @@ final class DefaultPut implements Put {
     if (NOWAIT.equals(maxWait)) {
       return client.context().link().send(request(true));
     }
-    PendingPuts.Putter putter = client.put(this);
+    PendingPuts.Putter putter = client.puts.use(queue(), pending -> pending.put(this));
     call.outcome.onAbort(putter::abortWait);
     if (maxWait != null) {
       Runnable stop = client.context().timer().after(Request.nanos(maxWait), putter::abortWait);

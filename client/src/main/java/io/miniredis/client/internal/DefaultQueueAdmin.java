@@ -118,16 +118,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public Optional<JobInfo<T>> job(String id) {
-    return await(
-        link.send(
-            new Request<>(
-                Keyword.JOB, arguments().add(Utf8.bytes(id)), true, reply -> job(reply))));
-  }
-
-  private Optional<JobInfo<T>> job(@Nullable Object reply) {
-    return reply == null
-        ? Optional.empty()
-        : Optional.of(ApiAccess.get().jobInfo(new Fields(reply), codec));
+    return await(link.send(QueueCommands.job(key, id, job -> ApiAccess.get().jobInfo(job, codec))));
   }
 
   @Override

@@ -80,13 +80,12 @@ final class Fetcher {
   }
 
   /**
-   * Reserves the right to fetch; false if a fetch is in flight. The worker calls this and {@link
-   * #free} under its own lock, so that two threads never fetch for the same free capacity.
+   * Reserves the right to fetch, which must be free; false after {@link #stop}. The worker calls
+   * {@link #isReserved}, this and {@link #free} under its own lock, so that two threads never fetch
+   * for the same free capacity.
    */
   boolean reserve() {
-    if (reserved) {
-      return false;
-    }
+
     lock.lock();
     try {
       reserved = !stopped;

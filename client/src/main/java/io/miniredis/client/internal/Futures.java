@@ -16,10 +16,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** Waits for futures, and turns their failures into the exceptions that callers get. */
 final class Futures {
   private Futures() {}
+
+  static CompletableFuture<Void> allOf(Stream<? extends CompletableFuture<?>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+  }
 
   /** Returns the cause of a failed future, without the wrappers that futures add. */
   static Throwable cause(Throwable problem) {

@@ -333,9 +333,7 @@ final class JobRunner {
                 (state, problem) -> {
                   if (problem == null
                       && state.equals("leased")) { // its children have ended meanwhile
-                    sendFail(
-                        job,
-                        Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery()));
+                    sendFail(job, Acknowledgements.release(job.raw));
                   } else if (problem != null && !isLostReply(problem)) {
                     notStored(job, "step " + suspension.step, problem);
                   }
@@ -606,12 +604,8 @@ final class JobRunner {
   }
 
   private CompletableFuture<String> stateOf(LeasedJob job) {
-    return link.send(
-        new Request<>(
-            Keyword.JOB,
-            Request.arguments().addKey(job.raw.key()).add(Utf8.bytes(job.raw.id())),
-            true,
-            reply -> reply == null ? "" : new Fields(reply).text("state")));
+    return link.send(QueueCommands.job(job.raw.key(), job.raw.id(), found -> found.text("state")))
+        .thenApply(state -> state.orElse(""));
   }
 
   /**
@@ -621,30 +615,22 @@ final class JobRunner {
   CompletableFuture<?> release(List<LeasedJob> jobs) {
     addPending(); // else the worker could end between the end of a job and its Q.FAIL
     try {
-      return sendReleases(jobs);
+      return Acknowledgements.releaseInOrder(link, jobs, this::prepareRelease);
     } finally {
       removePending();
     }
   }
 
-  private CompletableFuture<?> sendReleases(List<LeasedJob> jobs) {
-    List<Request<String>> requests = new ArrayList<>(jobs.size());
-    for (int i = jobs.size() - 1; i >= 0; i--) {
-      LeasedJob job = jobs.get(i);
-      held.remove(job);
-      if (job.end() && !job.lost && !job.raw.isAtMostOnce()) {
-        options.listener().released(job);
-        Request<String> request =
-            Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery());
-        requests.add(request);
-        trackFail(job, request);
-      }
+  /** Ends a job, and returns the request that gives it back; null if it needs none. */
+  private @Nullable Request<String> prepareRelease(LeasedJob job) {
+    held.remove(job);
+    if (!job.end() || job.lost || job.raw.isAtMostOnce()) {
+      return null;
     }
-    if (!requests.isEmpty()) {
-      link.sendAll(requests);
-    }
-    return CompletableFuture.allOf(
-        requests.stream().map(request -> request.result).toArray(CompletableFuture<?>[]::new));
+    options.listener().released(job);
+    Request<String> request = Acknowledgements.release(job.raw);
+    trackFail(job, request);
+    return request;
   }
 
   private void sendFail(LeasedJob job, Request<String> request) {

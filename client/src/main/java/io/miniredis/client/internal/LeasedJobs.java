@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs that a {@link Worker} holds, and the heartbeat that keeps their leases.
@@ -191,8 +190,7 @@ final class LeasedJobs {
     }
     if (!toCheck.isEmpty()) {
       checking = true;
-      CompletableFuture.allOf(
-              toCheck.values().stream().map(this::check).toArray(CompletableFuture<?>[]::new))
+      Futures.allOf(toCheck.values().stream().map(this::check))
           .whenComplete((nothing, problem) -> checking = false);
     }
   }
@@ -281,21 +279,13 @@ final class LeasedJobs {
     job.abort();
     context
         .link()
-        .send(
-            new Request<>(
-                Keyword.JOB,
-                Request.arguments().addKey(job.raw.key()).add(Utf8.bytes(job.raw.id())),
-                true,
-                LeasedJobs::reason))
+        .send(QueueCommands.job(job.raw.key(), job.raw.id(), LeasedJobs::reason))
+        .thenApply(reason -> reason.orElse("it was cancelled, purged or done elsewhere"))
         .exceptionally(problem -> "its lease is lost")
         .thenAccept(reason -> warnings.alwaysWarn(job + " was interrupted: " + reason, null));
   }
 
-  private static String reason(@Nullable Object reply) {
-    if (reply == null) {
-      return "it was cancelled, purged or done elsewhere";
-    }
-    Fields job = new Fields(reply);
+  private static String reason(Fields job) {
     return (job.get("finished") == null ? "its lease has expired" : "it is " + job.text("state"))
         + job.optional("error")
             .map(error -> ", " + error.lines().findFirst().orElse(""))

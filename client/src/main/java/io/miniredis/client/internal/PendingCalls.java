@@ -2,13 +2,11 @@ package io.miniredis.client.internal;
 
 import io.miniredis.client.MiniRedisQueues;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,7 +14,6 @@ import org.slf4j.LoggerFactory;
  * declarations and worker threads. Callers that wait for the same queue share one blocking command.
  */
 final class PendingCalls {
-  private static final Logger LOG = LoggerFactory.getLogger(PendingCalls.class);
 
   private static final int TOKEN_PREFIX_BYTES = 9;
 
@@ -28,8 +25,8 @@ final class PendingCalls {
   private final String tokenPrefix = randomText();
   private final AtomicLong tokens = new AtomicLong();
   private final Interceptors interceptors = new Interceptors();
-  private final SharedByKey<String, PendingPuts> puts;
-  private final SharedByKey<GetKey, PendingGets> gets;
+  final SharedByKey<String, PendingPuts> puts;
+  final SharedByKey<GetKey, PendingGets> gets;
 
   private final DurabilityWarning durabilityWarning =
       new DurabilityWarning(LoggerFactory.getLogger(MiniRedisQueues.class));
@@ -89,10 +86,6 @@ final class PendingCalls {
     return durabilityWarning;
   }
 
-  PendingPuts.Putter put(DefaultPut put) {
-    return puts.use(put.queue(), pending -> pending.put(put));
-  }
-
   CompletableFuture<List<RawJob>> take(List<String> queues, long leaseMillis, int maxJobs) {
     return gets.use(
         new GetKey(queues, leaseMillis),
@@ -107,13 +100,7 @@ final class PendingCalls {
   /** {@linkplain PendingGets#close Closes} the waiting gets, apart from those of workers. */
   CompletableFuture<Void> closeGets() {
     getsClosed = true;
-    return CompletableFuture.allOf(
-        gets.values().stream().map(PendingGets::close).toArray(CompletableFuture<?>[]::new));
-  }
-
-  /** Whether no put or get waits or is running, apart from those of workers. */
-  boolean isIdle() {
-    return puts.isEmpty() && gets.isEmpty();
+    return Futures.allOf(gets.values().stream().map(PendingGets::close));
   }
 
   /**
@@ -131,33 +118,8 @@ final class PendingCalls {
         queues.stream().map(Utf8::bytes).toList(),
         leaseMillis,
         worker,
-        this::release,
         () -> queues.forEach(declarations::restore),
         mayBeIdle);
-  }
-
-  /**
-   * Gives jobs back to the server, at the head of their queues and in the original order. This uses
-   * up no attempt.
-   */
-  CompletableFuture<Void> release(List<RawJob> jobs) {
-    List<Request<String>> requests = new ArrayList<>(jobs.size());
-    for (int i = jobs.size() - 1; i >= 0; i--) {
-      RawJob job = jobs.get(i);
-      Request<String> request = Acknowledgements.release(job.key(), job.id(), job.delivery());
-      request.result.whenComplete(
-          (where, problem) -> {
-            if (problem != null) {
-              LOG.debug(
-                  "job {} could not be released: {}", LogText.escape(job.id()), problem.toString());
-            }
-          });
-      requests.add(request);
-    }
-    context.link().sendAll(requests);
-    return CompletableFuture.allOf(
-            requests.stream().map(request -> request.result).toArray(CompletableFuture<?>[]::new))
-        .exceptionally(problem -> null);
   }
 
   private record GetKey(List<String> queues, long leaseMillis) {}

@@ -9,8 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Combines all callers that wait for jobs of the same queues with the same lease into one blocking
@@ -18,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * cancelled caller goes to the next one, or back to the head of the queue if there is none.
  */
 final class PendingGets {
+  private static final Logger LOG = LoggerFactory.getLogger(PendingGets.class);
   static final int MAX_COUNT = 2000;
 
   private final ClientContext context;
   private final CommandArgs<byte[], byte[]> sharedArguments;
-  private final Function<List<RawJob>, CompletableFuture<Void>> release;
+
   private final Runnable mayBeLost;
   private final Runnable mayBeIdle;
   private final boolean ofWorker;
@@ -37,7 +39,6 @@ final class PendingGets {
    *
    * @param leaseMillis negative for the queue's own lease
    * @param worker the worker's name, sent as CONSUMER; null for other callers
-   * @param release returns jobs without a caller to their queues, in the original order
    * @param mayBeLost called when the server may have lost the queues
    * @param mayBeIdle called when a caller has left or a command has ended
    */
@@ -46,7 +47,6 @@ final class PendingGets {
       List<byte[]> keys,
       long leaseMillis,
       @Nullable String worker,
-      Function<List<RawJob>, CompletableFuture<Void>> release,
       Runnable mayBeLost,
       Runnable mayBeIdle) {
     this.context = clientContext;
@@ -55,7 +55,7 @@ final class PendingGets {
       sharedArguments.add("CONSUMER").add(Utf8.bytes(worker));
     }
     this.ofWorker = worker != null;
-    this.release = release;
+
     this.mayBeLost = mayBeLost;
     this.mayBeIdle = mayBeIdle;
   }
@@ -184,8 +184,7 @@ final class PendingGets {
   /** Hands jobs to the callers. Completes when those without a caller were returned. */
   private CompletableFuture<Void> distribute(List<RawJob> jobs) {
     if (closed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {
-      return release
-          .apply(jobs.stream().filter(job -> !job.isAtMostOnce()).toList())
+      return release(context.link(), jobs.stream().filter(job -> !job.isAtMostOnce()).toList())
           .thenCompose(released -> distribute(jobs.stream().filter(RawJob::isAtMostOnce).toList()));
     }
     List<RawJob> left = jobs;
@@ -205,8 +204,7 @@ final class PendingGets {
         lock.unlock();
       }
       if (getter == null) {
-        return release
-            .apply(left)
+        return release(context.link(), left)
             .thenRun(this::sendNextGet); // the next Q.GET must get the returned jobs first
       }
       int count = Math.min(Math.min(getter.maxJobs, left.size()) + getter.prefetch, left.size());
@@ -216,6 +214,24 @@ final class PendingGets {
     }
     sendNextGet();
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Gives back jobs that no caller wants any more. The future never fails. */
+  static CompletableFuture<Void> release(SharedConnection link, List<RawJob> jobs) {
+    return Acknowledgements.releaseInOrder(link, jobs, PendingGets::loggedRelease)
+        .exceptionally(problem -> null);
+  }
+
+  private static Request<String> loggedRelease(RawJob job) {
+    Request<String> request = Acknowledgements.release(job);
+    request.result.whenComplete(
+        (where, problem) -> {
+          if (problem != null) {
+            LOG.debug(
+                "job {} could not be released: {}", LogText.escape(job.id()), problem.toString());
+          }
+        });
+    return request;
   }
 
   /** Passes an empty reply on, so that the worker decides about its next fetch. */

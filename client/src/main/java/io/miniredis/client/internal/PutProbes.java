@@ -87,10 +87,7 @@ public final class PutProbes {
       QueueException refusal = owner.await(owner.probe(this), kind.queue, limit);
       if (kind.hasPriority
           && refusal != null
-          && Replies.hasCode(refusal, "ERR")
-          && owner.declarations.has(kind.queue)) {
-        // A queue that the server has lost takes no priority until it is declared again.
-        owner.declarations.restore(kind.queue).completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+          && owner.declarations.restoreForPriority(kind.queue, refusal).join()) {
         refusal = owner.await(owner.probe(this), kind.queue, limit);
       }
       if (refusal instanceof QueueConnectionException || (refusal != null && isForPut)) {

@@ -9,6 +9,7 @@ import io.miniredis.client.RepeatInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the commands for the queue as a whole. */
@@ -43,6 +44,15 @@ final class QueueCommands {
         Request.arguments().addKey(key),
         true,
         map -> ApiAccess.get().queueInfo(new Fields(map)));
+  }
+
+  /** Creates Q.JOB, whose result is empty if the queue has no such job. */
+  static <R> Request<Optional<R>> job(byte[] key, String id, Function<Fields, R> reader) {
+    return new Request<>(
+        Keyword.JOB,
+        Request.arguments().addKey(key).add(Utf8.bytes(id)),
+        true,
+        reply -> Optional.ofNullable(reply).map(Fields::new).map(reader));
   }
 
   static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {

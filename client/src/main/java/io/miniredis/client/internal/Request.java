@@ -197,9 +197,13 @@ final class Request<R> {
 
   /** Completes the request as if the server had replied nil. */
   void answerNil() {
+    answer(null);
+  }
+
+  private void answer(@Nullable Object reply) {
     R read;
     try {
-      read = reader.read(null, uncertain);
+      read = reader.read(reply, uncertain);
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
       return;
@@ -362,24 +366,13 @@ final class Request<R> {
       if (error != null) {
         result.completeExceptionally(problem(error));
       } else {
-        read();
+        answer(get());
       }
     }
 
     private QueueException problem(String error) {
       QueueException problem = Replies.error(error);
       return uncertain && mayHideSuccess(problem) ? unknown(keyword, problem) : problem;
-    }
-
-    private void read() {
-      R read;
-      try {
-        read = reader.read(get(), uncertain);
-      } catch (RuntimeException e) {
-        result.completeExceptionally(e);
-        return;
-      }
-      result.complete(read);
     }
 
     @Override

@@ -47,8 +47,9 @@ class DefaultQueueTest {
   void aQueueWithoutWaitersLeavesNoState() throws Exception {
     queue.put("a");
     queue.get();
+    PendingCalls client = DefaultAsyncQueue.of(queue).pendingCalls();
     Await.until(
-        "the pending calls to be removed", DefaultAsyncQueue.of(queue).pendingCalls()::isIdle);
+        "the pending calls to be removed", () -> client.puts.isEmpty() && client.gets.isEmpty());
   }
 
   @Test
