@@ -305,33 +305,44 @@ final class DefaultWorker implements Workers.Running {
    * return in their order.
    */
   private void releaseSurplus() {
+    giveBack(this::takeSurplus);
+  }
+
+  private List<LeasedJob> takeSurplus() {
+    if (prefetchInFlight) {
+      return List.of();
+    }
     ArrayDeque<LeasedJob> surplus = new ArrayDeque<>();
+    List<LeasedJob> paused = takeWithheld();
+    boolean all = prefetchPaused || prefetchOverdue;
+    prefetchOverdue = false;
+    while (all && freeCapacity() < 0 && !fetched.isEmpty() && canRelease(fetched.getLast())) {
+      surplus.addFirst(fetched.removeLast());
+      held.remove(surplus.getFirst());
+    }
+    surplus.addAll(paused);
+    return List.copyOf(surplus);
+  }
+
+  /**
+   * Gives waiting jobs back to the server, and holds back fetches until the reply has arrived or is
+   * overdue. Both timers end here, and so do pauses.
+   *
+   * @param take removes the jobs from the worker's lists; it runs under the lock
+   */
+  private void giveBack(Supplier<List<LeasedJob>> take) {
+    List<LeasedJob> jobs;
     CompletableFuture<Void> answered = new CompletableFuture<>();
     lock.lock();
     try {
-      if (prefetchInFlight) {
-        return;
-      }
-      List<LeasedJob> paused = takeWithheld();
-      boolean all = prefetchPaused || prefetchOverdue;
-      prefetchOverdue = false;
-      while (all && freeCapacity() < 0 && !fetched.isEmpty() && canRelease(fetched.getLast())) {
-        surplus.addFirst(fetched.removeLast());
-        held.remove(surplus.getFirst());
-      }
-      surplus.addAll(paused);
-      if (surplus.isEmpty()) {
+      jobs = take.get();
+      if (jobs.isEmpty()) {
         return;
       }
       holdFetchesUntil(answered);
     } finally {
       lock.unlock();
     }
-    release(List.copyOf(surplus), answered);
-  }
-
-  /** Gives jobs back, and completes {@code answered} at the reply, or if that is overdue. */
-  private void release(List<LeasedJob> jobs, CompletableFuture<Void> answered) {
     CompletableFuture<?> replies = runner.release(jobs);
     answered.thenRun(timer.after(RELEASE_NANOS, () -> answered.complete(null)));
     replies.whenComplete((all, problem) -> answered.complete(null));
@@ -539,9 +550,7 @@ final class DefaultWorker implements Workers.Running {
     }
   }
 
-  /**
-   * Schedules {@link #releaseUnstarted} for the oldest waiting job, unless it is scheduled already.
-   */
+  /** Sets the timer that gives back the oldest waiting job, unless it is set already. */
   private void scheduleRelease() {
     LeasedJob oldest =
         releaseScheduled
@@ -550,36 +559,26 @@ final class DefaultWorker implements Workers.Running {
     if (oldest != null) {
       releaseScheduled = true;
       long waited = System.nanoTime() - oldest.fetchedAt;
-      timer.after(options.maxWaitNanos() - waited, this::releaseUnstarted);
+      timer.after(options.maxWaitNanos() - waited, () -> giveBack(this::takeOverdue));
     }
   }
 
-  /** Gives jobs that have waited too long for a handler back to the server, for other workers. */
-  private void releaseUnstarted() {
+  /** Removes and returns the jobs that have waited too long for a handler, for other workers. */
+  private List<LeasedJob> takeOverdue() {
     List<LeasedJob> late = new ArrayList<>();
-    CompletableFuture<Void> answered = new CompletableFuture<>();
-    lock.lock();
-    try {
-      long now = System.nanoTime();
-      for (Iterator<LeasedJob> jobs = fetched.iterator(); jobs.hasNext(); ) {
-        LeasedJob job = jobs.next();
-        if (canRelease(job) && now - job.fetchedAt >= options.maxWaitNanos()) {
-          jobs.remove();
-          late.add(job);
-        }
+    long now = System.nanoTime();
+    for (Iterator<LeasedJob> jobs = fetched.iterator(); jobs.hasNext(); ) {
+      LeasedJob job = jobs.next();
+      if (canRelease(job) && now - job.fetchedAt >= options.maxWaitNanos()) {
+        jobs.remove();
+        late.add(job);
       }
-      handlersAreSlow |= !late.isEmpty();
-      late.addAll(takeWithheld()); // the fetch or the pause that they wait for may hang
-      releaseScheduled = false;
-      scheduleRelease();
-      if (late.isEmpty()) {
-        return;
-      }
-      holdFetchesUntil(answered);
-    } finally {
-      lock.unlock();
     }
-    release(late, answered);
+    handlersAreSlow |= !late.isEmpty();
+    late.addAll(takeWithheld()); // the fetch or the pause that they wait for may hang
+    releaseScheduled = false;
+    scheduleRelease();
+    return late;
   }
 
   /**
