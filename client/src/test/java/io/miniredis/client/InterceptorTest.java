@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkHooks;
 import io.miniredis.client.internal.FrameworkSupport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ class InterceptorTest {
     PutInterceptor first = header("first");
     queues.interceptPuts(first);
     queues.interceptPuts(
-        new Framework() {
+        new FrameworkHooks() {
           @Override
           public CompletableFuture<List<String>> intercept(Put put) {
             deferred.add(FrameworkSupport.withIds(put));

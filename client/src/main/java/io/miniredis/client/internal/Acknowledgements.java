@@ -39,7 +39,7 @@ final class Acknowledgements {
   }
 
   static Request<Long> done(CommandArgs<byte[], byte[]> arguments) {
-    return untilAnswered(QueueCommands.number(Keyword.DONE, arguments));
+    return untilAnswered(QueueCommands.number(CommandName.DONE, arguments));
   }
 
   static <R> Request<R> untilAnswered(Request<R> request) {
@@ -60,13 +60,13 @@ final class Acknowledgements {
     if (options.isDead()) {
       arguments.add("DEAD");
     }
-    return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
+    return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments));
   }
 
   static Request<String> release(byte[] key, String id, long delivery) {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery).add("RELEASE");
-    return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
+    return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments));
   }
 
   /**
@@ -77,7 +77,7 @@ final class Acknowledgements {
    * @return completes when the server has answered all of them
    */
   static <J> CompletableFuture<Void> releaseInOrder(
-      SharedConnection link, List<J> jobs, Function<J, @Nullable Request<String>> release) {
+      RequestRouter router, List<J> jobs, Function<J, @Nullable Request<String>> release) {
     List<Request<String>> requests = new ArrayList<>(jobs.size());
     for (int i = jobs.size() - 1; i >= 0; i--) {
       Request<String> request = release.apply(jobs.get(i));
@@ -85,7 +85,7 @@ final class Acknowledgements {
         requests.add(request);
       }
     }
-    link.sendAll(requests);
+    router.sendAll(requests);
     return Futures.allOf(requests.stream().map(request -> request.result));
   }
 
@@ -109,7 +109,7 @@ final class Acknowledgements {
   static Request<Long> extend(byte[] key, String id, long delivery, long millis) {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)).add(millis), delivery);
-    return new Request<>(Keyword.EXTEND, arguments, true, Replies::number);
+    return new Request<>(CommandName.EXTEND, arguments, true, Replies::number);
   }
 
   static Request<String> progress(
@@ -117,7 +117,10 @@ final class Acknowledgements {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)).add(percent), delivery);
     return new Request<>(
-        Keyword.PROGRESS, arguments.add("MESSAGE").add(Utf8.bytes(message)), true, Replies::text);
+        CommandName.PROGRESS,
+        arguments.add("MESSAGE").add(Utf8.bytes(message)),
+        true,
+        Replies::text);
   }
 
   private static CommandArgs<byte[], byte[]> delivery(

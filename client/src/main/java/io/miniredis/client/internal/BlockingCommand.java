@@ -52,7 +52,7 @@ final class BlockingCommand<R> implements Request.Sender {
   /** How long a cancelled Q.GET may wait for its reply without CLIENT UNBLOCK. */
   private static final int TICKS_AFTER_CANCEL = Ticks.of(MIN_TIMEOUT_MILLIS) + TICKS_UNTIL_OVERDUE;
 
-  private final ClientContext context;
+  private final Connections connections;
   private final Request<R> request;
   private final WaitArguments arguments;
   private final Runnable reconnected;
@@ -75,8 +75,8 @@ final class BlockingCommand<R> implements Request.Sender {
   private int dueTicks;
   private int lastTicks; // the connection is closed then
 
-  private BlockingCommand(ClientContext clientContext, Request<R> request, Runnable reconnected) {
-    this.context = clientContext;
+  private BlockingCommand(Connections connections, Request<R> request, Runnable reconnected) {
+    this.connections = connections;
     this.request = request;
     this.arguments = (WaitArguments) request.arguments;
     this.reconnected = reconnected;
@@ -86,8 +86,8 @@ final class BlockingCommand<R> implements Request.Sender {
    * Sends a request with {@link WaitArguments}. The request's timeout counts only the time in which
    * no server accepts it, not the time that it blocks.
    */
-  static <R> BlockingCommand<R> start(ClientContext clientContext, Request<R> request) {
-    return start(clientContext, request, () -> {});
+  static <R> BlockingCommand<R> start(Connections connections, Request<R> request) {
+    return start(connections, request, () -> {});
   }
 
   /**
@@ -96,9 +96,9 @@ final class BlockingCommand<R> implements Request.Sender {
    * @param reconnected called before it is sent again after a failure
    */
   static <R> BlockingCommand<R> start(
-      ClientContext clientContext, Request<R> request, Runnable reconnected) {
-    BlockingCommand<R> wait = new BlockingCommand<>(clientContext, request, reconnected);
-    clientContext.pool.register(wait);
+      Connections connections, Request<R> request, Runnable reconnected) {
+    BlockingCommand<R> wait = new BlockingCommand<>(connections, request, reconnected);
+    connections.pool.register(wait);
     wait.connect();
     return wait;
   }
@@ -113,8 +113,8 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private void connect() {
     if (!request.result.isDone()) {
-      Node node = context.topology.nodeOf(request);
-      context
+      Node node = connections.topology.nodeOf(request);
+      connections
           .pool
           .acquire(node)
           .whenComplete((established, problem) -> connected(node, established, problem));
@@ -125,7 +125,7 @@ final class BlockingCommand<R> implements Request.Sender {
       Node node, @Nullable BlockingConnection established, @Nullable Throwable problem) {
     if (established == null) {
       request.forgetAsk();
-      context.topology.unreachable(node);
+      connections.topology.unreachable(node);
       notConnected(node, Futures.cause(problem == null ? new NullPointerException() : problem));
       return;
     }
@@ -145,7 +145,7 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (!send) {
-      context.pool.release(established);
+      connections.pool.release(established);
       return;
     }
     if (again) {
@@ -164,7 +164,7 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private long nextTimeoutMillis() {
     long longest =
-        Math.min(context.pool.commands() * TIMEOUT_MILLIS_PER_COMMAND, MAX_TIMEOUT_MILLIS);
+        Math.min(connections.pool.commands() * TIMEOUT_MILLIS_PER_COMMAND, MAX_TIMEOUT_MILLIS);
     if (longest <= MIN_TIMEOUT_MILLIS) {
       return MIN_TIMEOUT_MILLIS;
     }
@@ -175,7 +175,7 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   private void notConnected(Node node, Throwable problem) {
-    if (context.pool.isClosed() || Connector.isRejection(problem)) {
+    if (connections.pool.isClosed() || Connector.isRejection(problem)) {
       request.result.completeExceptionally(Connector.cannotConnect(problem));
     } else {
       retry("cannot connect to " + node + ": " + Connector.describe(problem));
@@ -187,11 +187,11 @@ final class BlockingCommand<R> implements Request.Sender {
     try {
       if (!cancelled) {
         if (trouble == null) {
-          LOG.debug("{} is repeated: {}", request.keyword, reason);
+          LOG.debug("{} is repeated: {}", request.command, reason);
         }
         trouble = reason;
         accepted = false;
-        context
+        connections
             .timer()
             .after(DelayedExecutor.backoff(request.refusals + failures++), this::connect);
         return;
@@ -216,7 +216,7 @@ final class BlockingCommand<R> implements Request.Sender {
       request.refusals = 0;
       accept();
       beginAttempt();
-      moved = used.isStale() || !used.node().equals(context.topology.nodeOf(request));
+      moved = used.isStale() || !used.node().equals(connections.topology.nodeOf(request));
       if (moved) {
         connection = null;
         sent = false;
@@ -225,7 +225,7 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (moved) {
-      context.pool.release(used);
+      connections.pool.release(used);
       connect();
     } else {
       used.send(request, this);
@@ -345,14 +345,14 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (used != null && used.node().equals(node)) {
-      context.pool.close(used);
+      connections.pool.close(used);
     }
   }
 
   private void closeSilent(BlockingConnection used) {
     LOG.info(
-        "{} has not answered {} in time, closing the connection", used.node(), request.keyword);
-    context.pool.close(used);
+        "{} has not answered {} in time, closing the connection", used.node(), request.command);
+    connections.pool.close(used);
   }
 
   /** Whether a server is believed to have accepted the command, so that it is now blocked there. */
@@ -386,7 +386,7 @@ final class BlockingCommand<R> implements Request.Sender {
   private @Nullable String currentProblem() {
     boolean silent = !replied && ticks >= (sent ? dueTicks : 0) + TICKS_UNTIL_SILENT;
     return trouble == null && silent
-        ? context.topology.nodeOf(request) + " does not answer"
+        ? connections.topology.nodeOf(request) + " does not answer"
         : trouble;
   }
 
@@ -406,15 +406,15 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (free != null) {
-      context.pool.release(free);
+      connections.pool.release(free);
     }
   }
 
   @Override
-  public void refused(Request<?> returned, Refusal refusal) {
+  public void refused(Request<?> returned, RetryableError refusal) {
     BlockingConnection used = connection();
     if (used != null) {
-      context.topology.refused(used.node(), request, refusal);
+      connections.topology.refused(used.node(), request, refusal);
     }
     failed(refusal.mayHaveRun(), refusal.message());
   }
@@ -437,9 +437,9 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (old != null) {
-      context.pool.close(old);
+      connections.pool.close(old);
     }
-    if (context.pool.isClosed()) {
+    if (connections.pool.isClosed()) {
       request.result.completeExceptionally(
           new QueueConnectionException("the client was closed", null));
     } else {
@@ -480,7 +480,7 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   private void unblocked(int tries, @Nullable OptionalLong count, @Nullable Throwable problem) {
-    if (problem != null && !context.pool.isClosed()) {
+    if (problem != null && !connections.pool.isClosed()) {
       LOG.warn("CLIENT UNBLOCK failed: {}", Futures.cause(problem).toString());
     }
     boolean refused = count == null || count.isEmpty();
@@ -493,7 +493,7 @@ final class BlockingCommand<R> implements Request.Sender {
         unblocking = false; // the reply is on its way and releases the connection
         return;
       }
-      if (waiting && refused && request.keyword == Keyword.GET) {
+      if (waiting && refused && request.command == CommandName.GET) {
         unblocking = false; // if CLIENT UNBLOCK was lost, the connection is stale and is not reused
         lastTicks = Math.min(lastTicks, ticks + TICKS_AFTER_CANCEL);
         return;
@@ -507,14 +507,14 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (free != null) {
-      context.pool.release(free);
+      connections.pool.release(free);
     } else if (waiting && refused) {
       BlockingConnection stuck = connection();
       if (stuck != null) {
-        context.pool.close(stuck);
+        connections.pool.close(stuck);
       }
     } else if (waiting) {
-      context.timer().after(DelayedExecutor.backoff(tries), () -> unblock(tries + 1));
+      connections.timer().after(DelayedExecutor.backoff(tries), () -> unblock(tries + 1));
     }
   }
 

@@ -31,7 +31,7 @@ final class BlockingConnectionPool {
   private static final Pattern LOCAL_ADDRESS = Pattern.compile(" laddr=(\\S+)");
 
   private final Connector connector;
-  private final SharedConnection link;
+  private final RequestRouter router;
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<BlockingConnection> idle = new ArrayDeque<>();
   private final Map<Node, Handshakes> handshakes = new HashMap<>();
@@ -49,9 +49,9 @@ final class BlockingConnectionPool {
   }
 
   /** Creates an empty pool, and starts its periodic timer. */
-  BlockingConnectionPool(Connector connector, SharedConnection link) {
+  BlockingConnectionPool(Connector connector, RequestRouter router) {
     this.connector = connector;
-    this.link = link;
+    this.router = router;
     connector.delayedExecutor().after(Ticks.NANOS, this::tick);
   }
 
@@ -136,12 +136,12 @@ final class BlockingConnectionPool {
 
   private CompletableFuture<BlockingConnection> identify(
       Node node, StatefulRedisConnection<byte[], byte[]> connection) {
-    NodeConnection shared = link.to(node);
+    NodeConnection shared = router.to(node);
     int session = shared.session();
     CompletableFuture<Boolean> sameServer = isSameServer(node, connection);
     Request<BlockingConnection> request =
         new Request<>(
-            Keyword.CLIENT,
+            CommandName.CLIENT,
             Request.arguments().add("ID"),
             true,
             id ->
@@ -168,13 +168,13 @@ final class BlockingConnectionPool {
     Request<String> own = serverAddress();
     own.sendOnceOn(connection);
     return own.result
-        .thenCombine(link.send(serverAddress().at(node)), String::equals)
+        .thenCombine(router.send(serverAddress().at(node)), String::equals)
         .exceptionally(problem -> Futures.cause(problem) instanceof QueueCommandException);
   }
 
   private static Request<String> serverAddress() {
     return new Request<>(
-        Keyword.CLIENT,
+        CommandName.CLIENT,
         Request.arguments().add("INFO"),
         true,
         info -> {

@@ -253,7 +253,7 @@ final class Connector implements AutoCloseable {
       return false;
     }
     String error = String.valueOf(reply.getMessage());
-    return Refusal.of(error, true) == null && !error.contains("max number of clients");
+    return RetryableError.of(error, true) == null && !error.contains("max number of clients");
   }
 
   /** Closes a connection; its running commands fail as lost. A second call does nothing. */

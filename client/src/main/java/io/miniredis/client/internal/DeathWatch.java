@@ -19,15 +19,15 @@ final class DeathWatch implements Runnable {
   private static final int MAX_JOBS = 20;
   private static final Set<String> ERRORS = Set.of("lease expired", "time limit exceeded");
 
-  private final SharedConnection link;
+  private final RequestRouter router;
   private final String queue;
   private final RateLimitedLog log;
   private final AtomicBoolean asking = new AtomicBoolean();
   private volatile long died; // both start at 0: the deaths may have killed this program before
   private volatile long expired;
 
-  DeathWatch(SharedConnection link, String queue, RateLimitedLog log) {
-    this.link = link;
+  DeathWatch(RequestRouter router, String queue, RateLimitedLog log) {
+    this.router = router;
     this.queue = queue;
     this.log = log;
   }
@@ -40,7 +40,7 @@ final class DeathWatch implements Runnable {
   }
 
   private CompletableFuture<QueueInfo> info(String name) {
-    return link.send(QueueCommands.info(Utf8.bytes(name)));
+    return router.send(QueueCommands.info(Utf8.bytes(name)));
   }
 
   private CompletableFuture<Void> compare(QueueInfo info) {
@@ -68,7 +68,8 @@ final class DeathWatch implements Runnable {
             .add(state.name())
             .add(Math.max(0, all - count))
             .add(count);
-    return link.send(new Request<>(Keyword.PEEK, arguments, true, Replies::list))
+    return router
+        .send(new Request<>(CommandName.PEEK, arguments, true, Replies::list))
         .thenAccept(jobs -> jobs.forEach(job -> log(new Fields(job), state)));
   }
 

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class Declarations {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final SharedConnection link;
+  private final RequestRouter router;
   private final RoundRobin checks;
   private final Map<String, List<DefaultDeclaration>> byQueue = new ConcurrentHashMap<>();
 
-  Declarations(ClientContext context) {
-    link = context.link();
-    checks = new RoundRobin(context.timer(), PERIOD_NANOS);
+  Declarations(Connections connections) {
+    router = connections.router();
+    checks = new RoundRobin(connections.timer(), PERIOD_NANOS);
   }
 
   <T> DefaultDeclaration add(String queue, Codec<T> codec, DefaultQueueDefinition<T> definition) {
-    DefaultDeclaration added = new DefaultDeclaration(link, queue, codec, definition);
+    DefaultDeclaration added = new DefaultDeclaration(router, queue, codec, definition);
     byQueue.merge(
         queue,
         List.of(added),

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the operations of a queue: it encodes payloads, builds requests, and decodes replies.
  *
- * <p>Most operations are one {@link Request} on the {@link SharedConnection}. Those that may block
+ * <p>Most operations are one {@link Request} on the {@link RequestRouter}. Those that may block
  * take other paths: a put goes through {@link DefaultPut}, and a get through {@link PendingGets}.
  */
 final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
@@ -46,16 +46,16 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   private static final Duration LAST_ASK = Duration.ofSeconds(10);
   private static final Duration MIN_ACK_WAIT = Duration.ofSeconds(30);
 
-  private final PendingCalls pendingCalls;
-  private final SharedConnection link;
+  private final ClientState client;
+  private final RequestRouter router;
   private final String name;
   private final byte[] key;
   private final Codec<T> codec;
   private final long leaseMillis;
 
-  DefaultAsyncQueue(PendingCalls pendingCalls, String name, Codec<T> codec, long leaseMillis) {
-    this.pendingCalls = pendingCalls;
-    this.link = pendingCalls.context().link();
+  DefaultAsyncQueue(ClientState client, String name, Codec<T> codec, long leaseMillis) {
+    this.client = client;
+    this.router = client.connections().router();
     this.name = name;
     this.key = Utf8.bytes(name);
     this.codec = codec;
@@ -71,8 +71,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     return (DefaultAsyncQueue<T>) queue.async();
   }
 
-  PendingCalls pendingCalls() {
-    return pendingCalls;
+  ClientState client() {
+    return client;
   }
 
   byte[] key() {
@@ -92,22 +92,23 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   DefaultAsyncQueue<T> lease(long millis) {
-    return new DefaultAsyncQueue<>(pendingCalls, name, codec, millis);
+    return new DefaultAsyncQueue<>(client, name, codec, millis);
   }
 
   @Override
   public CompletableFuture<Void> create(QueueOptions options) {
-    return toVoid(link.send(QueueCommands.create(key, options)));
+    return toVoid(router.send(QueueCommands.create(key, options)));
   }
 
   @Override
   public CompletableFuture<Void> createOrAlter(QueueOptions options) {
     return toVoid(
-        link.send(QueueCommands.alter(key, options))
+        router
+            .send(QueueCommands.alter(key, options))
             .exceptionallyCompose(
                 problem ->
                     Futures.cause(problem) instanceof NoSuchQueueException
-                        ? link.send(QueueCommands.create(key, options))
+                        ? router.send(QueueCommands.create(key, options))
                         : CompletableFuture.failedFuture(problem)));
   }
 
@@ -219,7 +220,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
    */
   private byte[] encodeForPut(T payload) {
     byte[] encoded = encode(payload);
-    return payload instanceof byte[] && !pendingCalls.interceptors().ofPuts().isEmpty()
+    return payload instanceof byte[] && !client.interceptors().ofPuts().isEmpty()
         ? encoded.clone()
         : encoded;
   }
@@ -234,7 +235,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Job<T>> get() {
-    return decoded(pendingCalls.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
+    return decoded(client.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
   }
 
   @Override
@@ -244,8 +245,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<List<Job<T>>> getBatch(int maxJobs) {
-    return decoded(
-        pendingCalls.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
+    return decoded(client.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
   }
 
   @Override
@@ -274,7 +274,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   CompletableFuture<Job<T>> getFrom(List<Queue<T>> queues) {
     List<String> names = namesOf(queues);
     return decoded(
-        pendingCalls.take(names, leaseMillis, 1),
+        client.take(names, leaseMillis, 1),
         jobs -> of(queues.get(names.indexOf(jobs.get(0).queue()))).decode(jobs.get(0)));
   }
 
@@ -284,7 +284,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
    */
   List<String> namesOf(List<Queue<T>> queues) {
     for (Queue<T> queue : queues) {
-      if (of(queue).pendingCalls != pendingCalls) {
+      if (of(queue).client != client) {
         throw new IllegalArgumentException(queue + " belongs to another client than " + this);
       }
       if (of(queue).leaseMillis != leaseMillis) {
@@ -298,15 +298,15 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   private CompletableFuture<List<RawJob>> takeNowait(int maxJobs) {
     GetArguments arguments =
         new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), maxJobs);
-    return link.send(
+    return router.send(
         new Request<>(
-            Keyword.GET,
+            CommandName.GET,
             arguments,
             true,
             (reply, repeated) -> {
               List<RawJob> jobs = Replies.jobs(reply);
               if (repeated && jobs.isEmpty()) { // the lost reply may have had the last jobs
-                throw Request.unknown(Keyword.GET, null);
+                throw Request.unknown(CommandName.GET, null);
               }
               return jobs;
             }));
@@ -333,7 +333,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
             return;
           }
           if (!decoded.complete(read)) {
-            PendingGets.release(link, jobs);
+            PendingGets.release(router, jobs);
           }
         });
     decoded.whenComplete(
@@ -370,7 +370,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
       return job.decode(codec);
     } catch (QueueCodecException e) {
       if (!job.isAtMostOnce()) {
-        link.send(
+        router.send(
             Acknowledgements.fail(
                 job.key(),
                 job.id(),
@@ -383,8 +383,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   private <R> CompletableFuture<R> emptyAfter(CompletableFuture<R> future, Duration timeout) {
     Runnable stop =
-        pendingCalls
-            .context()
+        client
+            .connections()
             .timer()
             .after(
                 Request.nanos(timeout),
@@ -415,12 +415,12 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     }
     byte[] bytes;
     try {
-      bytes = pendingCalls.codecs().bind(codec).encode(result);
+      bytes = client.codecs().bind(codec).encode(result);
     } catch (Exception e) {
       throw Codecs.cannotEncode("the result of job " + job.id(), result, e);
     }
     return toVoid(
-        link.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
+        router.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
   }
 
   @Override
@@ -432,7 +432,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     List<Request<Long>> requests = new ArrayList<>(byQueue.size());
     byQueue.forEach(
         (queue, done) -> requests.add(awaited(Acknowledgements.done(Utf8.bytes(queue), done))));
-    link.sendAll(requests);
+    router.sendAll(requests);
     return Futures.allOf(requests.stream().map(request -> request.result));
   }
 
@@ -443,21 +443,21 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<JobState> fail(Job<?> job, FailOptions options) {
-    return link.send(
-            awaited(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
+    return router
+        .send(awaited(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
         .thenApply(QueueCommands::state);
   }
 
   @Override
   public CompletableFuture<Void> release(Job<?> job) {
     return toVoid(
-        link.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.deliveryId()))));
+        router.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.deliveryId()))));
   }
 
   @Override
   public CompletableFuture<Void> extend(Job<?> job, Duration lease) {
     return toVoid(
-        link.send(
+        router.send(
             Acknowledgements.extend(keyOf(job), job.id(), job.deliveryId(), lease.toMillis())));
   }
 
@@ -471,7 +471,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
               + percent);
     }
     return toVoid(
-        link.send(
+        router.send(
             Acknowledgements.progress(keyOf(job), job.id(), job.deliveryId(), percent, message)));
   }
 
@@ -479,7 +479,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   public CompletableFuture<JobInfo<T>> follow(String id, long reports) {
     return waiting(
         new Request<>(
-            Keyword.FOLLOW,
+            CommandName.FOLLOW,
             new WaitArguments(job(id).add(reports)),
             true,
             reply -> followed(id, reply)));
@@ -497,7 +497,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
    * after that timeout.
    */
   private <R> Request<R> awaited(Request<R> acknowledgement) {
-    return acknowledgement.within(Math.max(link.replyTimeoutNanos(), MIN_ACK_WAIT.toNanos()));
+    return acknowledgement.within(Math.max(router.replyTimeoutNanos(), MIN_ACK_WAIT.toNanos()));
   }
 
   private static byte[] keyOf(Job<?> job) {
@@ -513,11 +513,11 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
       String id, String name, @Nullable V value, Codec<V> codec) {
     byte[] bytes;
     try {
-      bytes = pendingCalls.codecs().encodeValue(codec, value);
+      bytes = client.codecs().encodeValue(codec, value);
     } catch (Exception e) {
       throw Codecs.cannotEncode("the value " + name + " for job " + id, value, e);
     }
-    return change(Keyword.SEND, job(id).add(Utf8.bytes(name)).add(bytes))
+    return change(CommandName.SEND, job(id).add(Utf8.bytes(name)).add(bytes))
         .thenApply(accepted -> accepted ? SendResult.ACCEPTED : SendResult.ALREADY_SENT)
         .exceptionally(DefaultAsyncQueue::notSent);
   }
@@ -535,7 +535,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> cancel(String id) {
-    return change(Keyword.CANCEL, job(id));
+    return change(CommandName.CANCEL, job(id));
   }
 
   @Override
@@ -546,7 +546,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
       throw new IllegalArgumentException(
           "the update of job " + LogText.escape(id) + " changes nothing");
     }
-    return change(Keyword.UPDATE, update.addTo(job(id)));
+    return change(CommandName.UPDATE, update.addTo(job(id)));
   }
 
   private CommandArgs<byte[], byte[]> job(String id) {
@@ -554,8 +554,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private CompletableFuture<Boolean> change(
-      Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    return link.send(QueueCommands.flag(keyword, arguments));
+      CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return router.send(QueueCommands.flag(command, arguments));
   }
 
   @Override
@@ -580,7 +580,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
    * otherwise, since its reply may have been lost.
    */
   private CompletableFuture<Boolean> isFinished() {
-    return link.send(QueueCommands.info(key).within(LAST_ASK.toNanos()))
+    return router
+        .send(QueueCommands.info(key).within(LAST_ASK.toNanos()))
         .handle(
             (info, problem) -> {
               if (problem != null && !Replies.hasCode(problem, "NOPERM")) {
@@ -600,7 +601,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
                 found ->
                     found.isPresent()
                         ? CompletableFuture.completedFuture(found)
-                        : link.send(QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())))
+                        : router.send(
+                            QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())))
             .handle(
                 (found, problem) ->
                     problem == null
@@ -614,7 +616,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     if (found.isEmpty()) {
       return DefaultOutcome.of(name, id, Outcome.State.TIMEOUT, null, null);
     }
-    R result = pendingCalls.codecs().decodeResult(codec, found.get(), name, id);
+    R result = client.codecs().decodeResult(codec, found.get(), name, id);
     return DefaultOutcome.of(name, id, Outcome.State.DONE, result, null);
   }
 
@@ -634,7 +636,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private <R> CompletableFuture<R> waiting(Request<R> request) {
-    BlockingCommand<R> wait = BlockingCommand.start(pendingCalls.context(), request);
+    BlockingCommand<R> wait = BlockingCommand.start(client.connections(), request);
     CompletableFuture<R> answer = wait.result().copy();
     answer.whenComplete((read, problem) -> wait.cancel());
     return answer;
@@ -647,17 +649,17 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Long> size() {
-    return link.send(QueueCommands.number(Keyword.LEN, Request.arguments().addKey(key)));
+    return router.send(QueueCommands.number(CommandName.LEN, Request.arguments().addKey(key)));
   }
 
   @Override
   public CompletableFuture<QueueInfo> info() {
-    return link.send(QueueCommands.info(key));
+    return router.send(QueueCommands.info(key));
   }
 
   @Override
   public CompletableFuture<Void> shutdown(boolean immediate) {
-    return toVoid(link.send(QueueCommands.shutdown(key, immediate)));
+    return toVoid(router.send(QueueCommands.shutdown(key, immediate)));
   }
 
   @Override

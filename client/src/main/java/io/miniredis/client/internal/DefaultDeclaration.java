@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class DefaultDeclaration implements Declaration {
   private static final Logger LOG = LoggerFactory.getLogger(Declaration.class);
 
-  private final SharedConnection link;
+  private final RequestRouter router;
   private final String queue;
   private final byte[] key;
   private final List<Step> steps = new ArrayList<>();
@@ -66,8 +66,8 @@ final class DefaultDeclaration implements Declaration {
   }
 
   <T> DefaultDeclaration(
-      SharedConnection link, String queue, Codec<T> codec, DefaultQueueDefinition<T> definition) {
-    this.link = link;
+      RequestRouter router, String queue, Codec<T> codec, DefaultQueueDefinition<T> definition) {
+    this.router = router;
     this.queue = queue;
     this.key = Utf8.bytes(queue);
     QueueOptions options = definition.options();
@@ -160,7 +160,7 @@ final class DefaultDeclaration implements Declaration {
   }
 
   private <R> CompletableFuture<R> send(Request<R> request) {
-    return link.send(request.within(Request.FOREVER));
+    return router.send(request.within(Request.FOREVER));
   }
 
   @Override
@@ -238,7 +238,7 @@ final class DefaultDeclaration implements Declaration {
     boolean passes =
         problem instanceof NoSuchQueueException
             || Replies.hasCode(problem, "OOM")
-            || Refusal.of(String.valueOf(problem.getMessage()), true) != null
+            || RetryableError.of(String.valueOf(problem.getMessage()), true) != null
             || (problem instanceof QueueShutDownException && step.isApplied);
     boolean isClosed = problem instanceof QueueConnectionException;
     if (!step.hasWarned && !isClosed && !(passes && step.isApplied)) {

@@ -19,24 +19,24 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   /** How long a close waits for the server to take back jobs, after all workers have ended. */
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final ClientContext context;
-  private final PendingCalls pendingCalls;
+  private final Connections connections;
+  private final ClientState client;
   private final AtomicBoolean closing = new AtomicBoolean();
   private boolean disconnected;
 
-  private DefaultMiniRedisQueues(ClientContext context) {
-    this.context = context;
-    this.pendingCalls = new PendingCalls(context);
+  private DefaultMiniRedisQueues(Connections connections) {
+    this.connections = connections;
+    this.client = new ClientState(connections);
   }
 
   /** Creates a client and connects it. A lazy one may find its server later. */
   static MiniRedisQueues open(Seeds seeds, SslOptions tls, boolean lazy) {
-    DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(new ClientContext(seeds, tls));
+    DefaultMiniRedisQueues queues = new DefaultMiniRedisQueues(new Connections(seeds, tls));
     try {
       if (lazy) {
-        queues.context.connectLazily();
+        queues.connections.connectLazily();
       } else {
-        queues.context.connect();
+        queues.connections.connect();
       }
     } catch (QueueConnectionException e) {
       queues.close();
@@ -47,25 +47,22 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
 
   @Override
   public void interceptPuts(PutInterceptor interceptor) {
-    pendingCalls.interceptors().addForPuts(interceptor);
-    if (interceptor instanceof Framework framework) {
-      pendingCalls.codecs().useMapperOf(framework::jsonMapper);
+    client.interceptors().addForPuts(interceptor);
+    if (interceptor instanceof FrameworkHooks framework) {
+      client.codecs().useMapperOf(framework::jsonMapper);
     }
   }
 
   @Override
   public void interceptJobs(JobInterceptor interceptor) {
-    pendingCalls.interceptors().addForJobs(interceptor);
+    client.interceptors().addForJobs(interceptor);
   }
 
   @Override
   public <T> Queue<T> queue(String name, Codec<T> codec) {
     return new DefaultQueue<>(
         new DefaultAsyncQueue<>(
-            pendingCalls,
-            name,
-            pendingCalls.codecs().bind(codec),
-            DefaultAsyncQueue.LEASE_OF_QUEUE));
+            client, name, client.codecs().bind(codec), DefaultAsyncQueue.LEASE_OF_QUEUE));
   }
 
   @Override
@@ -79,7 +76,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
       throw new IllegalArgumentException("at least one queue is needed");
     }
     DefaultAsyncQueue<T> first = DefaultAsyncQueue.of(queues.get(0));
-    if (first.pendingCalls() != pendingCalls) {
+    if (first.client() != client) {
       throw new IllegalArgumentException(first + " belongs to another client");
     }
     return first.getFrom(List.copyOf(queues));
@@ -88,9 +85,9 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   @Override
   public void close() {
     boolean isFirst = !closing.getAndSet(true);
-    pendingCalls.workers().stopAll();
+    client.workers().stopAll();
     if (!Threads.isInCallback()) {
-      pendingCalls.workers().awaitAll();
+      client.workers().awaitAll();
       Threads.runCallback(this::disconnect);
     } else if (isFirst) {
       Thread closer = new Thread(this::finishClose, "mini-redis-close");
@@ -100,7 +97,7 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   }
 
   private void finishClose() {
-    pendingCalls.workers().finishClose();
+    client.workers().finishClose();
     Threads.runCallback(this::disconnect);
   }
 
@@ -111,11 +108,11 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
     }
     disconnected = true;
     Futures.awaitUninterruptibly(
-        CompletableFuture.allOf(pendingCalls.closeGets(), pendingCalls.workers().whenAnswered()),
+        CompletableFuture.allOf(client.closeGets(), client.workers().whenAnswered()),
         RELEASE_NANOS);
-    pendingCalls.durabilityWarning().awaitAnswer();
-    context.failCommands();
-    pendingCalls.workers().close();
-    context.close();
+    client.durabilityWarning().awaitAnswer();
+    connections.failCommands();
+    client.workers().close();
+    connections.close();
   }
 }

@@ -76,9 +76,9 @@ final class DefaultPut implements Put {
             batch,
             maxWait,
             false,
-            Workers.ofCurrentThread() != null,
-            queue.pendingCalls().nextToken(),
-            queue.pendingCalls().interceptors().ofPuts(),
+            WorkerRegistry.ofCurrentThread() != null,
+            queue.client().nextToken(),
+            queue.client().interceptors().ofPuts(),
             Thread.currentThread(),
             outcome,
             null),
@@ -107,7 +107,7 @@ final class DefaultPut implements Put {
    * null if an interceptor has dropped or deferred the put.
    */
   static @Nullable PutOptions interceptChildren(
-      PendingCalls client, String queue, List<byte[]> payloads, PutOptions options) {
+      ClientState client, String queue, List<byte[]> payloads, PutOptions options) {
     CompletableFuture<PutOptions> sent = new CompletableFuture<>();
     Call call =
         new Call(
@@ -179,8 +179,8 @@ final class DefaultPut implements Put {
     return call.maxWait != null;
   }
 
-  PendingCalls client() {
-    return call.queue.pendingCalls();
+  ClientState client() {
+    return call.queue.client();
   }
 
   /** Returns the check that the server would accept this put. */
@@ -238,7 +238,7 @@ final class DefaultPut implements Put {
       return sendToServer();
     }
     if (!call.caller.equals(Thread.currentThread())
-        && !(call.chain.get(position - 1) instanceof Framework)) {
+        && !(call.chain.get(position - 1) instanceof FrameworkHooks)) {
       throw new IllegalStateException(
           call.chain.get(position - 1)
               + " sent the "
@@ -256,8 +256,8 @@ final class DefaultPut implements Put {
       return CompletableFuture.completedFuture(List.of());
     }
     CompletableFuture<List<String>> sent = sendOnce();
-    PendingCalls client = call.queue.pendingCalls();
-    client.durabilityWarning().afterPut(client.context().link(), call.queue.key());
+    ClientState client = call.queue.client();
+    client.durabilityWarning().afterPut(client.connections().router(), call.queue.key());
     if (options.priority() == null) {
       return sent;
     }
@@ -271,15 +271,15 @@ final class DefaultPut implements Put {
   }
 
   private CompletableFuture<List<String>> sendOnce() {
-    PendingCalls client = call.queue.pendingCalls();
+    ClientState client = call.queue.client();
     Duration maxWait = call.maxWait;
     if (NOWAIT.equals(maxWait)) {
-      return client.context().link().send(request(true));
+      return client.connections().router().send(request(true));
     }
     PendingPuts.Putter putter = client.puts.use(queue(), pending -> pending.put(this));
     call.outcome.onAbort(putter::abortWait);
     if (maxWait != null) {
-      Runnable stop = client.context().timer().after(Request.nanos(maxWait), putter::abortWait);
+      Runnable stop = client.connections().timer().after(Request.nanos(maxWait), putter::abortWait);
       putter.whenComplete((ids, problem) -> stop.run());
     }
     return putter;
@@ -306,7 +306,7 @@ final class DefaultPut implements Put {
     Duration time = options.retryFor();
     return time == null
         ? Math.min(
-            call.queue.pendingCalls().context().link().replyTimeoutNanos(),
+            call.queue.client().connections().router().replyTimeoutNanos(),
             MAX_RETRY_TIME.toNanos())
         : time.toNanos();
   }

@@ -75,7 +75,7 @@ final class DefaultQueue<T> implements Queue<T> {
   public Declaration declare(Consumer<QueueDefinition<T>> definition) {
     DefaultQueueDefinition<T> wanted = new DefaultQueueDefinition<>();
     definition.accept(wanted);
-    return async.pendingCalls().declarations().add(name(), async.codec(), wanted);
+    return async.client().declarations().add(name(), async.codec(), wanted);
   }
 
   @Override

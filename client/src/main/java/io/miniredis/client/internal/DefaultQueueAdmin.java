@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   private static final int PAGE = 1000;
 
-  private final SharedConnection link;
-  private final Workers workers;
+  private final RequestRouter router;
+  private final WorkerRegistry workers;
   private final String queueName;
   private final byte[] key;
   private final Codec<T> codec;
 
   DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
-    this.link = queue.pendingCalls().context().link();
-    this.workers = queue.pendingCalls().workers();
+    this.router = queue.client().connections().router();
+    this.workers = queue.client().workers();
     this.queueName = queue.name();
     this.key = Utf8.bytes(queue.name());
     this.codec = queue.codec();
@@ -47,7 +47,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public QueueInfo info() {
-    return await(link.send(QueueCommands.info(key)));
+    return await(router.send(QueueCommands.info(key)));
   }
 
   @Override
@@ -63,7 +63,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   private void sendPause(@Nullable String group, @Nullable Duration duration) {
     Request<String> request = QueueCommands.pause(key, group, duration);
     CompletableFuture<?> handled = workers.beforePause(queueName, group, duration, request.result);
-    link.send(request);
+    router.send(request);
     await(handled);
   }
 
@@ -73,10 +73,10 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   }
 
   private void sendResume(@Nullable String group, CommandArgs<byte[], byte[]> arguments) {
-    Request<String> request = QueueCommands.text(Keyword.RESUME, arguments);
+    Request<String> request = QueueCommands.text(CommandName.RESUME, arguments);
     CompletableFuture<?> handled =
         request.result.thenRun(() -> workers.afterResume(queueName, group));
-    link.send(request);
+    router.send(request);
     await(handled);
   }
 
@@ -84,7 +84,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   public List<JobInfo<T>> peek(JobState state, int start, int count) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("STATE").add(state.name()).add(start).add(count);
-    return await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+    return await(router.send(new Request<>(CommandName.PEEK, arguments, true, this::jobs)));
   }
 
   private List<JobInfo<T>> jobs(@Nullable Object reply) {
@@ -99,15 +99,15 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   public List<JobInfo<T>> finished(int start, int count) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("STATE").add("FINISHED").add(start).add(count);
-    return await(link.send(new Request<>(Keyword.PEEK, arguments, true, this::jobs)));
+    return await(router.send(new Request<>(CommandName.PEEK, arguments, true, this::jobs)));
   }
 
   @Override
   public List<ConsumerInfo> consumers() {
     return await(
-        link.send(
+        router.send(
             new Request<>(
-                Keyword.INFO,
+                CommandName.INFO,
                 arguments().add("CONSUMERS"),
                 true,
                 reply ->
@@ -118,15 +118,19 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public Optional<JobInfo<T>> job(String id) {
-    return await(link.send(QueueCommands.job(key, id, job -> ApiAccess.get().jobInfo(job, codec))));
+    return await(
+        router.send(QueueCommands.job(key, id, job -> ApiAccess.get().jobInfo(job, codec))));
   }
 
   @Override
   public List<StepInfo> steps(String id) {
     return await(
-        link.send(
+        router.send(
             new Request<>(
-                Keyword.STEPS, arguments().add(Utf8.bytes(id)), true, reply -> steps(id, reply))));
+                CommandName.STEPS,
+                arguments().add(Utf8.bytes(id)),
+                true,
+                reply -> steps(id, reply))));
   }
 
   private List<StepInfo> steps(String id, @Nullable Object reply) {
@@ -140,45 +144,48 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public boolean retry(String id) {
-    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add(Utf8.bytes(id))))) > 0;
+    return await(
+            router.send(QueueCommands.once(CommandName.RETRY, arguments().add(Utf8.bytes(id)))))
+        > 0;
   }
 
   @Override
   public boolean retryFrom(String id, String step) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add(Utf8.bytes(id)).add("FROM").add(Utf8.bytes(step));
-    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments))) > 0;
+    return await(router.send(QueueCommands.once(CommandName.RETRY, arguments))) > 0;
   }
 
   @Override
   public long retryAll() {
-    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments().add("ALL"))));
+    return await(router.send(QueueCommands.once(CommandName.RETRY, arguments().add("ALL"))));
   }
 
   @Override
   public long retryAllFrom(String step) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("ALL").add("FROM").add(Utf8.bytes(step));
-    return await(link.send(QueueCommands.once(Keyword.RETRY, arguments)));
+    return await(router.send(QueueCommands.once(CommandName.RETRY, arguments)));
   }
 
   @Override
   public long purge() {
-    return await(link.send(QueueCommands.once(Keyword.PURGE, arguments())));
+    return await(router.send(QueueCommands.once(CommandName.PURGE, arguments())));
   }
 
   @Override
   public long purge(JobState state) {
     return await(
-        link.send(QueueCommands.once(Keyword.PURGE, arguments().add("STATE").add(state.name()))));
+        router.send(
+            QueueCommands.once(CommandName.PURGE, arguments().add("STATE").add(state.name()))));
   }
 
   @Override
   public GroupInfo group(String name) {
     return await(
-        link.send(
+        router.send(
             new Request<>(
-                Keyword.INFO,
+                CommandName.INFO,
                 ofGroup(name),
                 true,
                 map -> ApiAccess.get().groupInfo(new Fields(map)))));
@@ -186,36 +193,36 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public Stream<GroupInfo> groups() {
-    return scan(Keyword.GROUPS, null).map(map -> ApiAccess.get().groupInfo(new Fields(map)));
+    return scan(CommandName.GROUPS, null).map(map -> ApiAccess.get().groupInfo(new Fields(map)));
   }
 
   @Override
   public Stream<String> jobsOfGroup(String name) {
-    return scan(Keyword.PEEK, Objects.requireNonNull(name)).map(Replies::text);
+    return scan(CommandName.PEEK, Objects.requireNonNull(name)).map(Replies::text);
   }
 
-  private Stream<@Nullable Object> scan(Keyword keyword, @Nullable String group) {
+  private Stream<@Nullable Object> scan(CommandName command, @Nullable String group) {
     return Stream.iterate(
-            Optional.of(page(keyword, "0", group)),
+            Optional.of(page(command, "0", group)),
             Optional::isPresent,
             last ->
                 last.map(Page::cursor)
                     .filter(next -> !next.equals("0"))
-                    .map(next -> page(keyword, next, group)))
+                    .map(next -> page(command, next, group)))
         .flatMap(page -> page.orElseThrow().elements.stream());
   }
 
   private record Page(String cursor, List<@Nullable Object> elements) {}
 
-  private Page page(Keyword keyword, String cursor, @Nullable String group) {
+  private Page page(CommandName command, String cursor, @Nullable String group) {
     CommandArgs<byte[], byte[]> arguments =
-        keyword == Keyword.PEEK ? arguments().add("CURSOR") : arguments();
+        command == CommandName.PEEK ? arguments().add("CURSOR") : arguments();
     arguments.add(cursor).add("COUNT").add(PAGE);
     if (group != null) {
       arguments.add("GROUP").add(Utf8.bytes(group));
     }
     List<@Nullable Object> reply =
-        await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
+        await(router.send(new Request<>(command, arguments, true, Replies::list)));
     return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
   }
 
@@ -236,13 +243,14 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public long purgeGroup(String name) {
-    return await(link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name))));
+    return await(router.send(QueueCommands.once(CommandName.PURGE, ofGroup(name))));
   }
 
   @Override
   public long purgeGroup(String name, JobState state) {
     return await(
-        link.send(QueueCommands.once(Keyword.PURGE, ofGroup(name).add("STATE").add(state.name()))));
+        router.send(
+            QueueCommands.once(CommandName.PURGE, ofGroup(name).add("STATE").add(state.name()))));
   }
 
   /**
@@ -274,17 +282,17 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   }
 
   private void store(Schedule<T> schedule) {
-    await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
+    await(router.send(schedule.request(key, schedule.encodePayload(codec), false)));
   }
 
   @Override
   public List<RepeatInfo<T>> repeats() {
-    return await(link.send(QueueCommands.repeats(key, codec)));
+    return await(router.send(QueueCommands.repeats(key, codec)));
   }
 
   @Override
   public boolean unrepeat(String name) {
     return await(
-        link.send(QueueCommands.flag(Keyword.UNREPEAT, arguments().add(Utf8.bytes(name)))));
+        router.send(QueueCommands.flag(CommandName.UNREPEAT, arguments().add(Utf8.bytes(name)))));
   }
 }

@@ -40,7 +40,7 @@ final class DefaultSteps implements Steps {
   private static final String CURSOR = "cursor";
   private static final String UNKNOWN_DIGEST = "0".repeat(16);
 
-  private final PendingCalls client;
+  private final ClientState client;
   private final StepRunner runner;
   private final LeasedJob job;
   private final Map<String, String> used = new ConcurrentHashMap<>(); // step types, by name
@@ -48,7 +48,7 @@ final class DefaultSteps implements Steps {
   private final StepOrder order = new StepOrder();
   private volatile @Nullable Map<String, Fields> stored; // by earlier deliveries; loaded lazily
 
-  DefaultSteps(PendingCalls client, LeasedJob job, StepRunner runner) {
+  DefaultSteps(ClientState client, LeasedJob job, StepRunner runner) {
     this.client = client;
     this.runner = runner;
     this.job = job;
@@ -179,7 +179,7 @@ final class DefaultSteps implements Steps {
   public void sleep(String name, Duration duration) {
     if (begin(name, "sleep") == null) {
       long millis = Math.max(0, duration.toMillis());
-      throw suspend(name, Keyword.SLEEP, withDelivery(named(name).add(millis)));
+      throw suspend(name, CommandName.SLEEP, withDelivery(named(name).add(millis)));
     }
   }
 
@@ -197,7 +197,7 @@ final class DefaultSteps implements Steps {
   private <T> Outcome<T> awaited(String name, Codec<T> codec, @Nullable Duration timeout) {
     Fields step = begin(name, "await");
     if (step == null) {
-      throw suspend(name, Keyword.AWAIT, withTimeout(withDelivery(named(name)), timeout));
+      throw suspend(name, CommandName.AWAIT, withTimeout(withDelivery(named(name)), timeout));
     }
     T value;
     try {
@@ -281,7 +281,7 @@ final class DefaultSteps implements Steps {
   private @Nullable Fields gathered(
       String name, List<? extends Section<?, ?>> children, @Nullable Duration timeout) {
     for (Section<?, ?> section : children) {
-      if (section.queue().pendingCalls() != client) {
+      if (section.queue().client() != client) {
         throw misuse(
             section.queue() + " of step " + name + " belongs to another client than the worker");
       }
@@ -307,7 +307,7 @@ final class DefaultSteps implements Steps {
       }
     }
     if (puts) {
-      throw suspend(name, Keyword.GATHER, withTimeout(arguments, timeout));
+      throw suspend(name, CommandName.GATHER, withTimeout(arguments, timeout));
     }
     if (sections.isEmpty()) {
       String queue = children.isEmpty() ? job.queue : children.get(0).queue().name();
@@ -315,7 +315,7 @@ final class DefaultSteps implements Steps {
           arguments.add("INTO").add(Utf8.bytes(queue)), PutOptions.defaults(), List.of());
     }
     try {
-      if (!runner.send(name, QueueCommands.text(Keyword.GATHER, arguments)).equals("leased")) {
+      if (!runner.send(name, QueueCommands.text(CommandName.GATHER, arguments)).equals("leased")) {
         throw runner.suspend(name, null);
       }
     } catch (DoNotRetryException e) {
@@ -414,7 +414,7 @@ final class DefaultSteps implements Steps {
 
   private List<@Nullable Object> read(String name, long start, int count) {
     CommandArgs<byte[], byte[]> arguments = withDelivery(named(name).add(start).add(count));
-    return runner.send(name, new Request<>(Keyword.STEPS, arguments, true, Replies::list));
+    return runner.send(name, new Request<>(CommandName.STEPS, arguments, true, Replies::list));
   }
 
   private <R> Outcome<R> outcome(
@@ -487,7 +487,7 @@ final class DefaultSteps implements Steps {
     if (!passed.isEmpty()) {
       CommandArgs<byte[], byte[]> arguments = withDelivery(named(name).add("")).add("AFTER");
       passed.forEach(each -> arguments.add(Utf8.bytes(each)));
-      runner.send(name, QueueCommands.text(Keyword.STEP, arguments));
+      runner.send(name, QueueCommands.text(CommandName.STEP, arguments));
     }
     // Steps in other threads have another order in each replay.
     if (Objects.requireNonNull(job.call).thread.equals(Thread.currentThread())) {
@@ -534,7 +534,7 @@ final class DefaultSteps implements Steps {
       steps =
           runner.send(
               name,
-              new Request<>(Keyword.STEPS, withDelivery(ofJob()), true, DefaultSteps::byName));
+              new Request<>(CommandName.STEPS, withDelivery(ofJob()), true, DefaultSteps::byName));
       order.load(steps.keySet());
       stored = steps;
     }
@@ -558,13 +558,13 @@ final class DefaultSteps implements Steps {
   private void store(String name, byte[] value, String... options) {
     CommandArgs<byte[], byte[]> arguments = withDelivery(named(name).add(value));
     Arrays.stream(options).forEach(arguments::add);
-    runner.send(name, QueueCommands.text(Keyword.STEP, arguments));
+    runner.send(name, QueueCommands.text(CommandName.STEP, arguments));
     order.pass(name);
   }
 
   private JobSuspension suspend(
-      String name, Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    return runner.suspend(name, QueueCommands.text(keyword, arguments));
+      String name, CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return runner.suspend(name, QueueCommands.text(command, arguments));
   }
 
   private CommandArgs<byte[], byte[]> ofJob() {

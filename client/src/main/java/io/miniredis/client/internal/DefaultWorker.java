@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #fetchMore} asks the {@link Fetcher} for as many jobs as there is room for, and for
  *       those that {@link AutoPrefetch} adds.
- *   <li>{@link #onJobsFetched} adds them to {@link LeasedJobs}, which renews their leases, and to
+ *   <li>{@link #onJobsFetched} adds them to {@link LeaseRenewer}, which renews their leases, and to
  *       the local queue {@link #fetched}.
  *   <li>Handler threads take them from there in {@link #runJobs}, and pass them to the {@link
  *       JobRunner}, which calls the handler and reports the outcome.
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every way to end a worker begins with {@link #stopFetching}. It then ends in {@link
  * #endIfNothingLeft}, or in {@link #abandonHandlers} at the earliest end of a grace period.
  */
-final class DefaultWorker implements Workers.Running {
+final class DefaultWorker implements WorkerRegistry.Running {
   private static final long THREAD_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a worker waits for the server to take jobs back. */
@@ -65,7 +65,7 @@ final class DefaultWorker implements Workers.Running {
 
   private final WorkerOptions options;
   private final DelayedExecutor timer;
-  private final PendingCalls client;
+  private final ClientState client;
   private final List<String> names;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -77,7 +77,7 @@ final class DefaultWorker implements Workers.Running {
 
   private final PendingPauses pauses = new PendingPauses();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-  private final LeasedJobs held;
+  private final LeaseRenewer held;
   private final RetryingSender stores;
   private final Fetcher fetcher;
   private final JobRunner runner;
@@ -121,23 +121,18 @@ final class DefaultWorker implements Workers.Running {
       DefaultAsyncQueue<?> queue, List<String> names, WorkerOptions options, JobRunner.Body body) {
     this.options = options;
     this.names = names;
-    client = queue.pendingCalls();
-    ClientContext context = client.context();
-    timer = context.timer();
+    client = queue.client();
+    Connections connections = client.connections();
+    timer = connections.timer();
     autoPrefetch = new AutoPrefetch(options.concurrency());
     stores =
         new RetryingSender(
-            context.link(), options.warnings(), this::onRetriesChanged, this::pausePrefetch);
-    held = new LeasedJobs(context, options, stores, this::onTimeLimit);
+            connections.router(), options.warnings(), this::onRetriesChanged, this::pausePrefetch);
+    held = new LeaseRenewer(connections, options, stores, this::onTimeLimit);
     runner = new JobRunner(client, held, stores, this::pausePrefetch, options, body);
     fetcher =
         new Fetcher(
-            queue.pendingCalls(),
-            names,
-            options,
-            this::onJobsFetched,
-            this::isIdle,
-            this::stopFetching);
+            queue.client(), names, options, this::onJobsFetched, this::isIdle, this::stopFetching);
     health =
         new WorkerHealth(
             "worker " + options.name() + " of " + names, this::serverFailure, this::currentWait);
@@ -150,7 +145,7 @@ final class DefaultWorker implements Workers.Running {
           client
               .workers()
               .deathWatches()
-              .add(new DeathWatch(client.context().link(), name, options.warnings()));
+              .add(new DeathWatch(client.connections().router(), name, options.warnings()));
       terminated.thenRun(stopWatching);
     }
     client
@@ -646,7 +641,7 @@ final class DefaultWorker implements Workers.Running {
   }
 
   private void runJobs() {
-    Workers.markHandlerThread(this);
+    WorkerRegistry.markHandlerThread(this);
     List<LeasedJob> batch = nextBatch(null, 0);
     while (batch != null) {
       long start = options.prefetchesAutomatically() ? System.nanoTime() : 0;
@@ -830,7 +825,7 @@ final class DefaultWorker implements Workers.Running {
   private boolean noteCallingHandler() {
     List<LeasedJob> own = held.all().stream().filter(LeasedJob::runsInCurrentThread).toList();
     own.forEach(job -> job.hasStoppedWorker = true);
-    if (own.isEmpty() && !equals(Workers.ofCurrentThread())) { // a hook has no job
+    if (own.isEmpty() && !equals(WorkerRegistry.ofCurrentThread())) { // a hook has no job
       return false;
     }
     stoppedByHandler = true;

@@ -46,7 +46,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
   private RetryPolicy retry = RetryPolicy.ofQueue();
   private @Nullable Function<Throwable, JobRunner.Body> onDead;
   private Duration grace = Duration.ofSeconds(25);
-  private Workers.ThreadStarter threads;
+  private WorkerRegistry.ThreadStarter threads;
   private @Nullable WorkerListener listener;
 
   private DefaultWorkerBuilder(List<Queue<T>> queues, JobRunner.Body body) {
@@ -54,7 +54,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
     this.names = first(queues).namesOf(queues);
     this.body = body;
     this.decoder = decoder(queues);
-    this.threads = queue.pendingCalls().workers().threads(false);
+    this.threads = queue.client().workers().threads(false);
     if (queue.leaseMillis() == 0) {
       throw new IllegalArgumentException(
           "a worker acknowledges its jobs, so it cannot use a queue with atMostOnce():"
@@ -74,7 +74,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
       Queue<T> queue, Codec<R> results, ResultHandler<T, R> handler) {
     Objects.requireNonNull(results, "results");
     Codec<T> codec = DefaultAsyncQueue.of(queue).codec();
-    Codecs codecs = DefaultAsyncQueue.of(queue).pendingCalls().codecs();
+    Codecs codecs = DefaultAsyncQueue.of(queue).client().codecs();
     return new DefaultWorkerBuilder<>(
         List.of(queue),
         jobs -> {
@@ -86,7 +86,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
   public static <T> WorkerBuilder<T> batchBuilder(
       Queue<T> queue, int maxSize, Duration maxWait, BatchHandler<T> handler) {
     Codec<T> codec = DefaultAsyncQueue.of(queue).codec();
-    Codecs codecs = DefaultAsyncQueue.of(queue).pendingCalls().codecs();
+    Codecs codecs = DefaultAsyncQueue.of(queue).client().codecs();
     return new DefaultWorkerBuilder<>(
             List.of(queue), jobs -> handleBatch(jobs, codec, codecs, handler))
         .batches(maxSize, maxWait);
@@ -144,7 +144,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
           "the wait for a batch must be from 0 to 30 minutes, was " + wait);
     }
     if (size > 1) {
-      queue.pendingCalls().interceptors().requireBatchSupport();
+      queue.client().interceptors().requireBatchSupport();
     }
     this.batchSize = size;
     this.batchWait = wait;
@@ -211,13 +211,13 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
 
   @Override
   public WorkerBuilder<T> virtualThreads(boolean virtual) {
-    this.threads = queue.pendingCalls().workers().threads(virtual);
+    this.threads = queue.client().workers().threads(virtual);
     return this;
   }
 
   @Override
   public WorkerBuilder<T> threads(ThreadFactory factory) {
-    this.threads = queue.pendingCalls().workers().threads(factory);
+    this.threads = queue.client().workers().threads(factory);
     return this;
   }
 

@@ -87,7 +87,7 @@ final class Discovery {
   private CompletableFuture<Answer> askSentinel(Node sentinel, String name) {
     return on(
             seeds.seedUri(sentinel),
-            connection -> call(connection, Keyword.SENTINEL, "get-master-addr-by-name", name))
+            connection -> call(connection, CommandName.SENTINEL, "get-master-addr-by-name", name))
         .thenApply(
             reply -> {
               if (reply.size() < 2) {
@@ -107,12 +107,12 @@ final class Discovery {
     return on(
         seeds.dataUri(node),
         connection ->
-            call(connection, Keyword.HELLO)
+            call(connection, CommandName.HELLO)
                 .thenCompose(
                     reply -> {
                       Fields hello = new Fields(reply);
                       if (hello.text("mode").equals("cluster")) {
-                        return call(connection, Keyword.CLUSTER, "SLOTS")
+                        return call(connection, CommandName.CLUSTER, "SLOTS")
                             .thenApply(ranges -> slots(node, ranges))
                             .exceptionally(denied -> Answer.of(node));
                       }
@@ -121,7 +121,7 @@ final class Discovery {
                       }
                       Answer replica = new Answer(node, null, Set.of(), false);
                       return followsReplica
-                          ? call(connection, Keyword.ROLE)
+                          ? call(connection, CommandName.ROLE)
                               .thenCompose(role -> askServer(node(node, role, 1), false))
                               .exceptionally(unknown -> replica)
                           : CompletableFuture.completedFuture(replica);
@@ -176,14 +176,14 @@ final class Discovery {
   }
 
   private static CompletableFuture<List<@Nullable Object>> call(
-      StatefulRedisConnection<byte[], byte[]> connection, Keyword keyword, String... words) {
+      StatefulRedisConnection<byte[], byte[]> connection, CommandName command, String... words) {
     var arguments = Request.arguments();
     for (String word : words) {
       arguments.add(word);
     }
     Request<List<@Nullable Object>> request =
         new Request<>(
-            keyword, arguments, true, reply -> reply == null ? List.of() : Replies.list(reply));
+            command, arguments, true, reply -> reply == null ? List.of() : Replies.list(reply));
     request.sendOnceOn(connection);
     return request.result;
   }

@@ -21,10 +21,13 @@ final class DurabilityWarning {
   }
 
   /** Checks the server's durability with Q.INFO after the client's first put. */
-  void afterPut(SharedConnection link, byte[] key) {
+  void afterPut(RequestRouter router, byte[] key) {
     if (!asked.get() && asked.compareAndSet(false, true)) {
       answer =
-          link.send(new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, Fields::new))
+          router
+              .send(
+                  new Request<>(
+                      CommandName.INFO, Request.arguments().addKey(key), true, Fields::new))
               .whenComplete((info, problem) -> answered(key, info, problem));
     }
   }

@@ -35,7 +35,7 @@ final class Fetcher {
 
   private final DelayedExecutor delayedExecutor;
 
-  private final SharedConnection link;
+  private final RequestRouter router;
   private final List<String> names;
   private final BiConsumer<Fetch, List<RawJob>> arrived;
   private final BooleanSupplier idle;
@@ -59,20 +59,20 @@ final class Fetcher {
    * @param drained called when the queue is shut down and will have no more jobs
    */
   Fetcher(
-      PendingCalls pendingCalls,
+      ClientState client,
       List<String> names,
       WorkerOptions options,
       BiConsumer<Fetch, List<RawJob>> arrived,
       BooleanSupplier idle,
       Runnable drained) {
-    this.delayedExecutor = pendingCalls.context().timer();
+    this.delayedExecutor = client.connections().timer();
 
-    this.link = pendingCalls.context().link();
+    this.router = client.connections().router();
     this.names = names;
     this.arrived = arrived;
     this.idle = idle;
     this.drained = drained;
-    this.pendingGets = pendingCalls.newGet(names, options.leaseMillis(), options.name());
+    this.pendingGets = client.newGet(names, options.leaseMillis(), options.name());
   }
 
   boolean isReserved() {
@@ -207,7 +207,7 @@ final class Fetcher {
     }
     QueueException failure = get == null ? null : get.failure();
     failure = failure == null ? refusal : failure;
-    return failure == null ? link.failure(Utf8.bytes(names.get(0))) : failure;
+    return failure == null ? router.failure(Utf8.bytes(names.get(0))) : failure;
   }
 
   /**

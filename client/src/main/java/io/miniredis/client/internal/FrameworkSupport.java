@@ -29,12 +29,12 @@ public final class FrameworkSupport {
 
   /** Like {@link Worker#stopAsync}, and ends the grace period at once. */
   public static CompletableFuture<Boolean> stopNow(Worker worker) {
-    return ((Workers.Running) worker).stopWithin(Duration.ZERO);
+    return ((WorkerRegistry.Running) worker).stopWithin(Duration.ZERO);
   }
 
   /** Whether a server has answered the client of a queue so far. */
   public static boolean hasConnected(Queue<?> queue) {
-    return DefaultAsyncQueue.of(queue).pendingCalls().context().hasConnected();
+    return DefaultAsyncQueue.of(queue).client().connections().hasConnected();
   }
 
   /**
@@ -67,7 +67,7 @@ public final class FrameworkSupport {
 
   /** Whether a put is made with this client. */
   public static boolean isOf(Put put, MiniRedisQueues client) {
-    return ((DefaultPut) put).client() == StoredCommand.callsOf(client, put.queue());
+    return ((DefaultPut) put).client() == StoredCommand.stateOf(client, put.queue());
   }
 
   /** Returns the check that the server would accept a put. */
@@ -77,12 +77,12 @@ public final class FrameworkSupport {
 
   /** Returns the check that the server of a queue accepts writes at all, as a sent value needs. */
   public static PutProbes.Check check(Queue<?> queue) {
-    return DefaultAsyncQueue.of(queue).pendingCalls().probes().ofWrites(queue.name());
+    return DefaultAsyncQueue.of(queue).client().probes().ofWrites(queue.name());
   }
 
   /** Recreates the declared options of a queue if the server has lost them. Never fails. */
   public static CompletableFuture<Void> restoreDeclarations(Queue<?> queue) {
-    return DefaultAsyncQueue.of(queue).pendingCalls().declarations().restore(queue.name());
+    return DefaultAsyncQueue.of(queue).client().declarations().restore(queue.name());
   }
 
   /** Whether the put cannot be deferred because its caller needs the reply, as putIfAbsent does. */

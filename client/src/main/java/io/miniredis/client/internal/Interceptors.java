@@ -16,7 +16,7 @@ final class Interceptors {
   synchronized void addForPuts(PutInterceptor interceptor) {
     ofPuts =
         with(ofPuts, interceptor)
-            .sorted(Comparator.comparing(each -> each instanceof Framework))
+            .sorted(Comparator.comparing(each -> each instanceof FrameworkHooks))
             .toList();
   }
 
@@ -30,7 +30,7 @@ final class Interceptors {
 
   void beforeStep(String name) {
     for (PutInterceptor each : ofPuts) {
-      if (each instanceof Framework framework) {
+      if (each instanceof FrameworkHooks framework) {
         framework.beforeStep(name);
       }
     }

@@ -42,14 +42,14 @@ final class JobRunner {
    */
   private static final Duration POSTPONE_DELAY = Duration.ofSeconds(1);
 
-  private final SharedConnection link;
-  private final ClientContext context;
-  private final LeasedJobs held;
+  private final RequestRouter router;
+  private final Connections connections;
+  private final LeaseRenewer held;
   private final RetryingSender stores;
   private final Runnable suspended;
   private final WorkerOptions options;
   private final JobInterceptorChain interceptors;
-  private final Workers workers;
+  private final WorkerRegistry workers;
   private final Body body;
   private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
   private final Function<String, AckBatcher> newBatcher;
@@ -86,15 +86,15 @@ final class JobRunner {
    * @param suspended called before a job is suspended
    */
   JobRunner(
-      PendingCalls client,
-      LeasedJobs held,
+      ClientState client,
+      LeaseRenewer held,
       RetryingSender stores,
       Runnable suspended,
       WorkerOptions options,
       Body body) {
-    this.context = client.context();
+    this.connections = client.connections();
     this.workers = client.workers();
-    this.link = context.link();
+    this.router = connections.router();
 
     this.held = held;
     this.stores = stores;
@@ -110,7 +110,7 @@ final class JobRunner {
    * Quarantine} does not let it run now, postpones it and returns false.
    */
   boolean admitSuspect(LeasedJob job) {
-    if (Quarantine.admit(job, context::isClosed)) {
+    if (Quarantine.admit(job, connections::isClosed)) {
       options
           .warnings()
           .alwaysWarn(
@@ -375,7 +375,7 @@ final class JobRunner {
     Duration limit = options.timeLimit();
     return limit == null
         ? () -> {}
-        : context
+        : connections
             .timer()
             .after(
                 Request.nanos(limit),
@@ -387,7 +387,8 @@ final class JobRunner {
    * the handler, which may ignore the interrupt.
    */
   void timeOut(LeasedJob job, String limit) {
-    stores.giveUp(job, limit, request -> request.keyword != Keyword.FAIL, why -> abort(job, why));
+    stores.giveUp(
+        job, limit, request -> request.command != CommandName.FAIL, why -> abort(job, why));
     TimeoutException timeout = new TimeoutException("the handler exceeded " + limit);
     HandlerCall call = job.call;
     if (call != null && !job.hasEnded()) {
@@ -408,7 +409,7 @@ final class JobRunner {
           "the grace period of its worker",
           request ->
               request.waitsForMemory()
-                  && (request.keyword == Keyword.STEP || request.keyword == Keyword.DONE),
+                  && (request.command == CommandName.STEP || request.command == CommandName.DONE),
           why -> abort(job, why));
     }
   }
@@ -555,7 +556,7 @@ final class JobRunner {
     workers.beforePause(job.queue, group, later.delay(), request.result);
     String paused = group == null ? "its queue" : "job group " + group;
     track(
-        link.send(request),
+        router.send(request),
         problem ->
             options
                 .warnings()
@@ -604,7 +605,8 @@ final class JobRunner {
   }
 
   private CompletableFuture<String> stateOf(LeasedJob job) {
-    return link.send(QueueCommands.job(job.raw.key(), job.raw.id(), found -> found.text("state")))
+    return router
+        .send(QueueCommands.job(job.raw.key(), job.raw.id(), found -> found.text("state")))
         .thenApply(state -> state.orElse(""));
   }
 
@@ -615,7 +617,7 @@ final class JobRunner {
   CompletableFuture<?> release(List<LeasedJob> jobs) {
     addPending(); // else the worker could end between the end of a job and its Q.FAIL
     try {
-      return Acknowledgements.releaseInOrder(link, jobs, this::prepareRelease);
+      return Acknowledgements.releaseInOrder(router, jobs, this::prepareRelease);
     } finally {
       removePending();
     }

@@ -47,7 +47,7 @@ final class LeasedJob {
   volatile Runnable cancelLimitCheck = () -> {};
 
   /**
-   * The position in the list of {@link LeasedJobs}, guarded by its lock; negative after the
+   * The position in the list of {@link LeaseRenewer}, guarded by its lock; negative after the
    * removal.
    */
   int index;

@@ -51,7 +51,7 @@ final class NodeConnection implements Request.Sender {
   private volatile boolean heard; // since the last tick
   private volatile int takeovers; // since the last reply; a slow command gets more time after each
   private volatile int session;
-  private volatile @Nullable Refusal refusal;
+  private volatile @Nullable RetryableError refusal;
   private volatile @Nullable QueueException lastKnownFailure;
   private int refusalTicks;
   private int silentTicks;
@@ -156,7 +156,7 @@ final class NodeConnection implements Request.Sender {
   }
 
   @Override
-  public void refused(Request<?> request, Refusal reply) {
+  public void refused(Request<?> request, RetryableError reply) {
     receiving();
     if (reply.isForMemory()) { // the node is the right one, and serves other commands
       lost(request, false);
@@ -182,7 +182,7 @@ final class NodeConnection implements Request.Sender {
       return;
     }
     if (request.singleAttempt || (mayHaveRun && !request.repeatable)) {
-      request.result.completeExceptionally(Request.unknown(request.keyword, null));
+      request.result.completeExceptionally(Request.unknown(request.command, null));
     } else if (System.nanoTime() - request.deadline >= 0) {
       request.expire(null);
     }
@@ -240,7 +240,7 @@ final class NodeConnection implements Request.Sender {
   }
 
   private @Nullable QueueException currentFailure() {
-    Refusal refused = refusal;
+    RetryableError refused = refusal;
     if (connection == null && !waiting.isEmpty() && connectFailure != null) {
       return new QueueConnectionException(whyNotConnected(), connectFailure);
     } else if (silentTicks >= TICKS_UNTIL_SPARE + Ticks.forUpload(uploadBytes.get())) {

@@ -22,7 +22,7 @@ final class PendingGets {
   private static final Logger LOG = LoggerFactory.getLogger(PendingGets.class);
   static final int MAX_COUNT = 2000;
 
-  private final ClientContext context;
+  private final Connections connections;
   private final CommandArgs<byte[], byte[]> sharedArguments;
 
   private final Runnable mayBeLost;
@@ -43,13 +43,13 @@ final class PendingGets {
    * @param mayBeIdle called when a caller has left or a command has ended
    */
   PendingGets(
-      ClientContext clientContext,
+      Connections connections,
       List<byte[]> keys,
       long leaseMillis,
       @Nullable String worker,
       Runnable mayBeLost,
       Runnable mayBeIdle) {
-    this.context = clientContext;
+    this.connections = connections;
     this.sharedArguments = GetArguments.shared(keys, leaseMillis);
     if (worker != null) {
       sharedArguments.add("CONSUMER").add(Utf8.bytes(worker));
@@ -167,7 +167,7 @@ final class PendingGets {
     WaitArguments arguments =
         new WaitArguments(new GetArguments(sharedArguments, wanted(), prefetch));
     return BlockingCommand.start(
-        context, new Request<>(Keyword.GET, arguments, true, Replies::jobs), mayBeLost);
+        connections, new Request<>(CommandName.GET, arguments, true, Replies::jobs), mayBeLost);
   }
 
   private int wanted() {
@@ -184,7 +184,8 @@ final class PendingGets {
   /** Hands jobs to the callers. Completes when those without a caller were returned. */
   private CompletableFuture<Void> distribute(List<RawJob> jobs) {
     if (closed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {
-      return release(context.link(), jobs.stream().filter(job -> !job.isAtMostOnce()).toList())
+      return release(
+              connections.router(), jobs.stream().filter(job -> !job.isAtMostOnce()).toList())
           .thenCompose(released -> distribute(jobs.stream().filter(RawJob::isAtMostOnce).toList()));
     }
     List<RawJob> left = jobs;
@@ -204,7 +205,7 @@ final class PendingGets {
         lock.unlock();
       }
       if (getter == null) {
-        return release(context.link(), left)
+        return release(connections.router(), left)
             .thenRun(this::sendNextGet); // the next Q.GET must get the returned jobs first
       }
       int count = Math.min(Math.min(getter.maxJobs, left.size()) + getter.prefetch, left.size());
@@ -217,8 +218,8 @@ final class PendingGets {
   }
 
   /** Gives back jobs that no caller wants any more. The future never fails. */
-  static CompletableFuture<Void> release(SharedConnection link, List<RawJob> jobs) {
-    return Acknowledgements.releaseInOrder(link, jobs, PendingGets::loggedRelease)
+  static CompletableFuture<Void> release(RequestRouter router, List<RawJob> jobs) {
+    return Acknowledgements.releaseInOrder(router, jobs, PendingGets::loggedRelease)
         .exceptionally(problem -> null);
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * head of that queue blocks at the server, so any number of waiting puts need one connection.
  */
 final class PendingPuts {
-  private final ClientContext context;
+  private final Connections connections;
   private final Runnable mayBeIdle;
   private final ReentrantLock lock = new ReentrantLock();
   private final LinkedHashSet<Putter> putters = new LinkedHashSet<>();
@@ -28,8 +28,8 @@ final class PendingPuts {
    *
    * @param mayBeIdle called when a put has ended
    */
-  PendingPuts(ClientContext clientContext, Runnable mayBeIdle) {
-    this.context = clientContext;
+  PendingPuts(Connections connections, Runnable mayBeIdle) {
+    this.connections = connections;
     this.mayBeIdle = mayBeIdle;
   }
 
@@ -49,8 +49,8 @@ final class PendingPuts {
     } finally {
       lock.unlock();
     }
-    context
-        .link()
+    connections
+        .router()
         .send(put.request(true))
         .whenComplete((answer, problem) -> onNowaitReply(putter, answer, problem));
     return putter;
@@ -107,7 +107,7 @@ final class PendingPuts {
       }
       putter = putters.iterator().next();
       first = putter;
-      wait = BlockingCommand.start(context, putter.waiting());
+      wait = BlockingCommand.start(connections, putter.waiting());
     } finally {
       lock.unlock();
     }

@@ -48,7 +48,7 @@ record PutCommand(byte[] key, boolean isBatch, List<byte[]> payloads, List<Strin
       addValues(tail, payloads);
     }
     return new Request<>(
-        isBatch ? Keyword.MPUT : Keyword.PUT,
+        isBatch ? CommandName.MPUT : CommandName.PUT,
         mode == Mode.WAIT ? new WaitArguments(head, tail) : head,
         true,
         reader);

@@ -33,7 +33,7 @@ public final class PutProbes {
    */
   private static final int LARGE_BYTES = 64 << 10;
 
-  private final ClientContext context;
+  private final Connections connections;
   private final Declarations declarations;
   private final Map<Kind, Probe> probes = new ConcurrentHashMap<>();
 
@@ -45,8 +45,8 @@ public final class PutProbes {
   private record Kind(
       String queue, boolean isBatch, boolean isFollowUp, boolean hasPriority, int sizeClass) {}
 
-  PutProbes(ClientContext context, Declarations declarations) {
-    this.context = context;
+  PutProbes(Connections connections, Declarations declarations) {
+    this.connections = connections;
     this.declarations = declarations;
   }
 
@@ -129,8 +129,8 @@ public final class PutProbes {
     if (probe.outcome.isDone()) {
       return probe.outcome.join();
     }
-    Refusal refusal = probe.request.lastRefusal;
-    QueueException failure = context.link().failure(Utf8.bytes(queue));
+    RetryableError refusal = probe.request.lastRefusal;
+    QueueException failure = connections.router().failure(Utf8.bytes(queue));
     QueueException reason =
         failure == null && refusal != null ? Replies.error(refusal.message()) : failure;
     return new QueueConnectionException(
@@ -147,7 +147,7 @@ public final class PutProbes {
     Probe probe = probes.get(check.kind);
     if (probe == null) {
       Request<Boolean> request = request(check.kind, check.bytes);
-      Probe created = new Probe(request, context.link().nodeOf(request));
+      Probe created = new Probe(request, connections.router().nodeOf(request));
       probe = probes.putIfAbsent(check.kind, created);
       if (probe == null) {
         send(check.kind, created);
@@ -179,8 +179,8 @@ public final class PutProbes {
             probe.request.abandon(Replies.timedOut("the server has accepted no put for a minute"));
           }
         };
-    context
-        .link()
+    connections
+        .router()
         .send(probe.request)
         .whenComplete(
             (accepted, problem) -> {

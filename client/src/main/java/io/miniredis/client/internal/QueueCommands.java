@@ -17,11 +17,11 @@ final class QueueCommands {
   private QueueCommands() {}
 
   static Request<String> create(byte[] key, QueueOptions options) {
-    return text(Keyword.CREATE, options(key, options));
+    return text(CommandName.CREATE, options(key, options));
   }
 
   static Request<String> alter(byte[] key, QueueOptions options) {
-    return text(Keyword.ALTER, options(key, options));
+    return text(CommandName.ALTER, options(key, options));
   }
 
   private static CommandArgs<byte[], byte[]> options(byte[] key, QueueOptions options) {
@@ -35,12 +35,12 @@ final class QueueCommands {
   /** Creates the queue unless it was created before; the result says whether it was missing. */
   static Request<Boolean> createIfMissing(byte[] key, QueueOptions options) {
     return new Request<>(
-        Keyword.CREATE, options(key, options).add("NX"), true, reply -> reply != null);
+        CommandName.CREATE, options(key, options).add("NX"), true, reply -> reply != null);
   }
 
   static Request<QueueInfo> info(byte[] key) {
     return new Request<>(
-        Keyword.INFO,
+        CommandName.INFO,
         Request.arguments().addKey(key),
         true,
         map -> ApiAccess.get().queueInfo(new Fields(map)));
@@ -49,7 +49,7 @@ final class QueueCommands {
   /** Creates Q.JOB, whose result is empty if the queue has no such job. */
   static <R> Request<Optional<R>> job(byte[] key, String id, Function<Fields, R> reader) {
     return new Request<>(
-        Keyword.JOB,
+        CommandName.JOB,
         Request.arguments().addKey(key).add(Utf8.bytes(id)),
         true,
         reply -> Optional.ofNullable(reply).map(Fields::new).map(reader));
@@ -57,7 +57,7 @@ final class QueueCommands {
 
   static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {
     return new Request<>(
-        Keyword.REPEATS,
+        CommandName.REPEATS,
         Request.arguments().addKey(key),
         true,
         reply ->
@@ -68,13 +68,13 @@ final class QueueCommands {
 
   /** Creates a Q.UNREPEAT that is safe to retry, for a declaration, which ignores the reply. */
   static Request<Long> unrepeat(byte[] key, String name) {
-    return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(Utf8.bytes(name)));
+    return number(CommandName.UNREPEAT, Request.arguments().addKey(key).add(Utf8.bytes(name)));
   }
 
   /** Creates a blocking Q.JOIN, whose result is false if the wait was cancelled. */
   static Request<Boolean> join(byte[] key) {
     return new Request<>(
-        Keyword.JOIN,
+        CommandName.JOIN,
         new WaitArguments(Request.arguments().addKey(key)),
         true,
         reply -> reply != null);
@@ -83,7 +83,7 @@ final class QueueCommands {
   static Request<Optional<byte[]>> result(byte[] key, String id, boolean nowait) {
     CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(Utf8.bytes(id));
     return new Request<>(
-        Keyword.RESULT,
+        CommandName.RESULT,
         nowait ? job.add("NOWAIT") : new WaitArguments(job),
         true,
         reply -> reply == null ? Optional.empty() : Optional.of(Replies.bytes(reply)));
@@ -96,7 +96,7 @@ final class QueueCommands {
   static Request<String> pause(byte[] key, @Nullable String group, @Nullable Duration duration) {
     CommandArgs<byte[], byte[]> arguments = arguments(key, group);
     return text(
-        Keyword.PAUSE,
+        CommandName.PAUSE,
         duration == null ? arguments : arguments.add("FOR").add(duration.toMillis()));
   }
 
@@ -108,15 +108,15 @@ final class QueueCommands {
 
   static Request<String> shutdown(byte[] key, boolean immediate) {
     CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
-    return text(Keyword.SHUTDOWN, immediate ? arguments.add("IMMEDIATE") : arguments);
+    return text(CommandName.SHUTDOWN, immediate ? arguments.add("IMMEDIATE") : arguments);
   }
 
-  static Request<String> text(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    return new Request<>(keyword, arguments, true, Replies::text);
+  static Request<String> text(CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(command, arguments, true, Replies::text);
   }
 
-  static Request<Long> number(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    return new Request<>(keyword, arguments, true, Replies::number);
+  static Request<Long> number(CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(command, arguments, true, Replies::number);
   }
 
   static JobState state(String word) {
@@ -127,15 +127,15 @@ final class QueueCommands {
    * Creates an idempotent write that replies whether it has changed anything. If a retry after a
    * lost reply says no, the outcome is unknown, since the first attempt may have made the change.
    */
-  static Request<Boolean> flag(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
+  static Request<Boolean> flag(CommandName command, CommandArgs<byte[], byte[]> arguments) {
     return new Request<>(
-        keyword,
+        command,
         arguments,
         true,
         (reply, repeated) -> {
           boolean changed = Replies.number(reply) > 0;
           if (repeated && !changed) {
-            throw Request.unknown(keyword, null);
+            throw Request.unknown(command, null);
           }
           return changed;
         });
@@ -145,7 +145,7 @@ final class QueueCommands {
    * Creates a write that is never retried after a lost reply, since a second run could affect other
    * jobs.
    */
-  static Request<Long> once(Keyword keyword, CommandArgs<byte[], byte[]> arguments) {
-    return new Request<>(keyword, arguments, false, Replies::number);
+  static Request<Long> once(CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return new Request<>(command, arguments, false, Replies::number);
   }
 }

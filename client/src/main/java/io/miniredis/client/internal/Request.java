@@ -35,7 +35,7 @@ final class Request<R> {
    */
   private static final int LARGE_BYTES = 64 * 1024;
 
-  final Keyword keyword;
+  final CommandName command;
   final CommandArgs<byte[], byte[]> arguments;
   final CompletableFuture<R> result = new CompletableFuture<>();
 
@@ -74,7 +74,7 @@ final class Request<R> {
   /** Whether {@link #node} comes from ASK, and so holds for one attempt only. */
   volatile boolean asking;
 
-  volatile @Nullable Refusal lastRefusal;
+  volatile @Nullable RetryableError lastRefusal;
 
   /** The number of refused attempts, which lengthens the pause before the next one. */
   int refusals;
@@ -83,19 +83,19 @@ final class Request<R> {
   int losses;
 
   Request(
-      Keyword keyword,
+      CommandName command,
       CommandArgs<byte[], byte[]> arguments,
       boolean repeatable,
       Function<@Nullable Object, R> reader) {
-    this(keyword, arguments, repeatable, (reply, repeated) -> reader.apply(reply));
+    this(command, arguments, repeatable, (reply, repeated) -> reader.apply(reply));
   }
 
   Request(
-      Keyword keyword,
+      CommandName command,
       CommandArgs<byte[], byte[]> arguments,
       boolean repeatable,
       Reader<R> reader) {
-    this.keyword = keyword;
+    this.command = command;
     this.arguments = arguments;
     this.repeatable = repeatable;
     this.reader = reader;
@@ -129,7 +129,7 @@ final class Request<R> {
 
   /** Whether the server's latest refusal of this request was an OOM error. */
   boolean waitsForMemory() {
-    Refusal last = lastRefusal;
+    RetryableError last = lastRefusal;
     return last != null && last.isForMemory();
   }
 
@@ -144,15 +144,15 @@ final class Request<R> {
    * @param connecting why no connection could be opened, if that is known
    */
   void expire(@Nullable String connecting) {
-    Refusal last = lastRefusal;
+    RetryableError last = lastRefusal;
     String why = connecting == null && last != null ? last.message() : connecting;
     String reason =
         why == null
             ? "timed out waiting for the reply"
-            : "no node accepted " + keyword + " in time: " + why;
+            : "no node accepted " + command + " in time: " + why;
     result.completeExceptionally(
         Replies.timedOut(
-            uncertain ? reason + "; " + keyword + " may or may not have run" : reason));
+            uncertain ? reason + "; " + command + " may or may not have run" : reason));
   }
 
   /** Follows an ASK redirection: the next attempt will go to {@code target}, preceded by ASKING. */
@@ -174,7 +174,8 @@ final class Request<R> {
       return null;
     }
     forgetAsk();
-    return new Request<>(Keyword.ASKING, arguments(), true, Replies::text).attempt(new FailLost());
+    return new Request<>(CommandName.ASKING, arguments(), true, Replies::text)
+        .attempt(new FailLost());
   }
 
   Attempt attempt(Sender sender) {
@@ -216,9 +217,9 @@ final class Request<R> {
   }
 
   /** Returns the exception for a command whose outcome is unknown because its reply was lost. */
-  static QueueConnectionException unknown(Keyword keyword, @Nullable Throwable repetition) {
+  static QueueConnectionException unknown(CommandName command, @Nullable Throwable repetition) {
     return new QueueConnectionException(
-        "connection lost; " + keyword + " may or may not have run", repetition);
+        "connection lost; " + command + " may or may not have run", repetition);
   }
 
   /**
@@ -226,7 +227,7 @@ final class Request<R> {
    * the reply to an earlier attempt was lost.
    */
   private boolean mayHideSuccess(QueueException error) {
-    return switch (keyword) {
+    return switch (command) {
       case PUT, MPUT ->
           Replies.hasCode(error, "OOM") || Replies.hasCode(error, "NOPERM"); // before the token
       case SEND -> !Replies.hasCode(error, "TIMEDOUT");
@@ -263,7 +264,7 @@ final class Request<R> {
      * Called when a node answers with a retryable error, such as a redirection. The request's
      * future is not complete, so the sender must retry or fail it.
      */
-    void refused(Request<?> request, Refusal refusal);
+    void refused(Request<?> request, RetryableError refusal);
 
     /**
      * Called when a blocking command has timed out at the server. Returns true if the sender has
@@ -292,7 +293,7 @@ final class Request<R> {
     public void answered(Request<?> request) {}
 
     @Override
-    public void refused(Request<?> request, Refusal refusal) {
+    public void refused(Request<?> request, RetryableError refusal) {
       request.result.completeExceptionally(new QueueConnectionException(refusal.message(), null));
     }
 
@@ -310,9 +311,11 @@ final class Request<R> {
 
     private Attempt(Sender sender) {
       super(
-          keyword,
-          keyword == Keyword.GET ? new JobsOutput() : new ReplyOutput(),
-          keyword == Keyword.DONE && uncertain ? new RepeatedDoneArguments(arguments) : arguments);
+          command,
+          command == CommandName.GET ? new JobsOutput() : new ReplyOutput(),
+          command == CommandName.DONE && uncertain
+              ? new RetriedDoneArguments(arguments)
+              : arguments);
       this.sender = sender;
     }
 
@@ -349,11 +352,12 @@ final class Request<R> {
         sender.uploading(-largeBytes);
       }
       String error = getError();
-      Refusal refusal = error == null ? null : Refusal.of(error, persistent);
+      RetryableError refusal = error == null ? null : RetryableError.of(error, persistent);
       if (refusal == null && error != null && onRepeat != null) {
-        refusal = Refusal.ofFullServer(error);
+        refusal = RetryableError.ofFullServer(error);
       }
-      if (refusal != null && !(failsOnReplacement && Refusal.isForReplacement(refusal.message()))) {
+      if (refusal != null
+          && !(failsOnReplacement && RetryableError.isForReplacement(refusal.message()))) {
         lastRefusal = refusal;
         refusals++;
         sender.refused(Request.this, refusal);
@@ -372,7 +376,7 @@ final class Request<R> {
 
     private QueueException problem(String error) {
       QueueException problem = Replies.error(error);
-      return uncertain && mayHideSuccess(problem) ? unknown(keyword, problem) : problem;
+      return uncertain && mayHideSuccess(problem) ? unknown(command, problem) : problem;
     }
 
     @Override

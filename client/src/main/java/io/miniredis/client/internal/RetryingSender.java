@@ -18,11 +18,11 @@ import java.util.function.Predicate;
  * acknowledgements, failures and suspensions.
  *
  * <p>Finished work must not be lost, so a command is retried after every transient error, while
- * {@link LeasedJobs} renews the leases of its jobs. The retries end with any other reply, with the
- * loss of the lease, or with {@link #giveUp}.
+ * {@link LeaseRenewer} renews the leases of its jobs. The retries end with any other reply, with
+ * the loss of the lease, or with {@link #giveUp}.
  */
 final class RetryingSender {
-  private final SharedConnection link;
+  private final RequestRouter router;
   private final RateLimitedLog warnings;
   private final Runnable changed;
   private final Runnable serverFull;
@@ -35,8 +35,8 @@ final class RetryingSender {
    * @param serverFull called for each command that is refused for lack of memory
    */
   RetryingSender(
-      SharedConnection link, RateLimitedLog warnings, Runnable changed, Runnable serverFull) {
-    this.link = link;
+      RequestRouter router, RateLimitedLog warnings, Runnable changed, Runnable serverFull) {
+    this.router = router;
     this.warnings = warnings;
     this.changed = changed;
     this.serverFull = serverFull;
@@ -57,7 +57,7 @@ final class RetryingSender {
           repeat(jobs, request);
           onRepeat.run();
         };
-    return link.send(Acknowledgements.untilAnswered(request));
+    return router.send(Acknowledgements.untilAnswered(request));
   }
 
   private void repeat(List<LeasedJob> jobs, Request<?> request) {
@@ -68,7 +68,7 @@ final class RetryingSender {
       }
       if (request.refusals == 1) {
         warnings.warn(
-            jobs.get(0) + " repeats " + request.keyword + " until the server has memory for it",
+            jobs.get(0) + " repeats " + request.command + " until the server has memory for it",
             null);
       }
       serverFull.run();
@@ -106,13 +106,13 @@ final class RetryingSender {
     repeated.forEach(
         (request, jobs) -> {
           if (jobs.contains(job) && which.test(request)) {
-            Refusal last = request.lastRefusal;
+            RetryableError last = request.lastRefusal;
             DoNotRetryException reason =
                 new DoNotRetryException(
                     "the work of the job could not be stored within "
                         + limit
                         + ", and a retry repeats it. "
-                        + request.keyword
+                        + request.command
                         + (last == null ? " got no reply" : " was refused: " + last.message()));
             first.accept(reason);
             request.abandon(reason);

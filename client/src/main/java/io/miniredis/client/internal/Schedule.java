@@ -60,6 +60,6 @@ record Schedule<T>(
       arguments.add("NX");
     }
     return new Request<>(
-        Keyword.REPEAT, arguments.add(encodedPayload), true, reply -> reply != null);
+        CommandName.REPEAT, arguments.add(encodedPayload), true, reply -> reply != null);
   }
 }

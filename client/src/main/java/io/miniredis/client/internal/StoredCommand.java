@@ -34,7 +34,7 @@ public record StoredCommand(
   public static StoredCommand ofValue(
       MiniRedisQueues client, String queue, String id, String name, byte @Nullable [] value) {
     try {
-      byte[] encoded = callsOf(client, queue).codecs().encodeValue(Codec.bytes(), value);
+      byte[] encoded = stateOf(client, queue).codecs().encodeValue(Codec.bytes(), value);
       return new StoredCommand(SEND, queue, List.of(id, name), List.of(encoded));
     } catch (Exception e) {
       throw new IllegalStateException("bytes need no encoding", e);
@@ -51,12 +51,12 @@ public record StoredCommand(
   public CompletableFuture<?> send(MiniRedisQueues client, Duration timeout, boolean force) {
     byte[] key = Utf8.bytes(queue);
 
-    PendingCalls calls = callsOf(client, queue);
-    SharedConnection link = calls.context().link();
+    ClientState state = stateOf(client, queue);
+    RequestRouter router = state.connections().router();
     Request<Boolean> request = request(key, force);
     request.failsOnReplacement = true;
-    CompletableFuture<?> reply = link.send(request.within(Request.nanos(timeout)));
-    calls.durabilityWarning().afterPut(link, key);
+    CompletableFuture<?> reply = router.send(request.within(Request.nanos(timeout)));
+    state.durabilityWarning().afterPut(router, key);
     return reply;
   }
 
@@ -68,7 +68,7 @@ public record StoredCommand(
     }
     CommandArgs<byte[], byte[]> all = Request.arguments().addKey(key);
     arguments.forEach(argument -> all.add(Utf8.bytes(argument)));
-    return new Request<>(Keyword.SEND, all.add(payloads.get(0)), true, reply -> true);
+    return new Request<>(CommandName.SEND, all.add(payloads.get(0)), true, reply -> true);
   }
 
   /** Whether a batch has failed because it exceeds MAXSIZE even in an empty queue. */
@@ -79,10 +79,10 @@ public record StoredCommand(
 
   /** Whether a value has failed because a put replaces its job when the running delivery ends. */
   public static boolean awaitsReplacement(Throwable problem) {
-    return Refusal.isForReplacement(String.valueOf(problem.getMessage()));
+    return RetryableError.isForReplacement(String.valueOf(problem.getMessage()));
   }
 
-  static PendingCalls callsOf(MiniRedisQueues client, String queue) {
-    return DefaultAsyncQueue.of(client.queue(queue, Codec.bytes())).pendingCalls();
+  static ClientState stateOf(MiniRedisQueues client, String queue) {
+    return DefaultAsyncQueue.of(client.queue(queue, Codec.bytes())).client();
   }
 }

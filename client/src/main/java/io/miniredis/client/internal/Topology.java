@@ -89,9 +89,9 @@ final class Topology {
    * Updates the routing after a node has refused a request. Follows ASK and MOVED, and looks the
    * masters up again if they may have changed. Does not resend the request.
    */
-  void refused(Node node, Request<?> request, Refusal refusal) {
-    if (request.refusals == REFUSALS_BEFORE_WARNING && request.keyword == Keyword.GET) {
-      LOG.warn("{} refuses {}, retrying: {}", node, request.keyword, refusal.message());
+  void refused(Node node, Request<?> request, RetryableError refusal) {
+    if (request.refusals == REFUSALS_BEFORE_WARNING && request.command == CommandName.GET) {
+      LOG.warn("{} refuses {}, retrying: {}", node, request.command, refusal.message());
     }
     if (refusal.suggestsAnotherServer()) {
       connector.avoidAddress(node);

@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that a worker can take no job, and logs when that begins and ends.
  *
- * <p>A thread that has died or hangs reports nothing, so the {@linkplain Workers watchdog} looks
- * for progress instead. Each second it asks what the worker is waiting for. Ten equal answers in a
- * row are a stall. It counts checks rather than time, so that a pause of the JVM is no stall.
+ * <p>A thread that has died or hangs reports nothing, so the {@linkplain WorkerRegistry watchdog}
+ * looks for progress instead. Each second it asks what the worker is waiting for. Ten equal answers
+ * in a row are a stall. It counts checks rather than time, so that a pause of the JVM is no stall.
  */
 final class WorkerHealth {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerHealth.class);

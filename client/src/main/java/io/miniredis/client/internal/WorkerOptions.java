@@ -31,7 +31,7 @@ record WorkerOptions(
     RetryPolicy retry,
     @Nullable Function<Throwable, JobRunner.Body> onDead,
     Duration grace,
-    Workers.ThreadStarter threads,
+    WorkerRegistry.ThreadStarter threads,
     GuardedListener listener,
     RateLimitedLog warnings) {
 

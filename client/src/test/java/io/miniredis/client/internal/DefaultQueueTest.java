@@ -47,7 +47,7 @@ class DefaultQueueTest {
   void aQueueWithoutWaitersLeavesNoState() throws Exception {
     queue.put("a");
     queue.get();
-    PendingCalls client = DefaultAsyncQueue.of(queue).pendingCalls();
+    ClientState client = DefaultAsyncQueue.of(queue).client();
     Await.until(
         "the pending calls to be removed", () -> client.puts.isEmpty() && client.gets.isEmpty());
   }

@@ -39,7 +39,7 @@ class DurabilityWarningTest {
       for (int i = 0; i < 2; i++) {
         queue.put("a");
         warning.afterPut(
-            DefaultAsyncQueue.of(queue).pendingCalls().context().link(), Utf8.bytes("q"));
+            DefaultAsyncQueue.of(queue).client().connections().router(), Utf8.bytes("q"));
         assertThat(queue.admin().info().durable()).isEqualTo(warnings == 0);
       }
       assertThat(log).hasSize(warnings);

@@ -134,7 +134,7 @@ class WorkerHealthTest {
   void aBlockedTimerIsReported() throws Exception {
     start(Worker.builder(queue, job -> {}));
     for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
-      DefaultAsyncQueue.of(queue).pendingCalls().context().timer().after(0, repaired::join);
+      DefaultAsyncQueue.of(queue).client().connections().timer().after(0, repaired::join);
     }
 
     assertReportsUntilRepaired("fetching has stopped");

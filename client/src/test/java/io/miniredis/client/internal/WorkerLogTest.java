@@ -61,7 +61,7 @@ class WorkerLogTest {
               RetryPolicy.after(Duration.ZERO),
               null,
               Duration.ofSeconds(30),
-              DefaultAsyncQueue.of(queue).pendingCalls().workers().threads(Background.THREADS),
+              DefaultAsyncQueue.of(queue).client().workers().threads(Background.THREADS),
               new GuardedListener(null),
               log);
       try (DefaultWorker worker =
@@ -100,7 +100,7 @@ class WorkerLogTest {
       queue.join();
 
       DeathWatch watch =
-          new DeathWatch(DefaultAsyncQueue.of(queue).pendingCalls().context().link(), "q", log);
+          new DeathWatch(DefaultAsyncQueue.of(queue).client().connections().router(), "q", log);
       for (int i = 0; i < 12; i++) {
         watch.run();
         queue.size(); // is answered after the watch's command

@@ -6,7 +6,7 @@ import io.micrometer.observation.transport.SenderContext;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.FrameworkHooks;
 import io.miniredis.client.internal.FrameworkSupport;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.spring.queue.TransactionPuts.Target;
@@ -29,7 +29,7 @@ import org.springframework.util.ClassUtils;
  * them now, or after the commit of the caller's transaction, or writes them to the outbox. The
  * children of a gather get only the trace.
  */
-final class PutSender implements Framework {
+final class PutSender implements FrameworkHooks {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration DEFAULT_FAILOVER_TIMEOUT = Duration.ofSeconds(5);

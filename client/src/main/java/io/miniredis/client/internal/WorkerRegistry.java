@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * report a dead or blocked event loop. As the client's only non-daemon thread, it also keeps the
  * JVM alive.
  */
-final class Workers {
-  private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+final class WorkerRegistry {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerRegistry.class);
 
   private static final long CHECK_MILLIS = 1000;
   private static final String THREAD_PREFIX = "mini-redis-worker-";
@@ -39,7 +39,7 @@ final class Workers {
   private boolean hasWatchdog;
   private boolean closing;
 
-  Workers(DelayedExecutor timer) {
+  WorkerRegistry(DelayedExecutor timer) {
     deathWatches = new RoundRobin(timer, DEATH_WATCH_NANOS);
   }
 

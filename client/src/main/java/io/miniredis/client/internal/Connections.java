@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Opens and closes the network connections that all queues and workers of a client share. */
-final class ClientContext {
+final class Connections {
   private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
   private static final int OPEN_SECONDS = 5;
 
@@ -20,14 +20,14 @@ final class ClientContext {
   final BlockingConnectionPool pool;
   private final Seeds seeds;
   private final Connector connector;
-  private final SharedConnection link;
+  private final RequestRouter router;
 
-  ClientContext(Seeds seeds, SslOptions tls) {
+  Connections(Seeds seeds, SslOptions tls) {
     this.seeds = seeds;
     connector = new Connector(seeds, tls);
     topology = new Topology(connector, seeds);
-    link = new SharedConnection(connector, topology, this::closeSilent);
-    pool = new BlockingConnectionPool(connector, link);
+    router = new RequestRouter(connector, topology, this::closeSilent);
+    pool = new BlockingConnectionPool(connector, router);
   }
 
   private void closeSilent(Node node) {
@@ -74,8 +74,8 @@ final class ClientContext {
   }
 
   /** Sends the commands that do not block. */
-  SharedConnection link() {
-    return link;
+  RequestRouter router() {
+    return router;
   }
 
   /** Runs timeouts, retries and heartbeats. */
@@ -96,7 +96,7 @@ final class ClientContext {
   void failCommands() {
     connector.closing();
     pool.close();
-    link.close();
+    router.close();
   }
 
   /** Closes the connections and ends their threads, after {@link #failCommands}. */

@@ -8,8 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the non-blocking commands of a client, on one {@link NodeConnection} for each master. */
-final class SharedConnection {
+/**
+ * Sends the non-blocking commands of a client, on one {@link NodeConnection} for each master. After
+ * MOVED or another {@link RetryableError}, that updates the {@link Topology} and returns the
+ * request.
+ */
+final class RequestRouter {
   /**
    * Extra time added to a request's own timeout, so that its connection can fail it first. The
    * connection gives a better error, since it knows whether the request was ever sent.
@@ -20,22 +24,22 @@ final class SharedConnection {
   private final Topology topology;
   private final Consumer<Node> onSilence;
   private final long replyTimeoutNanos;
-  private final Map<Node, NodeConnection> connections = new ConcurrentHashMap<>();
+  private final Map<Node, NodeConnection> byNode = new ConcurrentHashMap<>();
 
   /**
    * Separate connections for commands that ASK has redirected, so that one thread's ASKING never
    * applies to another thread's command.
    */
-  private final Map<Node, NodeConnection> askingConnections = new ConcurrentHashMap<>();
+  private final Map<Node, NodeConnection> askingByNode = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
 
   /**
-   * Creates the sender, and starts its periodic timer.
+   * Creates the router, and starts its periodic timer.
    *
    * @param onSilence called with a node whose connection was replaced because it stopped responding
    */
-  SharedConnection(Connector connector, Topology topology, Consumer<Node> onSilence) {
+  RequestRouter(Connector connector, Topology topology, Consumer<Node> onSilence) {
     this.onSilence = onSilence;
     this.connector = connector;
     this.topology = topology;
@@ -87,7 +91,7 @@ final class SharedConnection {
 
   /** Returns the connection to a node; it connects on demand. */
   NodeConnection to(Node node) {
-    return connectionOf(connections, node);
+    return connectionOf(byNode, node);
   }
 
   /** Returns why commands for a key get no answer at present; null if nothing is known. */
@@ -109,7 +113,7 @@ final class SharedConnection {
   }
 
   private NodeConnection connectionOf(Request<?> request) {
-    return connectionOf(request.asking ? askingConnections : connections, topology.nodeOf(request));
+    return connectionOf(request.asking ? askingByNode : byNode, topology.nodeOf(request));
   }
 
   private NodeConnection connectionOf(Map<Node, NodeConnection> kind, Node node) {
@@ -128,14 +132,14 @@ final class SharedConnection {
   private void tick() {
     if (!closed) {
       connector.delayedExecutor().after(Ticks.NANOS, this::tick);
-      connections.values().forEach(NodeConnection::tick);
-      askingConnections.values().forEach(NodeConnection::tick);
+      byNode.values().forEach(NodeConnection::tick);
+      askingByNode.values().forEach(NodeConnection::tick);
     }
   }
 
   void close() {
     closed = true;
-    connections.values().forEach(NodeConnection::close);
-    askingConnections.values().forEach(NodeConnection::close);
+    byNode.values().forEach(NodeConnection::close);
+    askingByNode.values().forEach(NodeConnection::close);
   }
 }

@@ -10,16 +10,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that all queues of a client share: waiting puts and gets, interceptors, codecs,
- * declarations and worker threads. Callers that wait for the same queue share one blocking command.
+ * The state that all queues of a client share: connections, waiting puts and gets, interceptors,
+ * codecs, declarations and workers. Callers that wait for the same queue share one blocking
+ * command.
  */
-final class PendingCalls {
+final class ClientState {
 
   private static final int TOKEN_PREFIX_BYTES = 9;
 
-  private final ClientContext context;
+  private final Connections connections;
   private final Declarations declarations;
-  private final Workers workers;
+  private final WorkerRegistry workers;
   private final PutProbes probes;
   private final Codecs codecs = new Codecs();
   private final String tokenPrefix = randomText();
@@ -33,14 +34,14 @@ final class PendingCalls {
 
   private volatile boolean getsClosed;
 
-  PendingCalls(ClientContext clientContext) {
-    this.context = clientContext;
-    this.declarations = new Declarations(clientContext);
-    this.workers = new Workers(clientContext.timer());
-    this.probes = new PutProbes(clientContext, declarations);
+  ClientState(Connections connections) {
+    this.connections = connections;
+    this.declarations = new Declarations(connections);
+    this.workers = new WorkerRegistry(connections.timer());
+    this.probes = new PutProbes(connections, declarations);
     this.puts =
         new SharedByKey<>(
-            (queue, mayBeIdle) -> new PendingPuts(clientContext, mayBeIdle), PendingPuts::isIdle);
+            (queue, mayBeIdle) -> new PendingPuts(connections, mayBeIdle), PendingPuts::isIdle);
     this.gets =
         new SharedByKey<>(
             (key, mayBeIdle) -> newGet(key.queues, key.leaseMillis, null, mayBeIdle),
@@ -74,12 +75,12 @@ final class PendingCalls {
     return codecs;
   }
 
-  Workers workers() {
+  WorkerRegistry workers() {
     return workers;
   }
 
-  ClientContext context() {
-    return context;
+  Connections connections() {
+    return connections;
   }
 
   DurabilityWarning durabilityWarning() {
@@ -114,7 +115,7 @@ final class PendingCalls {
   private PendingGets newGet(
       List<String> queues, long leaseMillis, @Nullable String worker, Runnable mayBeIdle) {
     return new PendingGets(
-        context,
+        connections,
         queues.stream().map(Utf8::bytes).toList(),
         leaseMillis,
         worker,

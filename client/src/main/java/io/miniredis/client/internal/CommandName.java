@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 
 /** The commands that this client sends. */
 @SuppressWarnings("deprecation") // Lettuce's deprecated name() collides with that of every enum
-enum Keyword implements ProtocolKeyword {
+enum CommandName implements ProtocolKeyword {
   ASKING("ASKING"),
   CLIENT("CLIENT"),
   CLUSTER("CLUSTER"),
@@ -50,7 +50,7 @@ enum Keyword implements ProtocolKeyword {
   private final String text;
   private final byte[] bytes;
 
-  Keyword(String text) {
+  CommandName(String text) {
     this.text = text;
     this.bytes = text.getBytes(StandardCharsets.US_ASCII);
   }

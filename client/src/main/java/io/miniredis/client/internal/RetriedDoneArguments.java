@@ -8,10 +8,10 @@ import io.netty.buffer.ByteBuf;
  * The arguments of a retried Q.DONE, with REPEATABLE added so that an already finished job counts
  * as success. A first attempt omits it, since acknowledging twice is the caller's mistake.
  */
-final class RepeatedDoneArguments extends CommandArgs<byte[], byte[]> {
+final class RetriedDoneArguments extends CommandArgs<byte[], byte[]> {
   private final CommandArgs<byte[], byte[]> first;
 
-  RepeatedDoneArguments(CommandArgs<byte[], byte[]> first) {
+  RetriedDoneArguments(CommandArgs<byte[], byte[]> first) {
     super(ByteArrayCodec.INSTANCE);
     this.first = first;
     add("REPEATABLE");

@@ -4,7 +4,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An error reply after which a command is sent again: later, or to another node. */
-record Refusal(String code, String message) {
+record RetryableError(String code, String message) {
   private static final Set<String> CODES =
       Set.of("MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "READONLY", "MASTERDOWN", "LOADING");
 
@@ -16,10 +16,10 @@ record Refusal(String code, String message) {
    *
    * @param persistent whether to retry also while the server cannot write
    */
-  static @Nullable Refusal of(String error, boolean persistent) {
+  static @Nullable RetryableError of(String error, boolean persistent) {
     String code = error.split(" ", 2)[0];
     return CODES.contains(code) || (persistent && HINDRANCES.contains(code))
-        ? new Refusal(code, error)
+        ? new RetryableError(code, error)
         : null;
   }
 
@@ -27,8 +27,8 @@ record Refusal(String code, String message) {
    * Parses an OOM error reply into a refusal, so that the command can be retried. Returns null for
    * any other error.
    */
-  static @Nullable Refusal ofFullServer(String error) {
-    return error.startsWith("OOM ") ? new Refusal("OOM", error) : null;
+  static @Nullable RetryableError ofFullServer(String error) {
+    return error.startsWith("OOM ") ? new RetryableError("OOM", error) : null;
   }
 
   /** Whether Q.SEND has to wait for the end of a delivery, after which its job is replaced. */

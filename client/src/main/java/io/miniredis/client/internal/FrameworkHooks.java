@@ -5,10 +5,11 @@ import io.miniredis.client.PutInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal hooks of the Spring Boot starter. The starter registers its implementation as a put
- * interceptor. That one always runs last, since it may defer a put or send it from another thread.
+ * The hooks through which the client calls the Spring Boot starter; {@link FrameworkSupport} is the
+ * other direction. The starter registers its implementation as a put interceptor. That one always
+ * runs last, since it may defer a put or send it from another thread.
  */
-public interface Framework extends PutInterceptor {
+public interface FrameworkHooks extends PutInterceptor {
   /** Called before a step runs or is stored, in its thread. May throw to refuse it. */
   default void beforeStep(String name) {}
 

@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The jobs that a {@link Worker} holds, and the heartbeat that keeps their leases.
+ * Keeps the list of the jobs that a {@link Worker} holds, and renews their leases with a heartbeat.
  *
  * <p>Each heartbeat renews the leases that are due with Q.EXTEND, and asks with Q.CHECK whether
  * jobs were cancelled or have exceeded their time limit. It also covers jobs whose handlers have
  * ended, while {@link RetryingSender} retries their outcomes.
  */
-final class LeasedJobs {
+final class LeaseRenewer {
   /** Heartbeats per lease. A lease is extended when it is at least two heartbeats old. */
   private static final int BEATS = 5;
 
@@ -43,7 +43,7 @@ final class LeasedJobs {
 
   private final long maxWaitNanos;
   private final RetryingSender stores;
-  private final ClientContext context;
+  private final Connections connections;
   private final GuardedListener listener;
   private final Consumer<LeasedJob> overtime;
   private final List<LeasedJob> jobs = new ArrayList<>();
@@ -55,17 +55,17 @@ final class LeasedJobs {
   private boolean beating; // only while there are jobs, so that an idle worker costs nothing
 
   /**
-   * Creates an empty set of leased jobs for one worker.
+   * Creates the renewer of one worker, without jobs.
    *
    * @param overtime called with a job that has reached its own time limit, or its queue's
    */
-  LeasedJobs(
-      ClientContext clientContext,
+  LeaseRenewer(
+      Connections connections,
       WorkerOptions options,
       RetryingSender stores,
       Consumer<LeasedJob> overtime) {
     this.stores = stores;
-    this.context = clientContext;
+    this.connections = connections;
     this.listener = options.listener();
     this.warnings = options.warnings();
     this.maxWaitNanos = options.maxWaitNanos();
@@ -147,7 +147,7 @@ final class LeasedJobs {
   }
 
   private void scheduleHeartbeat(int series) {
-    context.timer().after(periodNanos, () -> heartbeat(series));
+    connections.timer().after(periodNanos, () -> heartbeat(series));
   }
 
   private synchronized boolean continueHeartbeat(int series) {
@@ -186,7 +186,7 @@ final class LeasedJobs {
       }
     }
     if (!beats.isEmpty()) {
-      context.link().sendAll(beats);
+      connections.router().sendAll(beats);
     }
     if (!toCheck.isEmpty()) {
       checking = true;
@@ -206,9 +206,9 @@ final class LeasedJobs {
     for (LeasedJob job : ofOneQueue) {
       arguments.add(Utf8.bytes(job.raw.id())).add(job.raw.delivery());
     }
-    return context
-        .link()
-        .send(new Request<>(Keyword.CHECK, arguments, true, Replies::texts))
+    return connections
+        .router()
+        .send(new Request<>(CommandName.CHECK, arguments, true, Replies::texts))
         .thenAccept(
             states -> {
               for (int i = 0; i < states.size(); i++) {
@@ -255,7 +255,7 @@ final class LeasedJobs {
       overtime.accept(job);
     } else {
       job.cancelLimitCheck =
-          context
+          connections
               .timer()
               .after(TimeUnit.MILLISECONDS.toNanos(delayMillis), () -> extendIfTracked(job));
     }
@@ -264,7 +264,7 @@ final class LeasedJobs {
   private void extendIfTracked(LeasedJob job) {
     long now = System.nanoTime();
     if (isTracked(job, now) && !job.lost) {
-      context.link().send(extension(job, now));
+      connections.router().send(extension(job, now));
     }
   }
 
@@ -277,9 +277,9 @@ final class LeasedJobs {
     }
     listener.leaseLost(job);
     job.abort();
-    context
-        .link()
-        .send(QueueCommands.job(job.raw.key(), job.raw.id(), LeasedJobs::reason))
+    connections
+        .router()
+        .send(QueueCommands.job(job.raw.key(), job.raw.id(), LeaseRenewer::reason))
         .thenApply(reason -> reason.orElse("it was cancelled, purged or done elsewhere"))
         .exceptionally(problem -> "its lease is lost")
         .thenAccept(reason -> warnings.alwaysWarn(job + " was interrupted: " + reason, null));
