@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the commands that end or extend a delivery. Each contains the delivery number, so that a
- * late one cannot affect a later delivery of the same job. Those that end one are repeated until
+ * late one cannot affect a later delivery of the same job. Those that end one are retried until
  * they are answered.
  */
 final class Acknowledgements {
@@ -43,7 +43,7 @@ final class Acknowledgements {
   }
 
   static <R> Request<R> untilAnswered(Request<R> request) {
-    return request.persistent().within(Request.FOREVER);
+    return request.retryUntilAnswered().within(Request.FOREVER);
   }
 
   static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {

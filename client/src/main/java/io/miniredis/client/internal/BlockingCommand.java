@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A command that blocks at the server, on a connection of its own. If the connection is lost, it is
- * sent again on a new one, so it must be safe to repeat.
+ * sent again on a new one, so it must be idempotent.
  *
  * <p>Each attempt has a TIMEOUT, and is renewed when that ends: the reply shows that the server is
  * alive. A client with many commands gives them longer, randomized timeouts. That bounds the total
@@ -68,9 +68,9 @@ final class BlockingCommand<R> implements Request.Sender {
   private volatile @Nullable String lastKnownProblem;
 
   /** The latest failure since the command last waited at a server, for error messages; or null. */
-  private @Nullable String trouble;
+  private @Nullable String lastError;
 
-  private int troubleTicks;
+  private int errorTicks;
   private int ticks; // since the attempt was sent or has failed, or a part of its reply arrived
   private int dueTicks;
   private int lastTicks; // the connection is closed then
@@ -134,7 +134,7 @@ final class BlockingCommand<R> implements Request.Sender {
     lock.lock();
     try {
       send = !cancelled;
-      again = trouble != null;
+      again = lastError != null;
       if (send) {
         connection = established;
         sent = true;
@@ -186,14 +186,14 @@ final class BlockingCommand<R> implements Request.Sender {
     lock.lock();
     try {
       if (!cancelled) {
-        if (trouble == null) {
+        if (lastError == null) {
           LOG.debug("{} is repeated: {}", request.command, reason);
         }
-        trouble = reason;
+        lastError = reason;
         accepted = false;
         connections
             .timer()
-            .after(DelayedExecutor.backoff(request.refusals + failures++), this::connect);
+            .after(DelayedExecutor.backoff(request.retryableErrors + failures++), this::connect);
         return;
       }
     } finally {
@@ -213,7 +213,7 @@ final class BlockingCommand<R> implements Request.Sender {
       if (cancelled || used == null) {
         return false;
       }
-      request.refusals = 0;
+      request.retryableErrors = 0;
       accept();
       beginAttempt();
       moved = used.isStale() || !used.node().equals(connections.topology.nodeOf(request));
@@ -235,8 +235,8 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private void accept() {
     accepted = true;
-    trouble = null;
-    troubleTicks = 0;
+    lastError = null;
+    errorTicks = 0;
   }
 
   @Override
@@ -265,7 +265,7 @@ final class BlockingCommand<R> implements Request.Sender {
     BlockingConnection used;
     boolean overdue;
     boolean broken;
-    String hopeless = null;
+    String timeoutReason = null;
     lock.lock();
     try {
       ticks++;
@@ -279,18 +279,18 @@ final class BlockingCommand<R> implements Request.Sender {
       overdue = ticks == dueTicks;
       broken = ticks >= lastTicks;
       String reason = request.timeoutNanos == 0 ? null : currentProblem();
-      if (reason != null && ++troubleTicks * Ticks.NANOS >= request.timeoutNanos) {
-        hopeless = reason;
+      if (reason != null && ++errorTicks * Ticks.NANOS >= request.timeoutNanos) {
+        timeoutReason = reason;
         cancelled = true;
         request.uncertain |= sent;
       }
     } finally {
       lock.unlock();
     }
-    if (hopeless != null) {
-      request.expire(hopeless);
+    if (timeoutReason != null) {
+      request.expire(timeoutReason);
     }
-    if (used != null && (broken || hopeless != null)) {
+    if (used != null && (broken || timeoutReason != null)) {
       closeSilent(used);
     } else if (used != null && overdue) {
       askForReply(used);
@@ -385,9 +385,9 @@ final class BlockingCommand<R> implements Request.Sender {
 
   private @Nullable String currentProblem() {
     boolean silent = !replied && ticks >= (sent ? dueTicks : 0) + TICKS_UNTIL_SILENT;
-    return trouble == null && silent
+    return lastError == null && silent
         ? connections.topology.nodeOf(request) + " does not answer"
-        : trouble;
+        : lastError;
   }
 
   @Override
@@ -411,12 +411,12 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   @Override
-  public void refused(Request<?> returned, RetryableError refusal) {
+  public void refused(Request<?> returned, RetryableError error) {
     BlockingConnection used = connection();
     if (used != null) {
-      connections.topology.refused(used.node(), request, refusal);
+      connections.topology.refused(used.node(), request, error);
     }
-    failed(refusal.mayHaveRun(), refusal.message());
+    failed(error.mayHaveRun(), error.message());
   }
 
   @Override

@@ -9,9 +9,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param id the client ID for CLIENT UNBLOCK
  * @param shared the shared connection to the node, which carries CLIENT UNBLOCK
- * @param session the {@linkplain NodeConnection#session session} of {@code shared} when this one
- *     was opened
- * @param sameServer completes with whether both lead to one server in that session. Behind a load
+ * @param epoch the {@link NodeConnection#epoch} of {@code shared} when this one was opened
+ * @param sameServer completes with whether both lead to one server in that epoch. Behind a load
  *     balancer they may not
  */
 record BlockingConnection(
@@ -19,12 +18,12 @@ record BlockingConnection(
     Node node,
     long id,
     NodeConnection shared,
-    int session,
+    int epoch,
     CompletableFuture<Boolean> sameServer) {
 
   /** Whether the shared connection was replaced, and may now lead to another server. */
   boolean isStale() {
-    return shared.session() != session;
+    return shared.epoch() != epoch;
   }
 
   /**
@@ -40,7 +39,7 @@ record BlockingConnection(
             count -> OptionalLong.of(Replies.number(count)));
     return sameServer.thenCompose(
         same ->
-            same && shared.dispatchInSession(session, request)
+            same && shared.dispatchInEpoch(epoch, request)
                 ? request.result
                 : CompletableFuture.completedFuture(OptionalLong.empty()));
   }

@@ -137,7 +137,7 @@ final class BlockingConnectionPool {
   private CompletableFuture<BlockingConnection> identify(
       Node node, StatefulRedisConnection<byte[], byte[]> connection) {
     NodeConnection shared = router.to(node);
-    int session = shared.session();
+    int epoch = shared.epoch();
     CompletableFuture<Boolean> sameServer = isSameServer(node, connection);
     Request<BlockingConnection> request =
         new Request<>(
@@ -146,7 +146,7 @@ final class BlockingConnectionPool {
             true,
             id ->
                 new BlockingConnection(
-                    connection, node, Replies.number(id), shared, session, sameServer));
+                    connection, node, Replies.number(id), shared, epoch, sameServer));
     Runnable stopTimer =
         connector.delayedExecutor().after(IDENTIFY_NANOS, () -> connector.close(connection));
     request.sendOnceOn(connection);

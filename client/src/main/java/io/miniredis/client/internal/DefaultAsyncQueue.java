@@ -303,9 +303,9 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
             CommandName.GET,
             arguments,
             true,
-            (reply, repeated) -> {
+            (reply, mayHaveRun) -> {
               List<RawJob> jobs = Replies.jobs(reply);
-              if (repeated && jobs.isEmpty()) { // the lost reply may have had the last jobs
+              if (mayHaveRun && jobs.isEmpty()) { // the lost reply may have had the last jobs
                 throw Request.unknown(CommandName.GET, null);
               }
               return jobs;

@@ -201,9 +201,9 @@ final class DefaultDeclaration implements Declaration {
     return done;
   }
 
-  private void run(int index, @Nullable QueueException refusal, CompletableFuture<Void> done) {
+  private void run(int index, @Nullable QueueException firstError, CompletableFuture<Void> done) {
     if (closed || index == steps.size()) {
-      end(refusal, done);
+      end(firstError, done);
       return;
     }
     Step step = steps.get(index);
@@ -220,7 +220,7 @@ final class DefaultDeclaration implements Declaration {
           } else {
             refused = failed(step, Replies.asQueueException(problem));
           }
-          run(index + 1, refusal == null ? refused : refusal, done);
+          run(index + 1, firstError == null ? refused : firstError, done);
         });
   }
 
@@ -248,18 +248,18 @@ final class DefaultDeclaration implements Declaration {
     return passes ? null : problem;
   }
 
-  private void end(@Nullable QueueException refusal, CompletableFuture<Void> done) {
+  private void end(@Nullable QueueException firstError, CompletableFuture<Void> done) {
     CompletableFuture<Void> next;
     synchronized (this) {
       next = following;
       running = next;
       following = null;
     }
-    failure = refusal;
-    if (refusal == null) {
+    failure = firstError;
+    if (firstError == null) {
       applied.complete(null);
     } else {
-      applied.completeExceptionally(refusal);
+      applied.completeExceptionally(firstError);
     }
     done.complete(null);
     if (next != null) {

@@ -61,7 +61,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
    * The worker stops fetching when the number of commands being retried exceeds its job capacity by
    * this much. Each such command keeps a value in memory, and each step also blocks a thread.
    */
-  private static final int MAX_EXTRA_REPEATS = 1000;
+  private static final int MAX_EXTRA_RETRIES = 1000;
 
   private final WorkerOptions options;
   private final DelayedExecutor timer;
@@ -77,8 +77,8 @@ final class DefaultWorker implements WorkerRegistry.Running {
 
   private final PendingPauses pauses = new PendingPauses();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-  private final LeaseRenewer held;
-  private final RetryingSender stores;
+  private final LeaseRenewer leases;
+  private final RetryingSender sender;
   private final Fetcher fetcher;
   private final JobRunner runner;
   private final AutoPrefetch autoPrefetch;
@@ -125,11 +125,11 @@ final class DefaultWorker implements WorkerRegistry.Running {
     Connections connections = client.connections();
     timer = connections.timer();
     autoPrefetch = new AutoPrefetch(options.concurrency());
-    stores =
+    sender =
         new RetryingSender(
             connections.router(), options.warnings(), this::onRetriesChanged, this::pausePrefetch);
-    held = new LeaseRenewer(connections, options, stores, this::onTimeLimit);
-    runner = new JobRunner(client, held, stores, this::pausePrefetch, options, body);
+    leases = new LeaseRenewer(connections, options, sender, this::onTimeLimit);
+    runner = new JobRunner(client, leases, sender, this::pausePrefetch, options, body);
     fetcher =
         new Fetcher(
             queue.client(), names, options, this::onJobsFetched, this::isIdle, this::stopFetching);
@@ -171,7 +171,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
     changeAndDispatch(
         () -> {
           pauses.add(queue, group, nanos, answered);
-          withholdPaused(held.all());
+          withholdPaused(leases.all());
         });
   }
 
@@ -207,7 +207,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
   private List<LeasedJob> takeWithheld() {
     List<LeasedJob> jobs = List.copyOf(withheld);
     withheld.clear();
-    jobs.forEach(held::remove);
+    jobs.forEach(leases::remove);
     return jobs;
   }
 
@@ -224,7 +224,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
               + " has none: its jobs are done when they are delivered");
     }
     StepRunner stepRunner =
-        new StepRunner(leased, stores, new HandlerSlots(), () -> held.lose(leased));
+        new StepRunner(leased, sender, new HandlerSlots(), () -> leases.lose(leased));
     leased.stepRunner = stepRunner;
     return new DefaultSteps(client, leased, stepRunner);
   }
@@ -261,11 +261,11 @@ final class DefaultWorker implements WorkerRegistry.Running {
   }
 
   private boolean hasTooManyRetries() {
-    return stores.repeatedCount() - MAX_EXTRA_REPEATS >= options.maxLeased();
+    return sender.retryCount() - MAX_EXTRA_RETRIES >= options.maxLeased();
   }
 
   private void onRetriesChanged() {
-    held.startHeartbeat();
+    leases.startHeartbeat();
     fetchMore();
   }
 
@@ -290,7 +290,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
    */
   private int freeCapacity() {
     prefetchPaused = prefetchPaused && System.nanoTime() - prefetchPausedAt < PREFETCH_PAUSE_NANOS;
-    int withSlot = held.size() - parked + reentering.size();
+    int withSlot = leases.size() - parked + reentering.size();
     return options.maxLeased() - (prefetchPaused ? options.prefetch() : 0) - Math.max(0, withSlot);
   }
 
@@ -313,7 +313,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
     prefetchOverdue = false;
     while (all && freeCapacity() < 0 && !fetched.isEmpty() && canRelease(fetched.getLast())) {
       surplus.addFirst(fetched.removeLast());
-      held.remove(surplus.getFirst());
+      leases.remove(surplus.getFirst());
     }
     surplus.addAll(paused);
     return List.copyOf(surplus);
@@ -433,7 +433,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
     // A fetch may have waited for a job. An acknowledgement waits only for the network and a
     // commit.
     long roundTrip = Math.min(System.nanoTime() - fetch.sentAt(), runner.replyNanos());
-    List<LeasedJob> leased = held.add(jobs);
+    List<LeasedJob> leased = leases.add(jobs);
     if (!leased.isEmpty()) {
       options.listener().fetched(leased);
     }
@@ -586,7 +586,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
 
   /** Whether the worker holds no job, and none is on its way back to the queue. */
   private boolean isIdle() {
-    return held.size() == 0 && runner.isIdle();
+    return leases.size() == 0 && runner.isIdle();
   }
 
   /**
@@ -744,7 +744,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
       } else if (threadStartFailed || threadStarting) {
         return new Wait(WorkerHealth.NO_THREAD, turns);
       } else if (freeSlots() <= 0) {
-        return held.countRunning() > parked ? null : new Wait(WorkerHealth.NO_SLOT, turns);
+        return leases.countRunning() > parked ? null : new Wait(WorkerHealth.NO_SLOT, turns);
       }
       return new Wait(WorkerHealth.NO_FETCH, fetcher.progress());
     } finally {
@@ -823,7 +823,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
 
   /** Marks the jobs of the calling thread, and returns whether it works for this worker. */
   private boolean noteCallingHandler() {
-    List<LeasedJob> own = held.all().stream().filter(LeasedJob::runsInCurrentThread).toList();
+    List<LeasedJob> own = leases.all().stream().filter(LeasedJob::runsInCurrentThread).toList();
     own.forEach(job -> job.hasStoppedWorker = true);
     if (own.isEmpty() && !equals(WorkerRegistry.ofCurrentThread())) { // a hook has no job
       return false;
@@ -834,12 +834,12 @@ final class DefaultWorker implements WorkerRegistry.Running {
 
   /**
    * Ends the grace period of the handlers that have not stopped the worker themselves. Jobs that
-   * repeat a store are left to {@link #abandonHandlers}, since a release would discard their work.
+   * retry a command are left to {@link #abandonHandlers}, since a release would discard their work.
    */
   private void interruptBystanders() {
-    List<LeasedJob> late = new ArrayList<>(held.all());
+    List<LeasedJob> late = new ArrayList<>(leases.all());
     late.removeIf(job -> job.call == null || job.hasStoppedWorker || job.hasEnded());
-    late.removeAll(stores.waitingJobs());
+    late.removeAll(sender.waitingJobs());
     if (!late.isEmpty()) {
       interruptedBystanders = true;
       releaseAndInterrupt(late);
@@ -911,7 +911,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
    * JobRunner} gives back those that a thread has taken but not started.
    */
   private List<LeasedJob> takeUnstarted() {
-    held.all().forEach(job -> job.withheld = canRelease(job));
+    leases.all().forEach(job -> job.withheld = canRelease(job));
     List<LeasedJob> unstarted = new ArrayList<>(takeWithheld());
     fetched.stream().filter(DefaultWorker::canRelease).forEach(unstarted::add);
     fetched.removeIf(DefaultWorker::canRelease);
@@ -944,8 +944,8 @@ final class DefaultWorker implements WorkerRegistry.Running {
               null);
     }
     runner.interruptHooks();
-    runner.giveUpStores();
-    releaseAndInterrupt(held.all());
+    runner.giveUpRetries();
+    releaseAndInterrupt(leases.all());
     allReleased.thenCompose(all -> runner.whenIdle()).thenRun(() -> answered.complete(null));
     answered.thenRun(this::terminate);
     terminated.thenRun(timer.after(RELEASE_NANOS, this::terminate));

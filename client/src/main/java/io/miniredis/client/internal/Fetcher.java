@@ -49,7 +49,7 @@ final class Fetcher {
   private int unfinished; // fetches whose outcome the worker has not handled yet
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private int failures;
-  private volatile @Nullable QueueException refusal; // of the last Q.GET
+  private volatile @Nullable QueueException lastError; // of the last Q.GET
 
   /**
    * Creates a fetcher for the named queues.
@@ -164,7 +164,7 @@ final class Fetcher {
       reserved = false;
 
       failures = 0;
-      refusal = null;
+      lastError = null;
     } finally {
       lock.unlock();
     }
@@ -183,10 +183,10 @@ final class Fetcher {
         LOG.warn("a queue of {} was deleted or replaced; the worker goes on", names);
         failures = 0;
       } else if (!(problem instanceof QueueShutDownException)) {
-        if (refusal == null) {
+        if (lastError == null) {
           LOG.warn("cannot fetch jobs from {}, retrying: {}", names, problem.toString());
         }
-        refusal = Replies.asQueueException(problem);
+        lastError = Replies.asQueueException(problem);
       }
     } finally {
       lock.unlock();
@@ -203,10 +203,10 @@ final class Fetcher {
   @Nullable QueueException failure() {
     BlockingCommand<?> get = pendingGets.command();
     if (get != null && get.isAccepted()) {
-      refusal = null;
+      lastError = null;
     }
     QueueException failure = get == null ? null : get.failure();
-    failure = failure == null ? refusal : failure;
+    failure = failure == null ? lastError : failure;
     return failure == null ? router.failure(Utf8.bytes(names.get(0))) : failure;
   }
 

@@ -44,14 +44,14 @@ final class JobRunner {
 
   private final RequestRouter router;
   private final Connections connections;
-  private final LeaseRenewer held;
-  private final RetryingSender stores;
+  private final LeaseRenewer leases;
+  private final RetryingSender sender;
   private final Runnable suspended;
   private final WorkerOptions options;
   private final JobInterceptorChain interceptors;
   private final WorkerRegistry workers;
   private final Body body;
-  private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, AckBatcher> ackBatchers = new ConcurrentHashMap<>();
   private final Function<String, AckBatcher> newBatcher;
 
   /**
@@ -82,13 +82,13 @@ final class JobRunner {
   /**
    * Creates the runner for a worker's handler, {@code body}.
    *
-   * @param stores sends the outcomes of jobs, with retries
+   * @param sender sends the outcomes of jobs, with retries
    * @param suspended called before a job is suspended
    */
   JobRunner(
       ClientState client,
-      LeaseRenewer held,
-      RetryingSender stores,
+      LeaseRenewer leases,
+      RetryingSender sender,
       Runnable suspended,
       WorkerOptions options,
       Body body) {
@@ -96,8 +96,8 @@ final class JobRunner {
     this.workers = client.workers();
     this.router = connections.router();
 
-    this.held = held;
-    this.stores = stores;
+    this.leases = leases;
+    this.sender = sender;
     this.suspended = suspended;
     this.options = options;
     this.interceptors = new JobInterceptorChain(client.interceptors());
@@ -120,7 +120,7 @@ final class JobRunner {
     if (job.end()) {
       sendFail(job, Acknowledgements.postpone(job.raw, POSTPONE_DELAY));
     }
-    held.remove(job);
+    leases.remove(job);
     return false;
   }
 
@@ -135,9 +135,11 @@ final class JobRunner {
     } catch (RuntimeException | Error e) {
       for (int i = 0; i < batch.size(); i++) { // without an iterator, since the heap may be full
         batch.get(i).hasThread = false;
-        held.remove(batch.get(i));
+        leases.remove(batch.get(i));
       }
-      warn("cannot report the outcome of " + batch + ", whose lease will expire", e);
+      options
+          .warnings()
+          .alwaysWarn("cannot report the outcome of " + batch + ", whose lease will expire", e);
     }
   }
 
@@ -155,7 +157,7 @@ final class JobRunner {
       if (onDead != null) {
         job.awaitDeath().map(onDead).ifPresent(hook -> runHook(job, hook));
       }
-      held.remove(job); // after sending the outcome: until then the job is unfinished
+      leases.remove(job); // after sending the outcome: until then the job is unfinished
     }
   }
 
@@ -168,7 +170,8 @@ final class JobRunner {
     List<LeasedJob> leased = new ArrayList<>(jobs.size());
     List<LeasedJob> others = new ArrayList<>();
     for (LeasedJob job : jobs) {
-      (job.hasEnded() || job.withheld || held.mayHaveExpired(job, now) ? others : leased).add(job);
+      (job.hasEnded() || job.withheld || leases.mayHaveExpired(job, now) ? others : leased)
+          .add(job);
     }
     if (!others.isEmpty()) {
       others.forEach(dropped);
@@ -270,7 +273,10 @@ final class JobRunner {
     try {
       interceptors.run(List.of(job), hook);
     } catch (Throwable thrown) {
-      warn("the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
+      options
+          .warnings()
+          .alwaysWarn(
+              "the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
     }
     synchronized (hooks) {
       hooks.remove(Thread.currentThread());
@@ -327,7 +333,7 @@ final class JobRunner {
     }
     suspended.run();
     track(
-        stores
+        sender
             .send(job, request)
             .whenComplete(
                 (state, problem) -> {
@@ -347,7 +353,9 @@ final class JobRunner {
    */
   private void notStored(LeasedJob job, String what, Throwable problem) {
     Throwable failure =
-        RetryingSender.isPermanentError(problem) ? RetryingSender.refused(what, problem) : problem;
+        RetryingSender.isPermanentError(problem)
+            ? RetryingSender.permanentFailure(what, problem)
+            : problem;
     if (job.lost || !(failure instanceof DoNotRetryException)) {
       warnUnacknowledged(job, problem);
       return;
@@ -387,7 +395,7 @@ final class JobRunner {
    * the handler, which may ignore the interrupt.
    */
   void timeOut(LeasedJob job, String limit) {
-    stores.giveUp(
+    sender.giveUp(
         job, limit, request -> request.command != CommandName.FAIL, why -> abort(job, why));
     TimeoutException timeout = new TimeoutException("the handler exceeded " + limit);
     HandlerCall call = job.call;
@@ -402,9 +410,9 @@ final class JobRunner {
    * marks their jobs as dead. Called when a stopping worker's grace period ends; releasing the jobs
    * would repeat finished work.
    */
-  void giveUpStores() {
-    for (LeasedJob job : stores.waitingJobs()) {
-      stores.giveUp(
+  void giveUpRetries() {
+    for (LeasedJob job : sender.waitingJobs()) {
+      sender.giveUp(
           job,
           "the grace period of its worker",
           request ->
@@ -441,7 +449,7 @@ final class JobRunner {
    * none is in flight. Later acknowledgements wait behind that batch.
    */
   OptionalLong unansweredAcknowledgement() {
-    return batches.values().stream()
+    return ackBatchers.values().stream()
         .mapToLong(AckBatcher::unansweredDelivery)
         .filter(delivery -> delivery != 0)
         .min();
@@ -465,17 +473,17 @@ final class JobRunner {
       return;
     }
     if (result == null) {
-      batches.computeIfAbsent(job.queue, newBatcher).done(job);
+      ackBatchers.computeIfAbsent(job.queue, newBatcher).done(job);
     } else {
       Request<Long> request =
           Acknowledgements.done(job.raw.key(), job.raw.id(), job.raw.delivery(), result);
-      track(stores.send(job, request), problem -> notStored(job, "the result", problem));
+      track(sender.send(job, request), problem -> notStored(job, "the result", problem));
     }
   }
 
   private void acknowledge(List<LeasedJob> batch, Runnable attempted) {
     track(
-        stores
+        sender
             .send(batch, Acknowledgements.done(new AckArguments(batch)), attempted)
             .whenComplete((count, problem) -> attempted.run()),
         problem ->
@@ -492,7 +500,10 @@ final class JobRunner {
     }
     String summary = ErrorText.summary(failure);
     if (job.raw.isAtMostOnce()) {
-      warn(job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
+      options
+          .warnings()
+          .alwaysWarn(
+              job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
       return CompletableFuture.completedFuture(false);
     }
     Duration delay = postponement(failure);
@@ -506,7 +517,9 @@ final class JobRunner {
       sendFail(job, Acknowledgements.postpone(job.raw, delay));
       return CompletableFuture.completedFuture(false);
     }
-    warn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
+    options
+        .warnings()
+        .alwaysWarn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
     Request<String> request =
         Acknowledgements.fail(
             job.raw.key(), job.raw.id(), job.raw.delivery(), failOptions(job, failure));
@@ -525,9 +538,15 @@ final class JobRunner {
                 state -> {
                   boolean isDead = state.equals("dead") || state.equals("moved");
                   if (isDead) {
-                    warn(
-                        job + " is dead after delivery " + job.raw.deliveries() + ": " + summary,
-                        null);
+                    options
+                        .warnings()
+                        .alwaysWarn(
+                            job
+                                + " is dead after delivery "
+                                + job.raw.deliveries()
+                                + ": "
+                                + summary,
+                            null);
                     options.listener().died(job);
                   }
                   return isDead;
@@ -562,10 +581,6 @@ final class JobRunner {
                 .warnings()
                 .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null));
     options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
-  }
-
-  private void warn(String message, @Nullable Throwable failure) {
-    options.warnings().alwaysWarn(message, failure);
   }
 
   /**
@@ -625,7 +640,7 @@ final class JobRunner {
 
   /** Ends a job, and returns the request that gives it back; null if it needs none. */
   private @Nullable Request<String> prepareRelease(LeasedJob job) {
-    held.remove(job);
+    leases.remove(job);
     if (!job.end() || job.lost || job.raw.isAtMostOnce()) {
       return null;
     }
@@ -637,7 +652,7 @@ final class JobRunner {
 
   private void sendFail(LeasedJob job, Request<String> request) {
     trackFail(job, request);
-    stores.send(job, request);
+    sender.send(job, request);
   }
 
   private void trackFail(LeasedJob job, Request<String> request) {

@@ -42,7 +42,7 @@ final class LeaseRenewer {
   private static final long REPORT_MILLIS = 500;
 
   private final long maxWaitNanos;
-  private final RetryingSender stores;
+  private final RetryingSender sender;
   private final Connections connections;
   private final GuardedListener listener;
   private final Consumer<LeasedJob> overtime;
@@ -51,7 +51,7 @@ final class LeaseRenewer {
   private final RateLimitedLog warnings;
   private volatile boolean checking;
   private long periodNanos = CHECK_NANOS; // only shrinks, for a short lease
-  private int heartbeats; // identifies the current chain of timers; older chains stop
+  private int generation; // identifies the current chain of timers; older chains stop
   private boolean beating; // only while there are jobs, so that an idle worker costs nothing
 
   /**
@@ -62,9 +62,9 @@ final class LeaseRenewer {
   LeaseRenewer(
       Connections connections,
       WorkerOptions options,
-      RetryingSender stores,
+      RetryingSender sender,
       Consumer<LeasedJob> overtime) {
-    this.stores = stores;
+    this.sender = sender;
     this.connections = connections;
     this.listener = options.listener();
     this.warnings = options.warnings();
@@ -142,37 +142,37 @@ final class LeaseRenewer {
   synchronized void startHeartbeat() {
     if (!beating) {
       beating = true;
-      scheduleHeartbeat(++heartbeats);
+      scheduleHeartbeat(++generation);
     }
   }
 
-  private void scheduleHeartbeat(int series) {
-    connections.timer().after(periodNanos, () -> heartbeat(series));
+  private void scheduleHeartbeat(int expected) {
+    connections.timer().after(periodNanos, () -> heartbeat(expected));
   }
 
-  private synchronized boolean continueHeartbeat(int series) {
-    if (series != heartbeats) {
+  private synchronized boolean continueHeartbeat(int expected) {
+    if (expected != generation) {
       return false; // a quicker heartbeat has taken over
     }
-    beating = !jobs.isEmpty() || stores.repeatedCount() > 0;
+    beating = !jobs.isEmpty() || sender.retryCount() > 0;
     if (beating) {
-      scheduleHeartbeat(series);
+      scheduleHeartbeat(expected);
     }
     return beating;
   }
 
-  private void heartbeat(int series) {
-    if (!continueHeartbeat(series)) {
+  private void heartbeat(int expected) {
+    if (!continueHeartbeat(expected)) {
       return;
     }
     long now = System.nanoTime();
     List<Request<Long>> beats = new ArrayList<>();
     Map<String, List<LeasedJob>> toCheck = new HashMap<>();
-    Set<LeasedJob> storing = stores.waitingJobs();
-    storing.stream().filter(job -> isNearTimeLimit(job, now)).forEach(overtime);
-    List<LeasedJob> leased = new ArrayList<>(storing);
+    Set<LeasedJob> retrying = sender.waitingJobs();
+    retrying.stream().filter(job -> isNearTimeLimit(job, now)).forEach(overtime);
+    List<LeasedJob> leased = new ArrayList<>(retrying);
     all().stream()
-        .filter(job -> isTracked(job, now) && !storing.contains(job))
+        .filter(job -> isTracked(job, now) && !retrying.contains(job))
         .forEach(leased::add);
     for (LeasedJob job : leased) {
       if (job.lost || job.raw.isAtMostOnce()) {

@@ -34,7 +34,7 @@ final class NodeConnection implements Request.Sender {
 
   private static final int TICKS_UNTIL_SPARE = Ticks.of(2000);
   private static final int TICKS_UNTIL_TAKEOVER = Ticks.of(750);
-  private static final int TICKS_OF_REFUSAL = Ticks.of(1000);
+  private static final int TICKS_OF_LAST_ERROR = Ticks.of(1000);
   private static final int MAX_DOUBLINGS = 3;
 
   private final Connector connector;
@@ -43,17 +43,17 @@ final class NodeConnection implements Request.Sender {
   private final Consumer<List<Request<?>>> route;
   private final Consumer<Node> onSilence;
   private final long replyTimeoutNanos;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong uploadBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<Request<?>> waiting = new ArrayDeque<>();
   private volatile @Nullable StatefulRedisConnection<byte[], byte[]> connection;
   private volatile boolean heard; // since the last tick
   private volatile int takeovers; // since the last reply; a slow command gets more time after each
-  private volatile int session;
-  private volatile @Nullable RetryableError refusal;
+  private volatile int epoch;
+  private volatile @Nullable RetryableError lastError;
   private volatile @Nullable QueueException lastKnownFailure;
-  private int refusalTicks;
+  private int errorTicks;
   private int silentTicks;
   private int spareTicks;
   private @Nullable CompletableFuture<StatefulRedisConnection<byte[], byte[]>> spare;
@@ -108,7 +108,7 @@ final class NodeConnection implements Request.Sender {
 
   private void dispatch(
       StatefulRedisConnection<byte[], byte[]> to, List<? extends Request<?>> requests) {
-    if (underWay.getAndAdd(requests.size()) == 0) {
+    if (inFlight.getAndAdd(requests.size()) == 0) {
       heard = true;
     }
     List<Request<?>.Attempt> attempts = new ArrayList<>(requests.size());
@@ -135,11 +135,11 @@ final class NodeConnection implements Request.Sender {
 
   @Override
   public void answered(Request<?> request) {
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
     receiving();
-    if (takeovers > 0 || refusal != null) {
+    if (takeovers > 0 || lastError != null) {
       takeovers = 0;
-      refusal = null;
+      lastError = null;
     }
   }
 
@@ -163,11 +163,11 @@ final class NodeConnection implements Request.Sender {
       return;
     }
     if (!reply.isRedirection()) {
-      refusal = reply;
+      lastError = reply;
     }
     topology.refused(node, request, reply);
     StatefulRedisConnection<byte[], byte[]> current = connection;
-    if (current != null && reply.suggestsAnotherServer() && underWay.get() == 1) {
+    if (current != null && reply.suggestsAnotherServer() && inFlight.get() == 1) {
       lose(current); // the address may lead to the new leader by now
     }
     lost(request, reply.mayHaveRun());
@@ -175,19 +175,19 @@ final class NodeConnection implements Request.Sender {
 
   @Override
   public void lost(Request<?> request, boolean mayHaveRun) {
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
     request.uncertain |= mayHaveRun;
     if (closed) {
       failClosed(request);
       return;
     }
-    if (request.singleAttempt || (mayHaveRun && !request.repeatable)) {
+    if (request.singleAttempt || (mayHaveRun && !request.idempotent)) {
       request.result.completeExceptionally(Request.unknown(request.command, null));
     } else if (System.nanoTime() - request.deadline >= 0) {
       request.expire(null);
     }
-    if (request.onRepeat != null && !request.isAbandoned()) {
-      request.onRepeat.run();
+    if (request.onRetry != null && !request.isAbandoned()) {
+      request.onRetry.run();
     }
     if (!request.isAbandoned()) {
       // Delayed, because the caller may be the thread that is closing the connection.
@@ -204,19 +204,19 @@ final class NodeConnection implements Request.Sender {
    * Returns a number that changes with each lost connection. While it stays the same, commands
    * reach the same server.
    */
-  int session() {
-    return session;
+  int epoch() {
+    return epoch;
   }
 
   /**
-   * Sends a command once, on the open connection of a {@linkplain #session session}. Returns false
-   * if there is none. The command fails if it is lost or refused.
+   * Sends a command once, on the open connection of a {@linkplain #epoch epoch}. Returns false if
+   * there is none. The command fails if it is lost or refused.
    */
-  boolean dispatchInSession(int expected, Request<?> request) {
+  boolean dispatchInEpoch(int expected, Request<?> request) {
     StatefulRedisConnection<byte[], byte[]> current;
     lock.lock();
     try {
-      current = session == expected ? connection : null;
+      current = epoch == expected ? connection : null;
     } finally {
       lock.unlock();
     }
@@ -240,13 +240,13 @@ final class NodeConnection implements Request.Sender {
   }
 
   private @Nullable QueueException currentFailure() {
-    RetryableError refused = refusal;
+    RetryableError error = lastError;
     if (connection == null && !waiting.isEmpty() && connectFailure != null) {
       return new QueueConnectionException(whyNotConnected(), connectFailure);
     } else if (silentTicks >= TICKS_UNTIL_SPARE + Ticks.forUpload(uploadBytes.get())) {
       return Replies.timedOut(node + " has not answered for " + Ticks.millis(silentTicks) + " ms");
     }
-    return refused == null ? null : new QueueCommandException(refused.message());
+    return error == null ? null : new QueueCommandException(error.message());
   }
 
   private String whyNotConnected() {
@@ -303,7 +303,7 @@ final class NodeConnection implements Request.Sender {
       if (established.isOpen()) {
         connection = established;
       } else {
-        session++;
+        epoch++;
         connect();
       }
     } finally {
@@ -315,7 +315,7 @@ final class NodeConnection implements Request.Sender {
     long pause;
     lock.lock();
     try {
-      session++;
+      epoch++;
       connectFailure = problem;
       failures++;
       if (!warned && !closed && !waiting.isEmpty()) {
@@ -361,7 +361,7 @@ final class NodeConnection implements Request.Sender {
     try {
       if (connection == old) {
         connection = null;
-        session++;
+        epoch++;
       }
     } finally {
       lock.unlock();
@@ -381,17 +381,18 @@ final class NodeConnection implements Request.Sender {
     lock.lock();
     try {
       waiting.removeIf(
-          request -> now - request.deadline >= 0 && expired.add(request) && !request.persistent);
+          request ->
+              now - request.deadline >= 0 && expired.add(request) && !request.retryUntilAnswered);
       reason = expired.isEmpty() ? "" : whyNotConnected();
       hasFailed = connectFailure != null;
-      forgetOldRefusal();
+      forgetOldError();
       silent = watchSilence();
     } finally {
       lock.unlock();
     }
     for (Request<?> request : expired) {
-      request.deadline = now + Request.FOREVER; // of a persistent one
-      request.expire(hasFailed || request.lastRefusal == null ? reason : null);
+      request.deadline = now + Request.FOREVER; // if it is retried until it is answered
+      request.expire(hasFailed || request.lastError == null ? reason : null);
     }
     if (silent != null) {
       connector.close(silent);
@@ -400,11 +401,11 @@ final class NodeConnection implements Request.Sender {
     }
   }
 
-  private void forgetOldRefusal() {
-    if (heard || refusal == null) {
-      refusalTicks = 0;
-    } else if (++refusalTicks > TICKS_OF_REFUSAL) {
-      refusal = null;
+  private void forgetOldError() {
+    if (heard || lastError == null) {
+      errorTicks = 0;
+    } else if (++errorTicks > TICKS_OF_LAST_ERROR) {
+      lastError = null;
     }
   }
 
@@ -414,10 +415,10 @@ final class NodeConnection implements Request.Sender {
    */
   private @Nullable StatefulRedisConnection<byte[], byte[]> watchSilence() {
     StatefulRedisConnection<byte[], byte[]> current = connection;
-    boolean isSilent = current == null ? !waiting.isEmpty() : underWay.get() > 0 && !heard;
+    boolean isSilent = current == null ? !waiting.isEmpty() : inFlight.get() > 0 && !heard;
     heard = false;
     silentTicks = isSilent ? silentTicks + 1 : 0;
-    if (underWay.get() == 0) {
+    if (inFlight.get() == 0) {
       uploadBytes.set(0);
     }
     if (current == null || !isSilent) {
@@ -434,7 +435,7 @@ final class NodeConnection implements Request.Sender {
     }
     LOG.warn("{} has not answered for {} ms, reconnecting", node, Ticks.millis(silentTicks));
     connection = null;
-    session++;
+    epoch++;
     if (next != null) {
       takeovers++;
       spare = null;
@@ -466,11 +467,11 @@ final class NodeConnection implements Request.Sender {
   }
 
   private void dropSpare() {
-    CompletableFuture<StatefulRedisConnection<byte[], byte[]>> useless = spare;
-    if (useless != null) {
+    CompletableFuture<StatefulRedisConnection<byte[], byte[]>> toCancel = spare;
+    if (toCancel != null) {
       spare = null;
-      useless.cancel(false);
-      useless.thenAccept(connector::close);
+      toCancel.cancel(false);
+      toCancel.thenAccept(connector::close);
     }
   }
 

@@ -294,19 +294,19 @@ final class PendingGets {
   }
 
   private void onCallerDone(Getter getter) {
-    BlockingCommand<List<RawJob>> useless = null;
+    BlockingCommand<List<RawJob>> toCancel = null;
     lock.lock();
     try {
       if (getters.remove(getter) && getters.isEmpty()) {
-        useless = wait; // serves callers that arrive before it ends
+        toCancel = wait; // serves callers that arrive before it ends
       }
     } finally {
       lock.unlock();
     }
-    if (useless == null) {
+    if (toCancel == null) {
       mayBeIdle.run();
     } else {
-      useless.cancel();
+      toCancel.cancel();
     }
   }
 

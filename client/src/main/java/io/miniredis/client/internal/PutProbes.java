@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  * Finds out whether a server would accept a put, before a transaction relies on that.
  *
  * <p>A probe is a put with DRYRUN, so it passes the same checks as the real one, and writes
- * nothing. It is repeated while the server is silent, or refuses it for a reason that can pass,
- * such as a failover or a full memory. Callers with similar puts share the probe that is under way,
+ * nothing. It is retried while the server is silent, or refuses it for a reason that can pass, such
+ * as a failover or a full memory. Callers with similar puts share the probe that is in flight,
  * whose age is the length of the outage so far.
  */
 public final class PutProbes {
   /** The least wait for a new probe, even if older ones show that its node has long been down. */
   private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A probe is not repeated any more once no caller has asked for it for this long. */
+  /** A probe is not retried any more once no caller has asked for it for this long. */
   private static final long MAX_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
@@ -64,8 +64,8 @@ public final class PutProbes {
   /**
    * A question to the server of a queue. Equal checks get the same answer.
    *
-   * @param isForPut false if the probe stands in for another command, such as Q.SEND. A refusal
-   *     that concerns only puts, such as NOPERM for Q.PUT, is then ignored
+   * @param isForPut false if the probe stands in for another command, such as Q.SEND. An error that
+   *     concerns only puts, such as NOPERM for Q.PUT, is then ignored
    */
   public record Check(PutProbes owner, Kind kind, int bytes, boolean isForPut) {
     /** Completes when the probe has ended, usually because the server accepts writes again. */
@@ -84,14 +84,14 @@ public final class PutProbes {
      */
     public void require(Duration tolerance) {
       long limit = Request.nanos(tolerance);
-      QueueException refusal = owner.await(owner.probe(this), kind.queue, limit);
+      QueueException error = owner.await(owner.probe(this), kind.queue, limit);
       if (kind.hasPriority
-          && refusal != null
-          && owner.declarations.restoreForPriority(kind.queue, refusal).join()) {
-        refusal = owner.await(owner.probe(this), kind.queue, limit);
+          && error != null
+          && owner.declarations.restoreForPriority(kind.queue, error).join()) {
+        error = owner.await(owner.probe(this), kind.queue, limit);
       }
-      if (refusal instanceof QueueConnectionException || (refusal != null && isForPut)) {
-        throw Futures.copyOf(refusal);
+      if (error instanceof QueueConnectionException || (error != null && isForPut)) {
+        throw Futures.copyOf(error);
       }
     }
   }
@@ -129,14 +129,14 @@ public final class PutProbes {
     if (probe.outcome.isDone()) {
       return probe.outcome.join();
     }
-    RetryableError refusal = probe.request.lastRefusal;
+    RetryableError error = probe.request.lastError;
     QueueException failure = connections.router().failure(Utf8.bytes(queue));
     QueueException reason =
-        failure == null && refusal != null ? Replies.error(refusal.message()) : failure;
+        failure == null && error != null ? Replies.error(error.message()) : failure;
     return new QueueConnectionException(
         "the server of queue "
             + queue
-            + (refusal == null ? " has been unreachable for " : " has accepted no such put for ")
+            + (error == null ? " has been unreachable for " : " has accepted no such put for ")
             + TimeUnit.NANOSECONDS.toMillis(outage + System.nanoTime() - now)
             + " ms, so nothing was put"
             + (reason == null ? "" : ": " + reason.getMessage()),
@@ -166,13 +166,13 @@ public final class PutProbes {
     List<String> words =
         PutCommand.encodeOptions(options, kind.isBatch, null, kind.isFollowUp, false, null);
     return new PutCommand(Utf8.bytes(kind.queue), kind.isBatch, payloads, words)
-        .request(PutCommand.Mode.DRYRUN, (reply, repeated) -> true)
+        .request(PutCommand.Mode.DRYRUN, (reply, mayHaveRun) -> true)
         .within(Request.FOREVER)
-        .persistent();
+        .retryUntilAnswered();
   }
 
   private void send(Kind kind, Probe probe) {
-    probe.request.onRepeat =
+    probe.request.onRetry =
         () -> {
           probe.request.uncertain = false; // an attempt that was lost has changed nothing
           if (System.nanoTime() - probe.lastUse > MAX_UNUSED_NANOS) {

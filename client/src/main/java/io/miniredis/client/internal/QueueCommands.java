@@ -132,9 +132,9 @@ final class QueueCommands {
         command,
         arguments,
         true,
-        (reply, repeated) -> {
+        (reply, mayHaveRun) -> {
           boolean changed = Replies.number(reply) > 0;
-          if (repeated && !changed) {
+          if (mayHaveRun && !changed) {
             throw Request.unknown(command, null);
           }
           return changed;

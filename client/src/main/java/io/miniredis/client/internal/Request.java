@@ -39,8 +39,8 @@ final class Request<R> {
   final CommandArgs<byte[], byte[]> arguments;
   final CompletableFuture<R> result = new CompletableFuture<>();
 
-  /** Whether the command may run twice, so that it is repeated after a lost connection. */
-  final boolean repeatable;
+  /** Whether the command may run twice, so that it is retried after a lost connection. */
+  final boolean idempotent;
 
   private final Reader<R> reader;
 
@@ -54,10 +54,10 @@ final class Request<R> {
   long timeoutNanos;
 
   /**
-   * Whether the command is repeated until it is answered or the client is closed, even if its
-   * future has failed at the deadline.
+   * Whether the command is retried until it is answered or the client is closed, even if its future
+   * has failed at the deadline.
    */
-  volatile boolean persistent;
+  volatile boolean retryUntilAnswered;
 
   /** Whether the command is valid only on the connection that it was first sent on. */
   boolean singleAttempt;
@@ -66,7 +66,7 @@ final class Request<R> {
   boolean failsOnReplacement;
 
   /** Called before each retry. If it is set, the command is also retried after an OOM error. */
-  @Nullable Runnable onRepeat;
+  @Nullable Runnable onRetry;
 
   /** The node for the next attempt; null for the master of the key. */
   volatile @Nullable Node node;
@@ -74,10 +74,10 @@ final class Request<R> {
   /** Whether {@link #node} comes from ASK, and so holds for one attempt only. */
   volatile boolean asking;
 
-  volatile @Nullable RetryableError lastRefusal;
+  volatile @Nullable RetryableError lastError;
 
-  /** The number of refused attempts, which lengthens the pause before the next one. */
-  int refusals;
+  /** The number of retryable errors, which lengthens the pause before the next one. */
+  int retryableErrors;
 
   /** The number of attempts that were refused or lost on the shared connection. */
   int losses;
@@ -85,19 +85,19 @@ final class Request<R> {
   Request(
       CommandName command,
       CommandArgs<byte[], byte[]> arguments,
-      boolean repeatable,
+      boolean idempotent,
       Function<@Nullable Object, R> reader) {
-    this(command, arguments, repeatable, (reply, repeated) -> reader.apply(reply));
+    this(command, arguments, idempotent, (reply, mayHaveRun) -> reader.apply(reply));
   }
 
   Request(
       CommandName command,
       CommandArgs<byte[], byte[]> arguments,
-      boolean repeatable,
+      boolean idempotent,
       Reader<R> reader) {
     this.command = command;
     this.arguments = arguments;
-    this.repeatable = repeatable;
+    this.idempotent = idempotent;
     this.reader = reader;
   }
 
@@ -110,8 +110,8 @@ final class Request<R> {
     return this;
   }
 
-  Request<R> persistent() {
-    persistent = true;
+  Request<R> retryUntilAnswered() {
+    retryUntilAnswered = true;
     return this;
   }
 
@@ -121,21 +121,21 @@ final class Request<R> {
     return this;
   }
 
-  /** Fails the future, and ends the repetitions. An attempt that is under way may still run. */
+  /** Fails the future, and ends the retries. An attempt that is in flight may still run. */
   void abandon(RuntimeException reason) {
-    persistent = false;
+    retryUntilAnswered = false;
     result.completeExceptionally(reason);
   }
 
-  /** Whether the server's latest refusal of this request was an OOM error. */
+  /** Whether the server's latest retryable error for this request was OOM. */
   boolean waitsForMemory() {
-    RetryableError last = lastRefusal;
+    RetryableError last = lastError;
     return last != null && last.isForMemory();
   }
 
   /** Whether no further attempt is wanted. */
   boolean isAbandoned() {
-    return result.isDone() && !persistent;
+    return result.isDone() && !retryUntilAnswered;
   }
 
   /**
@@ -144,7 +144,7 @@ final class Request<R> {
    * @param connecting why no connection could be opened, if that is known
    */
   void expire(@Nullable String connecting) {
-    RetryableError last = lastRefusal;
+    RetryableError last = lastError;
     String why = connecting == null && last != null ? last.message() : connecting;
     String reason =
         why == null
@@ -217,9 +217,9 @@ final class Request<R> {
   }
 
   /** Returns the exception for a command whose outcome is unknown because its reply was lost. */
-  static QueueConnectionException unknown(CommandName command, @Nullable Throwable repetition) {
+  static QueueConnectionException unknown(CommandName command, @Nullable Throwable retryError) {
     return new QueueConnectionException(
-        "connection lost; " + command + " may or may not have run", repetition);
+        "connection lost; " + command + " may or may not have run", retryError);
   }
 
   /**
@@ -241,9 +241,9 @@ final class Request<R> {
     /**
      * Converts the raw reply to the request's result.
      *
-     * @param repeated whether an earlier attempt was lost and may have run
+     * @param mayHaveRun whether an earlier attempt was lost and may have run
      */
-    R read(@Nullable Object reply, boolean repeated);
+    R read(@Nullable Object reply, boolean mayHaveRun);
   }
 
   /** Sends requests, and is notified of the outcome. */
@@ -264,7 +264,7 @@ final class Request<R> {
      * Called when a node answers with a retryable error, such as a redirection. The request's
      * future is not complete, so the sender must retry or fail it.
      */
-    void refused(Request<?> request, RetryableError refusal);
+    void refused(Request<?> request, RetryableError retryable);
 
     /**
      * Called when a blocking command has timed out at the server. Returns true if the sender has
@@ -293,8 +293,8 @@ final class Request<R> {
     public void answered(Request<?> request) {}
 
     @Override
-    public void refused(Request<?> request, RetryableError refusal) {
-      request.result.completeExceptionally(new QueueConnectionException(refusal.message(), null));
+    public void refused(Request<?> request, RetryableError retryable) {
+      request.result.completeExceptionally(new QueueConnectionException(retryable.message(), null));
     }
 
     @Override
@@ -352,15 +352,16 @@ final class Request<R> {
         sender.uploading(-largeBytes);
       }
       String error = getError();
-      RetryableError refusal = error == null ? null : RetryableError.of(error, persistent);
-      if (refusal == null && error != null && onRepeat != null) {
-        refusal = RetryableError.ofFullServer(error);
+      RetryableError retryable =
+          error == null ? null : RetryableError.of(error, retryUntilAnswered);
+      if (retryable == null && error != null && onRetry != null) {
+        retryable = RetryableError.ofFullServer(error);
       }
-      if (refusal != null
-          && !(failsOnReplacement && RetryableError.isForReplacement(refusal.message()))) {
-        lastRefusal = refusal;
-        refusals++;
-        sender.refused(Request.this, refusal);
+      if (retryable != null
+          && !(failsOnReplacement && RetryableError.isForReplacement(retryable.message()))) {
+        lastError = retryable;
+        retryableErrors++;
+        sender.refused(Request.this, retryable);
         return;
       }
       if (error == null && get() == null && sender.renew()) {

@@ -9,22 +9,22 @@ record RetryableError(String code, String message) {
       Set.of("MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "READONLY", "MASTERDOWN", "LOADING");
 
   /** The error codes of a server that is the right one, but temporarily cannot write. */
-  private static final Set<String> HINDRANCES = Set.of("BUSY", "MISCONF", "NOREPLICAS");
+  private static final Set<String> CANNOT_WRITE_CODES = Set.of("BUSY", "MISCONF", "NOREPLICAS");
 
   /**
    * Parses an error reply. Returns null unless the command should be retried.
    *
-   * @param persistent whether to retry also while the server cannot write
+   * @param retryUntilAnswered whether to retry also while the server cannot write
    */
-  static @Nullable RetryableError of(String error, boolean persistent) {
+  static @Nullable RetryableError of(String error, boolean retryUntilAnswered) {
     String code = error.split(" ", 2)[0];
-    return CODES.contains(code) || (persistent && HINDRANCES.contains(code))
+    return CODES.contains(code) || (retryUntilAnswered && CANNOT_WRITE_CODES.contains(code))
         ? new RetryableError(code, error)
         : null;
   }
 
   /**
-   * Parses an OOM error reply into a refusal, so that the command can be retried. Returns null for
+   * Parses an OOM error reply as retryable, so that the command can be retried. Returns null for
    * any other error.
    */
   static @Nullable RetryableError ofFullServer(String error) {

@@ -26,12 +26,12 @@ final class RetryingSender {
   private final RateLimitedLog warnings;
   private final Runnable changed;
   private final Runnable serverFull;
-  private final Map<Request<?>, List<LeasedJob>> repeated = new ConcurrentHashMap<>();
+  private final Map<Request<?>, List<LeasedJob>> retrying = new ConcurrentHashMap<>();
 
   /**
    * Creates the sender of one worker.
    *
-   * @param changed called when {@link #repeatedCount} changes
+   * @param changed called when {@link #retryCount} changes
    * @param serverFull called for each command that is refused for lack of memory
    */
   RetryingSender(
@@ -49,49 +49,49 @@ final class RetryingSender {
   /**
    * Sends a command on behalf of {@code jobs}, and retries it after transient errors.
    *
-   * @param onRepeat called on a network thread before each retry
+   * @param onRetry called on a network thread before each retry
    */
-  <R> CompletableFuture<R> send(List<LeasedJob> jobs, Request<R> request, Runnable onRepeat) {
-    request.onRepeat =
+  <R> CompletableFuture<R> send(List<LeasedJob> jobs, Request<R> request, Runnable onRetry) {
+    request.onRetry =
         () -> {
-          repeat(jobs, request);
-          onRepeat.run();
+          beforeRetry(jobs, request);
+          onRetry.run();
         };
     return router.send(Acknowledgements.untilAnswered(request));
   }
 
-  private void repeat(List<LeasedJob> jobs, Request<?> request) {
+  private void beforeRetry(List<LeasedJob> jobs, Request<?> request) {
     if (request.waitsForMemory()) {
       if (jobs.stream().allMatch(job -> job.lost)) { // a full server does not check the lease
         request.abandon(jobs.get(0).notLeased());
         return;
       }
-      if (request.refusals == 1) {
+      if (request.retryableErrors == 1) {
         warnings.warn(
             jobs.get(0) + " repeats " + request.command + " until the server has memory for it",
             null);
       }
       serverFull.run();
     }
-    if (repeated.put(request, jobs) == null) {
+    if (retrying.put(request, jobs) == null) {
       changed.run();
       request.result.whenComplete(
           (reply, problem) -> {
-            repeated.remove(request);
+            retrying.remove(request);
             changed.run();
           });
     }
   }
 
-  /** The number of commands that are being repeated. */
-  int repeatedCount() {
-    return repeated.size();
+  /** The number of commands that are being retried. */
+  int retryCount() {
+    return retrying.size();
   }
 
   /** Returns the jobs whose commands are being retried. */
   Set<LeasedJob> waitingJobs() {
     Set<LeasedJob> jobs = new HashSet<>();
-    repeated.values().forEach(jobs::addAll);
+    retrying.values().forEach(jobs::addAll);
     return jobs;
   }
 
@@ -103,10 +103,10 @@ final class RetryingSender {
    * @param first receives the exception before the command fails
    */
   void giveUp(LeasedJob job, String limit, Predicate<Request<?>> which, Consumer<Throwable> first) {
-    repeated.forEach(
+    retrying.forEach(
         (request, jobs) -> {
           if (jobs.contains(job) && which.test(request)) {
-            RetryableError last = request.lastRefusal;
+            RetryableError last = request.lastError;
             DoNotRetryException reason =
                 new DoNotRetryException(
                     "the work of the job could not be stored within "
@@ -120,7 +120,7 @@ final class RetryingSender {
         });
   }
 
-  /** Whether a command has failed with an error reply that no repetition would change. */
+  /** Whether a command has failed with an error reply that no retry would change. */
   static boolean isPermanentError(Throwable problem) {
     return problem instanceof QueueCommandException || problem instanceof QueueShutDownException;
   }
@@ -131,12 +131,12 @@ final class RetryingSender {
    *
    * @param what names what was refused, such as a step, for the message
    */
-  static DoNotRetryException refused(String what, Throwable refusal) {
+  static DoNotRetryException permanentFailure(String what, Throwable error) {
     String advice =
-        Replies.hasCode(refusal, "CROSSSLOT")
+        Replies.hasCode(error, "CROSSSLOT")
             ? ": give both queues the same hash tag, as in {reports} and {reports}:pages"
             : "";
     return new DoNotRetryException(
-        LogText.escape(what) + " was refused: " + refusal.getMessage() + advice);
+        LogText.escape(what) + " was refused: " + error.getMessage() + advice);
   }
 }

@@ -51,7 +51,7 @@ final class StepRunner {
   volatile boolean hasRenewedAttempts;
 
   private final LeasedJob job;
-  private final RetryingSender stores;
+  private final RetryingSender sender;
   private final Slots slots;
   private final Runnable loseLease;
   private final CompletableFuture<Void> aborted = new CompletableFuture<>();
@@ -70,9 +70,9 @@ final class StepRunner {
    */
   private final Set<Thread> unwinding = new HashSet<>();
 
-  StepRunner(LeasedJob job, RetryingSender stores, Slots slots, Runnable loseLease) {
+  StepRunner(LeasedJob job, RetryingSender sender, Slots slots, Runnable loseLease) {
     this.job = job;
-    this.stores = stores;
+    this.sender = sender;
     this.slots = slots;
     this.loseLease = loseLease;
   }
@@ -267,7 +267,7 @@ final class StepRunner {
   <R> R send(String name, Request<R> request) {
     CompletableFuture<Void> serverFull = new CompletableFuture<>();
     CompletableFuture<R> reply =
-        stores.send(
+        sender.send(
             List.of(job),
             request,
             () -> {
@@ -292,7 +292,7 @@ final class StepRunner {
         loseLease.run();
       }
       throw RetryingSender.isPermanentError(e)
-          ? fatal(RetryingSender.refused("step " + name, e))
+          ? fatal(RetryingSender.permanentFailure("step " + name, e))
           : e;
     }
   }

@@ -42,9 +42,9 @@ public record StoredCommand(
   }
 
   /**
-   * Sends it, and repeats it for up to {@code timeout} while no server accepts it. A put does not
+   * Sends it, and retries it for up to {@code timeout} while no server accepts it. A put does not
    * wait for room, nor a value for {@linkplain #awaitsReplacement a replacement}. Cancelling the
-   * future ends the repetitions.
+   * future ends the retries.
    *
    * @param force whether a put may exceed the queue's MAXSIZE
    */
@@ -64,7 +64,7 @@ public record StoredCommand(
     if (!name.equals(SEND)) {
       return new PutCommand(key, name.equals(MPUT), payloads, arguments)
           .request(
-              force ? PutCommand.Mode.FORCE : PutCommand.Mode.NOWAIT, (reply, repeated) -> true);
+              force ? PutCommand.Mode.FORCE : PutCommand.Mode.NOWAIT, (reply, mayHaveRun) -> true);
     }
     CommandArgs<byte[], byte[]> all = Request.arguments().addKey(key);
     arguments.forEach(argument -> all.add(Utf8.bytes(argument)));

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * Chooses the node for each command. The choice may be out of date: a node that is not the master
  * refuses the command, which then is sent again.
  *
- * <p>The masters are looked up after a refusal or a lost connection. They are also looked up
- * periodically, because a master that hangs neither refuses a command nor closes its connections.
+ * <p>The masters are looked up after a retryable error or a lost connection. They are also looked
+ * up periodically, because a master that hangs neither refuses a command nor closes its
+ * connections.
  */
 final class Topology {
   private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
@@ -30,7 +31,7 @@ final class Topology {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long FORMER_MASTER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_MEMBERS_ASKED = 3;
-  private static final int REFUSALS_BEFORE_WARNING = 12;
+  private static final int ERRORS_BEFORE_WARNING = 12;
 
   private final Connector connector;
   private final Seeds seeds;
@@ -89,17 +90,17 @@ final class Topology {
    * Updates the routing after a node has refused a request. Follows ASK and MOVED, and looks the
    * masters up again if they may have changed. Does not resend the request.
    */
-  void refused(Node node, Request<?> request, RetryableError refusal) {
-    if (request.refusals == REFUSALS_BEFORE_WARNING && request.command == CommandName.GET) {
-      LOG.warn("{} refuses {}, retrying: {}", node, request.command, refusal.message());
+  void refused(Node node, Request<?> request, RetryableError error) {
+    if (request.retryableErrors == ERRORS_BEFORE_WARNING && request.command == CommandName.GET) {
+      LOG.warn("{} refuses {}, retrying: {}", node, request.command, error.message());
     }
-    if (refusal.suggestsAnotherServer()) {
+    if (error.suggestsAnotherServer()) {
       connector.avoidAddress(node);
     }
-    switch (refusal.code()) {
-      case "ASK" -> request.ask(refusal.target(node));
+    switch (error.code()) {
+      case "ASK" -> request.ask(error.target(node));
       case "MOVED" -> {
-        moved(refusal.slot(), refusal.target(node));
+        moved(error.slot(), error.target(node));
         lookUp();
       }
       case "READONLY" -> lookUp();
