@@ -34,7 +34,7 @@ final class AckBatcher {
     this.sender = sender;
   }
 
-  void done(LeasedJob job) {
+  void add(LeasedJob job) {
     List<LeasedJob> batch;
     lock.lock();
     try {
@@ -96,7 +96,7 @@ final class AckBatcher {
    * Handles a Q.DONE that was refused as a whole. Passes the jobs at fault to {@code lost}, and
    * returns the others in batches to send again.
    */
-  static List<List<LeasedJob>> toRetry(
+  static List<List<LeasedJob>> splitForRetry(
       List<LeasedJob> batch, Throwable problem, BiConsumer<LeasedJob, Throwable> lost) {
     Throwable cause =
         problem instanceof QueueConnectionException && problem.getCause() != null

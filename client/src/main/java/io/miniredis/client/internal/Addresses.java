@@ -63,7 +63,7 @@ final class Addresses extends SocketAddressResolver {
   }
 
   /** Records a successful connection, so that its address is tried first next time. */
-  void reached(RedisURI uri) {
+  void onConnected(RedisURI uri) {
     if (uri instanceof PinnedUri pinned) {
       lastReached.put(Node.of(uri), pinned.address);
       avoided.remove(Node.of(uri));

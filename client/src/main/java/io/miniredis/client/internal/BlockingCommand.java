@@ -117,16 +117,16 @@ final class BlockingCommand<R> implements Request.Sender {
       connections
           .pool
           .acquire(node)
-          .whenComplete((established, problem) -> connected(node, established, problem));
+          .whenComplete((established, problem) -> onConnected(node, established, problem));
     }
   }
 
-  private void connected(
+  private void onConnected(
       Node node, @Nullable BlockingConnection established, @Nullable Throwable problem) {
     if (established == null) {
       request.forgetAsk();
-      connections.topology.unreachable(node);
-      notConnected(node, Futures.cause(problem == null ? new NullPointerException() : problem));
+      connections.topology.onUnreachable(node);
+      onConnectFailed(node, Futures.cause(problem == null ? new NullPointerException() : problem));
       return;
     }
     boolean send;
@@ -174,7 +174,7 @@ final class BlockingCommand<R> implements Request.Sender {
     return timeout - Math.floorMod(end, TIMEOUT_GRID_MILLIS);
   }
 
-  private void notConnected(Node node, Throwable problem) {
+  private void onConnectFailed(Node node, Throwable problem) {
     if (connections.pool.isClosed() || Connector.isRejection(problem)) {
       request.result.completeExceptionally(Connector.cannotConnect(problem));
     } else {
@@ -240,7 +240,7 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   @Override
-  public void receiving() {
+  public void onReceiving() {
     lock.lock();
     try {
       ticks = Math.min(ticks, dueTicks - TICKS_UNTIL_OVERDUE);
@@ -250,7 +250,7 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   @Override
-  public void uploading(int bytes) {
+  public void onUploading(int bytes) {
     lock.lock();
     try {
       dueTicks += Ticks.forUpload(bytes);
@@ -391,7 +391,7 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   @Override
-  public void answered(Request<?> done) {
+  public void onAnswered(Request<?> done) {
     BlockingConnection free = null;
     lock.lock();
     try {
@@ -411,20 +411,20 @@ final class BlockingCommand<R> implements Request.Sender {
   }
 
   @Override
-  public void refused(Request<?> returned, RetryableError error) {
+  public void onRetryableError(Request<?> returned, RetryableError error) {
     BlockingConnection used = connection();
     if (used != null) {
-      connections.topology.refused(used.node(), request, error);
+      connections.topology.onRetryableError(used.node(), request, error);
     }
-    failed(error.mayHaveRun(), error.message());
+    onAttemptFailed(error.mayHaveRun(), error.message());
   }
 
   @Override
-  public void lost(Request<?> returned, boolean mayHaveRun) {
-    failed(mayHaveRun, "the connection was lost");
+  public void onLost(Request<?> returned, boolean mayHaveRun) {
+    onAttemptFailed(mayHaveRun, "the connection was lost");
   }
 
-  private void failed(boolean mayHaveRun, String reason) {
+  private void onAttemptFailed(boolean mayHaveRun, String reason) {
     BlockingConnection old;
     lock.lock();
     try {
@@ -476,10 +476,11 @@ final class BlockingCommand<R> implements Request.Sender {
     if (target == null) {
       return;
     }
-    target.unblock().whenComplete((count, problem) -> unblocked(tries, count, problem));
+    target.unblock().whenComplete((count, problem) -> onUnblockReply(tries, count, problem));
   }
 
-  private void unblocked(int tries, @Nullable OptionalLong count, @Nullable Throwable problem) {
+  private void onUnblockReply(
+      int tries, @Nullable OptionalLong count, @Nullable Throwable problem) {
     if (problem != null && !connections.pool.isClosed()) {
       LOG.warn("CLIENT UNBLOCK failed: {}", Futures.cause(problem).toString());
     }

@@ -103,11 +103,11 @@ final class BlockingConnectionPool {
       connector
           .connect(node)
           .thenCompose(connection -> identify(node, connection))
-          .whenComplete((established, problem) -> opened(node, wanted, established, problem));
+          .whenComplete((established, problem) -> onOpened(node, wanted, established, problem));
     }
   }
 
-  private void opened(
+  private void onOpened(
       Node node,
       CompletableFuture<BlockingConnection> wanted,
       @Nullable BlockingConnection established,
@@ -138,7 +138,7 @@ final class BlockingConnectionPool {
       Node node, StatefulRedisConnection<byte[], byte[]> connection) {
     NodeConnection shared = router.to(node);
     int epoch = shared.epoch();
-    CompletableFuture<Boolean> sameServer = isSameServer(node, connection);
+    CompletableFuture<Boolean> sameServer = compareServers(node, connection);
     Request<BlockingConnection> request =
         new Request<>(
             CommandName.CLIENT,
@@ -163,7 +163,7 @@ final class BlockingConnectionPool {
    * Compares the server's own address on a new connection with that on the shared one, which this
    * also opens. If the user may not ask for it, they count as equal.
    */
-  private CompletableFuture<Boolean> isSameServer(
+  private CompletableFuture<Boolean> compareServers(
       Node node, StatefulRedisConnection<byte[], byte[]> connection) {
     Request<String> own = serverAddress();
     own.sendOnceOn(connection);

@@ -29,7 +29,7 @@ final class ConnectionRace<C> {
   private Runnable cancelNext = () -> {};
 
   /**
-   * Prepares the attempts to connect; {@link #next} starts the first.
+   * Prepares the attempts to connect; {@link #startNext} starts the first.
    *
    * @param winner receives the first connection to open, or the failure; completing it from outside
    *     ends the race
@@ -52,7 +52,7 @@ final class ConnectionRace<C> {
   }
 
   /** Starts the next attempt. */
-  void next() {
+  void startNext() {
     int number;
     synchronized (this) {
       cancelNext.run();
@@ -61,21 +61,22 @@ final class ConnectionRace<C> {
       }
       number = started++;
       cancelNext =
-          timer.after(number < QUICK_ATTEMPTS ? STAGGER_NANOS : SLOW_STAGGER_NANOS, this::next);
+          timer.after(
+              number < QUICK_ATTEMPTS ? STAGGER_NANOS : SLOW_STAGGER_NANOS, this::startNext);
     }
     attempt
         .apply(number)
         .whenComplete(
             (connection, problem) -> {
               if (problem != null) {
-                failed(Futures.cause(problem));
+                onAttemptFailed(Futures.cause(problem));
               } else if (!winner.complete(connection)) {
                 close.accept(connection);
               }
             });
   }
 
-  private void failed(Throwable problem) {
+  private void onAttemptFailed(Throwable problem) {
     boolean untried;
     boolean allFailed;
     synchronized (this) {
@@ -85,7 +86,7 @@ final class ConnectionRace<C> {
     if (Connector.isRejection(problem) || (allFailed && !untried)) {
       winner.completeExceptionally(problem);
     } else if (untried) {
-      next();
+      startNext();
     }
   }
 }

@@ -94,7 +94,7 @@ final class Connections {
 
   /** Fails the commands that wait, and all later ones. */
   void failCommands() {
-    connector.closing();
+    connector.markClosing();
     pool.close();
     router.close();
   }

@@ -172,7 +172,7 @@ final class Connector implements AutoCloseable {
                           forLookup ? all.size() + SPARE_ATTEMPTS : Integer.MAX_VALUE,
                           attempts(uri, all, forLookup),
                           this::close)
-                      .next())
+                      .startNext())
           .exceptionally(
               problem -> {
                 result.completeExceptionally(Futures.cause(problem));
@@ -219,7 +219,7 @@ final class Connector implements AutoCloseable {
           .thenApply(
               connection -> {
                 open.put(connection, Node.of(address));
-                addresses.reached(address);
+                addresses.onConnected(address);
                 if (!forLookup) {
                   reached = true;
                 }
@@ -301,7 +301,7 @@ final class Connector implements AutoCloseable {
   }
 
   /** Marks the client as closing: {@link #close} will close all connections together. */
-  void closing() {
+  void markClosing() {
     closing = true;
   }
 

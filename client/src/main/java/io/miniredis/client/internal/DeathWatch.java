@@ -35,7 +35,9 @@ final class DeathWatch implements Runnable {
   @Override
   public void run() {
     if (asking.compareAndSet(false, true)) {
-      info(queue).thenCompose(this::compare).whenComplete((nothing, problem) -> asking.set(false));
+      info(queue)
+          .thenCompose(this::logNewDeaths)
+          .whenComplete((nothing, problem) -> asking.set(false));
     }
   }
 
@@ -43,7 +45,7 @@ final class DeathWatch implements Runnable {
     return router.send(QueueCommands.info(Utf8.bytes(name)));
   }
 
-  private CompletableFuture<Void> compare(QueueInfo info) {
+  private CompletableFuture<Void> logNewDeaths(QueueInfo info) {
     // Totals that have shrunk are those of a new queue.
     long deaths = info.totalDead() < died ? info.totalDead() : info.totalDead() - died;
     boolean leasesEnded = info.totalExpired() != expired;

@@ -32,13 +32,13 @@ final class Declarations {
         queue,
         List.of(added),
         (older, newest) -> Stream.concat(newest.stream(), older.stream()).toList());
-    Runnable stopChecks = checks.add(added::pass);
+    Runnable stopChecks = checks.add(added::reconcile);
     added.onClose(
         () -> {
           stopChecks.run();
           byQueue.computeIfPresent(queue, (name, all) -> without(all, added));
         });
-    added.pass();
+    added.reconcile();
     return added;
   }
 
@@ -63,7 +63,7 @@ final class Declarations {
    * waiting for the periodic check. The future never fails.
    */
   CompletableFuture<Void> restore(String queue) {
-    return all(of(queue).map(DefaultDeclaration::pass));
+    return all(of(queue).map(DefaultDeclaration::reconcile));
   }
 
   /**

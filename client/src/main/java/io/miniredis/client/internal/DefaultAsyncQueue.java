@@ -235,27 +235,28 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Job<T>> get() {
-    return decoded(client.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
+    return decodeOrRelease(client.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
   }
 
   @Override
   public CompletableFuture<Job<T>> get(Duration timeout) {
-    return emptyAfter(get(), timeout);
+    return failAfter(get(), timeout);
   }
 
   @Override
   public CompletableFuture<List<Job<T>>> getBatch(int maxJobs) {
-    return decoded(client.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
+    return decodeOrRelease(
+        client.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
   }
 
   @Override
   public CompletableFuture<List<Job<T>>> getBatch(int maxJobs, Duration timeout) {
-    return emptyAfter(getBatch(maxJobs), timeout);
+    return failAfter(getBatch(maxJobs), timeout);
   }
 
   @Override
   public CompletableFuture<Job<T>> getNowait() {
-    return decoded(
+    return decodeOrRelease(
         takeNowait(1),
         jobs -> {
           if (jobs.isEmpty()) {
@@ -267,13 +268,13 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<List<Job<T>>> getBatchNowait(int maxJobs) {
-    return decoded(takeNowait(atLeastOne(maxJobs)), this::decodeAll);
+    return decodeOrRelease(takeNowait(atLeastOne(maxJobs)), this::decodeAll);
   }
 
   /** Waits for a job from any of {@code queues}. This queue must be the first in the list. */
   CompletableFuture<Job<T>> getFrom(List<Queue<T>> queues) {
     List<String> names = namesOf(queues);
-    return decoded(
+    return decodeOrRelease(
         client.take(names, leaseMillis, 1),
         jobs -> of(queues.get(names.indexOf(jobs.get(0).queue()))).decode(jobs.get(0)));
   }
@@ -316,7 +317,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
    * Decodes the jobs of {@code raw}. Jobs that arrive after the returned future was cancelled are
    * released.
    */
-  private <R> CompletableFuture<R> decoded(
+  private <R> CompletableFuture<R> decodeOrRelease(
       CompletableFuture<List<RawJob>> raw, Function<List<RawJob>, R> reader) {
     CompletableFuture<R> decoded = new CompletableFuture<>();
     raw.whenComplete(
@@ -381,7 +382,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     }
   }
 
-  private <R> CompletableFuture<R> emptyAfter(CompletableFuture<R> future, Duration timeout) {
+  private <R> CompletableFuture<R> failAfter(CompletableFuture<R> future, Duration timeout) {
     Runnable stop =
         client
             .connections()
@@ -420,7 +421,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
       throw Codecs.cannotEncode("the result of job " + job.id(), result, e);
     }
     return toVoid(
-        router.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
+        router.send(
+            limitWait(Acknowledgements.done(keyOf(job), job.id(), job.deliveryId(), bytes))));
   }
 
   @Override
@@ -431,7 +433,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     }
     List<Request<Long>> requests = new ArrayList<>(byQueue.size());
     byQueue.forEach(
-        (queue, done) -> requests.add(awaited(Acknowledgements.done(Utf8.bytes(queue), done))));
+        (queue, done) -> requests.add(limitWait(Acknowledgements.done(Utf8.bytes(queue), done))));
     router.sendAll(requests);
     return Futures.allOf(requests.stream().map(request -> request.result));
   }
@@ -444,14 +446,14 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   @Override
   public CompletableFuture<JobState> fail(Job<?> job, FailOptions options) {
     return router
-        .send(awaited(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
+        .send(limitWait(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
         .thenApply(QueueCommands::state);
   }
 
   @Override
   public CompletableFuture<Void> release(Job<?> job) {
     return toVoid(
-        router.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.deliveryId()))));
+        router.send(limitWait(Acknowledgements.release(keyOf(job), job.id(), job.deliveryId()))));
   }
 
   @Override
@@ -477,7 +479,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<JobInfo<T>> follow(String id, long reports) {
-    return waiting(
+    return sendBlocking(
         new Request<>(
             CommandName.FOLLOW,
             new WaitArguments(job(id).add(reports)),
@@ -496,7 +498,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
    * Limits how long the caller waits for an acknowledgement. It is still retried in the background
    * after that timeout.
    */
-  private <R> Request<R> awaited(Request<R> acknowledgement) {
+  private <R> Request<R> limitWait(Request<R> acknowledgement) {
     return acknowledgement.within(Math.max(router.replyTimeoutNanos(), MIN_ACK_WAIT.toNanos()));
   }
 
@@ -560,7 +562,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Void> join() {
-    CompletableFuture<Boolean> wait = waiting(QueueCommands.join(key));
+    CompletableFuture<Boolean> wait = sendBlocking(QueueCommands.join(key));
     CompletableFuture<Void> joined = toVoid(wait);
     joined.whenComplete((nothing, problem) -> wait.cancel(false)); // only if it is still waiting
     return joined;
@@ -568,7 +570,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> join(Duration timeout) {
-    CompletableFuture<Boolean> wait = waiting(QueueCommands.join(key), timeout, false);
+    CompletableFuture<Boolean> wait = sendBlocking(QueueCommands.join(key), timeout, false);
     CompletableFuture<Boolean> joined =
         wait.thenCompose(ended -> ended ? CompletableFuture.completedFuture(true) : isFinished());
     joined.whenComplete((ended, problem) -> wait.cancel(false));
@@ -594,7 +596,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   @Override
   public <R> CompletableFuture<Outcome<R>> result(String id, Codec<R> codec, Duration timeout) {
     CompletableFuture<Optional<byte[]>> wait =
-        waiting(QueueCommands.result(key, id, false), timeout, Optional.empty());
+        sendBlocking(QueueCommands.result(key, id, false), timeout, Optional.empty());
     // The wait may not have reached a server, and only a server can say "not finished".
     CompletableFuture<Outcome<R>> result =
         wait.thenCompose(
@@ -635,15 +637,15 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
         name, id, state, null, state == Outcome.State.DEAD && parts.length > 1 ? parts[1] : null);
   }
 
-  private <R> CompletableFuture<R> waiting(Request<R> request) {
+  private <R> CompletableFuture<R> sendBlocking(Request<R> request) {
     BlockingCommand<R> wait = BlockingCommand.start(client.connections(), request);
     CompletableFuture<R> answer = wait.result().copy();
     answer.whenComplete((read, problem) -> wait.cancel());
     return answer;
   }
 
-  private <R> CompletableFuture<R> waiting(Request<R> request, Duration timeout, R late) {
-    CompletableFuture<R> answer = waiting(request);
+  private <R> CompletableFuture<R> sendBlocking(Request<R> request, Duration timeout, R late) {
+    CompletableFuture<R> answer = sendBlocking(request);
     return answer.completeOnTimeout(late, Request.nanos(timeout), TimeUnit.NANOSECONDS);
   }
 

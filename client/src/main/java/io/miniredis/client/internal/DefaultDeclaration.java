@@ -187,7 +187,7 @@ final class DefaultDeclaration implements Declaration {
    * Applies the declared options and schedules, or restores those that the server has lost. If such
    * a pass is already running, this one starts after it. The future never fails.
    */
-  CompletableFuture<Void> pass() {
+  CompletableFuture<Void> reconcile() {
     CompletableFuture<Void> done;
     synchronized (this) {
       if (running != null) {
@@ -218,7 +218,7 @@ final class DefaultDeclaration implements Declaration {
             step.isApplied = true;
             step.hasWarned = false;
           } else {
-            refused = failed(step, Replies.asQueueException(problem));
+            refused = onFailure(step, Replies.asQueueException(problem));
           }
           run(index + 1, firstError == null ? refused : firstError, done);
         });
@@ -234,7 +234,7 @@ final class DefaultDeclaration implements Declaration {
    * Handles the failure of a part. Returns the problem if it is permanent, or null if it is
    * transient.
    */
-  private static @Nullable QueueException failed(Step step, QueueException problem) {
+  private static @Nullable QueueException onFailure(Step step, QueueException problem) {
     boolean passes =
         problem instanceof NoSuchQueueException
             || Replies.hasCode(problem, "OOM")

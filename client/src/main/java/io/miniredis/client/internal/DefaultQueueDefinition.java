@@ -24,13 +24,13 @@ final class DefaultQueueDefinition<T> implements QueueDefinition<T> {
 
   @Override
   public QueueDefinition<T> repeat(String name, Duration every, T payload, RepeatOptions options) {
-    return with(Schedule.every(name, every, payload, options));
+    return add(Schedule.every(name, every, payload, options));
   }
 
   @Override
   public QueueDefinition<T> repeatByCron(
       String name, String cron, T payload, RepeatOptions options) {
-    return with(Schedule.byCron(name, cron, payload, options));
+    return add(Schedule.byCron(name, cron, payload, options));
   }
 
   @Override
@@ -39,7 +39,7 @@ final class DefaultQueueDefinition<T> implements QueueDefinition<T> {
     return this;
   }
 
-  private QueueDefinition<T> with(Schedule<T> schedule) {
+  private QueueDefinition<T> add(Schedule<T> schedule) {
     if (hasSchedule(schedule.name())) {
       throw new IllegalArgumentException("two schedules have the name " + schedule.name());
     }

@@ -88,7 +88,7 @@ final class DefaultSteps implements Steps {
       try {
         copy = decode(name, codec, bytes);
       } catch (QueueCodecException e) {
-        throw runner.fatal(Codecs.withoutRetry(e));
+        throw runner.recordFatal(Codecs.withoutRetry(e));
       }
       storeOutcome(name, bytes);
       return copy;
@@ -185,16 +185,16 @@ final class DefaultSteps implements Steps {
 
   @Override
   public <T> Outcome<T> await(String name, Codec<T> codec, Duration timeout) {
-    return awaited(name, codec, Objects.requireNonNull(timeout, "timeout"));
+    return runAwait(name, codec, Objects.requireNonNull(timeout, "timeout"));
   }
 
   @Override
   @NullUnmarked
   public <T> T await(String name, Codec<T> codec) {
-    return awaited(name, codec, null).orElseThrow();
+    return runAwait(name, codec, null).orElseThrow();
   }
 
-  private <T> Outcome<T> awaited(String name, Codec<T> codec, @Nullable Duration timeout) {
+  private <T> Outcome<T> runAwait(String name, Codec<T> codec, @Nullable Duration timeout) {
     Fields step = begin(name, "await");
     if (step == null) {
       throw suspend(name, CommandName.AWAIT, withTimeout(withDelivery(named(name)), timeout));
@@ -232,10 +232,10 @@ final class DefaultSteps implements Steps {
   @NullUnmarked
   public <R> List<R> gather(String name, Children<R> children) {
     List<Section<?, ? extends R>> sections = DefaultChildren.sections(children);
-    Fields step = gathered(name, sections, null);
+    Fields step = runGather(name, sections, null);
     if (step != null && step.number("failed") > 0) {
       Object first = read(name, step.number("first-failed"), 1).get(0);
-      throw childFailed(name, step, outcome(name, step, first, null));
+      throw recordChildFailure(name, step, outcome(name, step, first, null));
     }
     if (step != null && sections.stream().allMatch(section -> section.results() == null)) {
       return Collections.nCopies((int) step.number("children"), null);
@@ -246,17 +246,17 @@ final class DefaultSteps implements Steps {
   @Override
   public <R> List<Outcome<R>> gatherSettled(String name, Children<R> children) {
     List<Section<?, ? extends R>> sections = DefaultChildren.sections(children);
-    return outcomes(name, gathered(name, sections, null), sections);
+    return outcomes(name, runGather(name, sections, null), sections);
   }
 
   @Override
   public <R> List<Outcome<R>> gatherSettled(String name, Children<R> children, Duration timeout) {
     List<Section<?, ? extends R>> sections = DefaultChildren.sections(children);
     return outcomes(
-        name, gathered(name, sections, Objects.requireNonNull(timeout, "timeout")), sections);
+        name, runGather(name, sections, Objects.requireNonNull(timeout, "timeout")), sections);
   }
 
-  private ChildFailedException childFailed(String name, Fields step, Outcome<?> child) {
+  private ChildFailedException recordChildFailure(String name, Fields step, Outcome<?> child) {
     String message =
         step.number("failed")
             + " of "
@@ -278,11 +278,11 @@ final class DefaultSteps implements Steps {
    * Returns the stored step, or null if it has no children. A replay sends digests of the payloads,
    * so that the server can detect that they have changed.
    */
-  private @Nullable Fields gathered(
+  private @Nullable Fields runGather(
       String name, List<? extends Section<?, ?>> children, @Nullable Duration timeout) {
     for (Section<?, ?> section : children) {
       if (section.queue().client() != client) {
-        throw misuse(
+        throw recordMisuse(
             section.queue() + " of step " + name + " belongs to another client than the worker");
       }
     }
@@ -300,7 +300,7 @@ final class DefaultSteps implements Steps {
       arguments.add("INTO").add(Utf8.bytes(section.queue().name()));
       if (puts) {
         List<byte[]> payloads = encodePayloads(name, section);
-        PutCommand.addChildren(arguments, intercepted(name, section, payloads), payloads);
+        PutCommand.addChildren(arguments, intercept(name, section, payloads), payloads);
       } else {
         arguments.add("DIGESTS").add(section.payloads().size());
         digests(section).forEach(arguments::add);
@@ -346,18 +346,18 @@ final class DefaultSteps implements Steps {
     try {
       return section.payloads().stream().map(section.queue()::encode).toList();
     } catch (QueueCodecException e) {
-      throw runner.fatal(
+      throw runner.recordFatal(
           new DoNotRetryException(
               "step " + LogText.escape(name) + " " + e.getMessage(), e.getCause()));
     }
   }
 
   /** Returns the options that the put interceptors give to children. */
-  private PutOptions intercepted(String name, Section<?, ?> children, List<byte[]> payloads) {
+  private PutOptions intercept(String name, Section<?, ?> children, List<byte[]> payloads) {
     PutOptions options =
         DefaultPut.interceptChildren(client, children.queue().name(), payloads, children.options());
     if (options == null) {
-      throw misuse(
+      throw recordMisuse(
           "a put interceptor has not sent the children of step "
               + name
               + ", which cannot be deferred or dropped: see Put.isGather()");
@@ -366,7 +366,7 @@ final class DefaultSteps implements Steps {
     String group = options.group();
     PutOptions valid = group == null ? ungrouped : ungrouped.withGroup(group);
     if (!withoutSendOptions(options).equals(withoutSendOptions(valid))) {
-      throw misuse(
+      throw recordMisuse(
           "the children of step "
               + name
               + " can only have a group, a priority and headers, also from an interceptor, had "
@@ -431,7 +431,7 @@ final class DefaultSteps implements Steps {
           state,
           null,
           Optional.ofNullable(value).map(Replies::text),
-          failed -> childFailed(name, step, failed));
+          failed -> recordChildFailure(name, step, failed));
     }
     R result =
         codec == null || value == null
@@ -466,7 +466,7 @@ final class DefaultSteps implements Steps {
     try {
       client.interceptors().beforeStep(name);
     } catch (DoNotRetryException e) {
-      throw runner.fatal(e);
+      throw runner.recordFatal(e);
     }
   }
 
@@ -474,8 +474,8 @@ final class DefaultSteps implements Steps {
    * Records that the handler has misused the steps API, and returns the exception to throw. The job
    * becomes dead even if the handler catches that exception.
    */
-  private DoNotRetryException misuse(String message) {
-    return runner.fatal(new DoNotRetryException(LogText.escape(message)));
+  private DoNotRetryException recordMisuse(String message) {
+    return runner.recordFatal(new DoNotRetryException(LogText.escape(message)));
   }
 
   /**
@@ -497,22 +497,22 @@ final class DefaultSteps implements Steps {
 
   private void use(String name, String how) {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) { // it would be stored as another
-      throw misuse("the name of a step has an unpaired surrogate: " + name);
+      throw recordMisuse("the name of a step has an unpaired surrogate: " + name);
     }
     int length = Utf8.bytes(name).length;
     if (length < 1 || length > MAX_NAME_LENGTH) {
-      throw misuse(
+      throw recordMisuse(
           "the name of a step must have from 1 to " + MAX_NAME_LENGTH + " bytes, had " + length);
     }
     String former = used.putIfAbsent(name, how);
     if (former != null && !(former.equals(CURSOR) && how.equals(CURSOR))) {
-      throw misuse(
+      throw recordMisuse(
           "two steps have the name " + name + ": give each its own, in a loop with the index");
     }
   }
 
   private @Nullable Fields stored(String name, String type) {
-    Fields step = storedSteps(name).get(name);
+    Fields step = loadSteps(name).get(name);
     if (step != null && !step.text("type").equals(type)) {
       throw new QueueException(
           "step "
@@ -528,7 +528,7 @@ final class DefaultSteps implements Steps {
     return step;
   }
 
-  private Map<String, Fields> storedSteps(String name) {
+  private Map<String, Fields> loadSteps(String name) {
     Map<String, Fields> steps = stored;
     if (steps == null) {
       steps =
@@ -583,7 +583,7 @@ final class DefaultSteps implements Steps {
     try {
       return client.codecs().encodeValue(codec, value);
     } catch (Exception e) {
-      throw runner.fatal(
+      throw runner.recordFatal(
           Codecs.withoutRetry(Codecs.cannotEncode("a value of step " + name, value, e)));
     }
   }

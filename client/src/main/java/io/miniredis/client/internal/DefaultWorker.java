@@ -83,7 +83,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
   private final JobRunner runner;
   private final AutoPrefetch autoPrefetch;
   final WorkerHealth health;
-  private final Function<LeasedJob, Steps> newSteps = this::steps;
+  private final Function<LeasedJob, Steps> newSteps = this::createSteps;
   private volatile boolean declared; // the server has answered the queues' declarations
   private int threads;
   private int parked; // handlers that have given up their slots to wait for a full server
@@ -135,7 +135,9 @@ final class DefaultWorker implements WorkerRegistry.Running {
             queue.client(), names, options, this::onJobsFetched, this::isIdle, this::stopFetching);
     health =
         new WorkerHealth(
-            "worker " + options.name() + " of " + names, this::serverFailure, this::currentWait);
+            "worker " + options.name() + " of " + names,
+            this::refreshServerFailure,
+            this::currentWait);
   }
 
   void start() {
@@ -212,7 +214,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
   }
 
   /** Creates the steps of a job when its handler first calls {@link Job#steps}. */
-  private Steps steps(LeasedJob leased) {
+  private Steps createSteps(LeasedJob leased) {
     if (options.batchSize() > 1) {
       throw new DoNotRetryException(
           "a handler of batches cannot use steps, since a job that waits would end it for all");
@@ -284,12 +286,16 @@ final class DefaultWorker implements WorkerRegistry.Running {
     }
   }
 
+  private void endPrefetchPauseIfDue() {
+    prefetchPaused = prefetchPaused && System.nanoTime() - prefetchPausedAt < PREFETCH_PAUSE_NANOS;
+  }
+
   /**
    * How many more jobs the worker may hold, apart from those that it prefetches automatically;
    * negative if it has more.
    */
   private int freeCapacity() {
-    prefetchPaused = prefetchPaused && System.nanoTime() - prefetchPausedAt < PREFETCH_PAUSE_NANOS;
+
     int withSlot = leases.size() - parked + reentering.size();
     return options.maxLeased() - (prefetchPaused ? options.prefetch() : 0) - Math.max(0, withSlot);
   }
@@ -309,6 +315,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
     }
     ArrayDeque<LeasedJob> surplus = new ArrayDeque<>();
     List<LeasedJob> paused = takeWithheld();
+    endPrefetchPauseIfDue();
     boolean all = prefetchPaused || prefetchOverdue;
     prefetchOverdue = false;
     while (all && freeCapacity() < 0 && !fetched.isEmpty() && canRelease(fetched.getLast())) {
@@ -407,6 +414,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
     if (fetcher.isReserved() || stopping || !released.isDone() || hasTooManyRetries()) {
       return null;
     }
+    endPrefetchPauseIfDue();
     int room = freeCapacity();
     boolean givesBack = prefetchPaused || prefetchOverdue || !withheld.isEmpty();
     int prefetch = givesBack ? 0 : autoPrefetch.wanted(Math.max(0, -room));
@@ -495,7 +503,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
    * waited long enough. If the batch is still filling, schedules another check for the end of its
    * wait.
    */
-  private boolean hasBatch() {
+  private boolean checkForBatch() {
     LeasedJob first = fetched.peek();
     if (first == null) {
       return false;
@@ -597,7 +605,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
   private boolean claimThread() {
     resumeParkedHandlers();
     boolean retries = threadStartFailed && !threadRetryScheduled && !terminated.isDone();
-    if (threadStarting || freeSlots() <= 0 || !(hasBatch() || retries)) {
+    if (threadStarting || freeSlots() <= 0 || !(checkForBatch() || retries)) {
       return false;
     }
     threads++;
@@ -642,11 +650,11 @@ final class DefaultWorker implements WorkerRegistry.Running {
 
   private void runJobs() {
     WorkerRegistry.markHandlerThread(this);
-    List<LeasedJob> batch = nextBatch(null, 0);
+    List<LeasedJob> batch = takeNextBatch(null, 0);
     while (batch != null) {
       long start = options.prefetchesAutomatically() ? System.nanoTime() : 0;
       runner.run(batch);
-      batch = nextBatch(batch, start);
+      batch = takeNextBatch(batch, start);
     }
     endIfNothingLeft();
   }
@@ -658,7 +666,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
    * @param ended the jobs that this thread has just run, or null if it is new
    * @param start when it has started them, by {@link System#nanoTime}
    */
-  private @Nullable List<LeasedJob> nextBatch(@Nullable List<LeasedJob> ended, long start) {
+  private @Nullable List<LeasedJob> takeNextBatch(@Nullable List<LeasedJob> ended, long start) {
     long elapsed = options.prefetchesAutomatically() ? System.nanoTime() - start : 0;
     List<LeasedJob> batch;
     Fetch wanted;
@@ -674,7 +682,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
       }
       turns++;
       handlersAreSlow = false;
-      batch = reentering.isEmpty() && hasBatch() ? takeBatch() : null;
+      batch = reentering.isEmpty() && checkForBatch() ? takeBatch() : null;
       if (batch == null) {
         threads--;
       }
@@ -716,8 +724,8 @@ final class DefaultWorker implements WorkerRegistry.Running {
     health.check();
   }
 
-  private @Nullable QueueException serverFailure() {
-    QueueException failure = fetcher.failure();
+  private @Nullable QueueException refreshServerFailure() {
+    QueueException failure = fetcher.refreshFailure();
     if (failure == null && hasTooManyRetries()) {
       failure = new QueueException("the server refuses too many steps or results of " + names);
     }

@@ -89,7 +89,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
     Codecs codecs = DefaultAsyncQueue.of(queue).client().codecs();
     return new DefaultWorkerBuilder<>(
             List.of(queue), jobs -> handleBatch(jobs, codec, codecs, handler))
-        .batches(maxSize, maxWait);
+        .setBatchLimits(maxSize, maxWait);
   }
 
   private static <T> void handleBatch(
@@ -134,7 +134,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
     return DefaultAsyncQueue.of(queues.get(0));
   }
 
-  WorkerBuilder<T> batches(int size, Duration wait) {
+  WorkerBuilder<T> setBatchLimits(int size, Duration wait) {
     if (size < 1 || size > MAX_BATCH_SIZE) {
       throw new IllegalArgumentException(
           "the batch size must be from 1 to " + MAX_BATCH_SIZE + ", was " + size);

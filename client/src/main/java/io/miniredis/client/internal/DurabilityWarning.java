@@ -28,11 +28,11 @@ final class DurabilityWarning {
               .send(
                   new Request<>(
                       CommandName.INFO, Request.arguments().addKey(key), true, Fields::new))
-              .whenComplete((info, problem) -> answered(key, info, problem));
+              .whenComplete((info, problem) -> onAnswer(key, info, problem));
     }
   }
 
-  private void answered(byte[] key, @Nullable Fields info, @Nullable Throwable problem) {
+  private void onAnswer(byte[] key, @Nullable Fields info, @Nullable Throwable problem) {
     if (problem != null) {
       boolean forbidden = Replies.hasCode(problem, "NOPERM");
       asked.set(forbidden); // else the put has failed too, and the next one asks again

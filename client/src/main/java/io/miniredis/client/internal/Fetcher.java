@@ -199,8 +199,8 @@ final class Fetcher {
     delayedExecutor.after(pause, () -> fetch(fetch));
   }
 
-  /** Returns why no job can be fetched at present; null if nothing is known. */
-  @Nullable QueueException failure() {
+  /** Forgets an error that has passed, and returns why no job can be fetched, or null. */
+  @Nullable QueueException refreshFailure() {
     BlockingCommand<?> get = pendingGets.command();
     if (get != null && get.isAccepted()) {
       lastError = null;

@@ -146,7 +146,7 @@ final class JobRunner {
   private void runHandlerAndHooks(List<LeasedJob> batch) {
     for (List<LeasedJob> part : interceptors.partition(batch)) {
       long start = System.nanoTime();
-      List<LeasedJob> jobs = stillLeased(part, start, job -> {});
+      List<LeasedJob> jobs = releaseUnlessStartable(part, start, job -> {});
       for (LeasedJob job : jobs) {
         options.listener().started(job);
       }
@@ -166,7 +166,8 @@ final class JobRunner {
    * timed out while waiting, those that a pause or a stop withholds, and those whose leases may
    * have expired during a pause of this JVM.
    */
-  private List<LeasedJob> stillLeased(List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
+  private List<LeasedJob> releaseUnlessStartable(
+      List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
     List<LeasedJob> leased = new ArrayList<>(jobs.size());
     List<LeasedJob> others = new ArrayList<>();
     for (LeasedJob job : jobs) {
@@ -252,7 +253,9 @@ final class JobRunner {
     for (List<LeasedJob> half :
         List.of(jobs.subList(0, middle), jobs.subList(middle, jobs.size()))) {
       invokeAndReport(
-          stillLeased(half, System.nanoTime(), job -> notifyListener(job, thrown, start)), start);
+          releaseUnlessStartable(
+              half, System.nanoTime(), job -> notifyListener(job, thrown, start)),
+          start);
     }
   }
 
@@ -341,7 +344,7 @@ final class JobRunner {
                       && state.equals("leased")) { // its children have ended meanwhile
                     sendFail(job, Acknowledgements.release(job.raw));
                   } else if (problem != null && !isLostReply(problem)) {
-                    notStored(job, "step " + suspension.step, problem);
+                    onStoreFailed(job, "step " + suspension.step, problem);
                   }
                 }));
   }
@@ -351,7 +354,7 @@ final class JobRunner {
    * dead, so that its work is not repeated. Otherwise, or if the lease is lost, this only logs a
    * warning.
    */
-  private void notStored(LeasedJob job, String what, Throwable problem) {
+  private void onStoreFailed(LeasedJob job, String what, Throwable problem) {
     Throwable failure =
         RetryingSender.isPermanentError(problem)
             ? RetryingSender.permanentFailure(what, problem)
@@ -473,11 +476,11 @@ final class JobRunner {
       return;
     }
     if (result == null) {
-      ackBatchers.computeIfAbsent(job.queue, newBatcher).done(job);
+      ackBatchers.computeIfAbsent(job.queue, newBatcher).add(job);
     } else {
       Request<Long> request =
           Acknowledgements.done(job.raw.key(), job.raw.id(), job.raw.delivery(), result);
-      track(sender.send(job, request), problem -> notStored(job, "the result", problem));
+      track(sender.send(job, request), problem -> onStoreFailed(job, "the result", problem));
     }
   }
 
@@ -487,8 +490,8 @@ final class JobRunner {
             .send(batch, Acknowledgements.done(new AckArguments(batch)), attempted)
             .whenComplete((count, problem) -> attempted.run()),
         problem ->
-            AckBatcher.toRetry(
-                    batch, problem, (job, why) -> notStored(job, "the acknowledgement", why))
+            AckBatcher.splitForRetry(
+                    batch, problem, (job, why) -> onStoreFailed(job, "the acknowledgement", why))
                 .forEach(rest -> acknowledge(rest, () -> {})));
   }
 

@@ -48,7 +48,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   /** Called by Lettuce at the start of each array: the list of jobs, one job, or its headers. */
   @Override
   public void multi(int count) {
-    if (skips()) {
+    if (skipIfSurplus()) {
       surplus += Math.max(0, count);
     } else if (field == KEY) {
       elements = count;
@@ -62,7 +62,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(@Nullable ByteBuffer bytes) {
-    if (skips()) {
+    if (skipIfSurplus()) {
       return;
     }
     if (field == GROUP) {
@@ -105,7 +105,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(long number) {
-    if (skips()) {
+    if (skipIfSurplus()) {
       return;
     }
     switch (field++) {
@@ -118,18 +118,18 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(double number) {
-    skips();
+    skipIfSurplus();
   }
 
   @Override
   public void set(boolean truth) {
-    skips();
+    skipIfSurplus();
   }
 
   /**
    * Skips the current element if it is one that a newer server has added. Returns whether it did.
    */
-  private boolean skips() {
+  private boolean skipIfSurplus() {
     if (surplus <= 0) {
       return false;
     }

@@ -179,7 +179,7 @@ final class LeaseRenewer {
         continue;
       }
       if (!job.extending && now - job.leasedAt >= job.leaseNanos() / BEATS * 2) {
-        beats.add(extension(job, now));
+        beats.add(beginRenewal(job, now));
       }
       if (!checking && now - job.fetchedAt >= CHECK_NANOS) {
         toCheck.computeIfAbsent(job.queue, queue -> new ArrayList<>()).add(job);
@@ -221,7 +221,7 @@ final class LeaseRenewer {
             });
   }
 
-  private Request<Long> extension(LeasedJob job, long now) {
+  private Request<Long> beginRenewal(LeasedJob job, long now) {
     job.extending = true;
     Request<Long> request =
         Acknowledgements.extend(
@@ -257,14 +257,14 @@ final class LeaseRenewer {
       job.cancelLimitCheck =
           connections
               .timer()
-              .after(TimeUnit.MILLISECONDS.toNanos(delayMillis), () -> extendIfTracked(job));
+              .after(TimeUnit.MILLISECONDS.toNanos(delayMillis), () -> renewIfTracked(job));
     }
   }
 
-  private void extendIfTracked(LeasedJob job) {
+  private void renewIfTracked(LeasedJob job) {
     long now = System.nanoTime();
     if (isTracked(job, now) && !job.lost) {
-      connections.router().send(extension(job, now));
+      connections.router().send(beginRenewal(job, now));
     }
   }
 

@@ -134,9 +134,9 @@ final class NodeConnection implements Request.Sender {
   }
 
   @Override
-  public void answered(Request<?> request) {
+  public void onAnswered(Request<?> request) {
     inFlight.decrementAndGet();
-    receiving();
+    onReceiving();
     if (takeovers > 0 || lastError != null) {
       takeovers = 0;
       lastError = null;
@@ -144,37 +144,37 @@ final class NodeConnection implements Request.Sender {
   }
 
   @Override
-  public void receiving() {
+  public void onReceiving() {
     if (!heard) {
       heard = true;
     }
   }
 
   @Override
-  public void uploading(int bytes) {
+  public void onUploading(int bytes) {
     uploadBytes.addAndGet(bytes);
   }
 
   @Override
-  public void refused(Request<?> request, RetryableError reply) {
-    receiving();
+  public void onRetryableError(Request<?> request, RetryableError reply) {
+    onReceiving();
     if (reply.isForMemory()) { // the node is the right one, and serves other commands
-      lost(request, false);
+      onLost(request, false);
       return;
     }
     if (!reply.isRedirection()) {
       lastError = reply;
     }
-    topology.refused(node, request, reply);
+    topology.onRetryableError(node, request, reply);
     StatefulRedisConnection<byte[], byte[]> current = connection;
     if (current != null && reply.suggestsAnotherServer() && inFlight.get() == 1) {
       lose(current); // the address may lead to the new leader by now
     }
-    lost(request, reply.mayHaveRun());
+    onLost(request, reply.mayHaveRun());
   }
 
   @Override
-  public void lost(Request<?> request, boolean mayHaveRun) {
+  public void onLost(Request<?> request, boolean mayHaveRun) {
     inFlight.decrementAndGet();
     request.uncertain |= mayHaveRun;
     if (closed) {
@@ -266,14 +266,14 @@ final class NodeConnection implements Request.Sender {
         .whenComplete(
             (established, problem) -> {
               if (problem == null) {
-                connected(established);
+                onConnected(established);
               } else {
-                notConnected(Futures.cause(problem));
+                onConnectFailed(Futures.cause(problem));
               }
             });
   }
 
-  private void connected(StatefulRedisConnection<byte[], byte[]> established) {
+  private void onConnected(StatefulRedisConnection<byte[], byte[]> established) {
     lock.lock();
     try {
       connecting = false;
@@ -311,7 +311,7 @@ final class NodeConnection implements Request.Sender {
     }
   }
 
-  private void notConnected(Throwable problem) {
+  private void onConnectFailed(Throwable problem) {
     long pause;
     lock.lock();
     try {
@@ -326,7 +326,7 @@ final class NodeConnection implements Request.Sender {
     } finally {
       lock.unlock();
     }
-    topology.unreachable(node);
+    topology.onUnreachable(node);
     connector.delayedExecutor().after(pause, this::connectAgain);
   }
 
@@ -429,7 +429,7 @@ final class NodeConnection implements Request.Sender {
         (TICKS_UNTIL_SPARE << Math.min(takeovers, MAX_DOUBLINGS))
             + Ticks.forUpload(uploadBytes.get());
     StatefulRedisConnection<byte[], byte[]> next =
-        silentTicks < maxSilentTicks ? null : readySpare();
+        silentTicks < maxSilentTicks ? null : pollSpare();
     if (next == null && silentTicks * Ticks.NANOS < replyTimeoutNanos) {
       return null;
     }
@@ -440,7 +440,7 @@ final class NodeConnection implements Request.Sender {
       takeovers++;
       spare = null;
       silentTicks = 0;
-      connected(next);
+      onConnected(next);
     }
     return current;
   }
@@ -450,7 +450,7 @@ final class NodeConnection implements Request.Sender {
    * a later one returns the new connection, after a grace period for the old one. Until then it
    * returns null.
    */
-  private @Nullable StatefulRedisConnection<byte[], byte[]> readySpare() {
+  private @Nullable StatefulRedisConnection<byte[], byte[]> pollSpare() {
     CompletableFuture<StatefulRedisConnection<byte[], byte[]>> opening = spare;
     if (opening == null) {
       connector.avoidAddress(node);

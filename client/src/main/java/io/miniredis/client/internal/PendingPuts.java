@@ -81,7 +81,7 @@ final class PendingPuts {
     lock.lock();
     try {
       trying--;
-      waits = isFull && !putter.ended();
+      waits = isFull && !putter.endIfAborted();
       if (waits) {
         putters.add(putter);
       }
@@ -107,7 +107,7 @@ final class PendingPuts {
       }
       putter = putters.iterator().next();
       first = putter;
-      wait = BlockingCommand.start(connections, putter.waiting());
+      wait = BlockingCommand.start(connections, putter.createBlockingRequest());
     } finally {
       lock.unlock();
     }
@@ -177,7 +177,7 @@ final class PendingPuts {
       this.put = put;
     }
 
-    private Request<List<String>> waiting() {
+    private Request<List<String>> createBlockingRequest() {
       Request<List<String>> request = put.request(false);
       waiting = request;
       return request;
@@ -191,7 +191,7 @@ final class PendingPuts {
       }
     }
 
-    private boolean ended() {
+    private boolean endIfAborted() {
       if (aborted && !isDone()) {
         finish(null, noRoom());
       }

@@ -70,7 +70,7 @@ public final class PutProbes {
   public record Check(PutProbes owner, Kind kind, int bytes, boolean isForPut) {
     /** Completes when the probe has ended, usually because the server accepts writes again. */
     public CompletableFuture<?> whenAnswered() {
-      return owner.probe(this).outcome.copy();
+      return owner.startOrJoin(this).outcome.copy();
     }
 
     /**
@@ -84,11 +84,11 @@ public final class PutProbes {
      */
     public void require(Duration tolerance) {
       long limit = Request.nanos(tolerance);
-      QueueException error = owner.await(owner.probe(this), kind.queue, limit);
+      QueueException error = owner.await(owner.startOrJoin(this), kind.queue, limit);
       if (kind.hasPriority
           && error != null
           && owner.declarations.restoreForPriority(kind.queue, error).join()) {
-        error = owner.await(owner.probe(this), kind.queue, limit);
+        error = owner.await(owner.startOrJoin(this), kind.queue, limit);
       }
       if (error instanceof QueueConnectionException || (error != null && isForPut)) {
         throw Futures.copyOf(error);
@@ -143,7 +143,7 @@ public final class PutProbes {
         reason);
   }
 
-  private Probe probe(Check check) {
+  private Probe startOrJoin(Check check) {
     Probe probe = probes.get(check.kind);
     if (probe == null) {
       Request<Boolean> request = request(check.kind, check.bytes);

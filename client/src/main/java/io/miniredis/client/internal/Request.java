@@ -251,20 +251,20 @@ final class Request<R> {
     /**
      * The server has given its final reply, with which the request's future is about to complete.
      */
-    void answered(Request<?> request);
+    void onAnswered(Request<?> request);
 
     /**
      * The attempt was lost without a reply; the future is not complete.
      *
      * @param mayHaveRun whether the server may have run the command
      */
-    void lost(Request<?> request, boolean mayHaveRun);
+    void onLost(Request<?> request, boolean mayHaveRun);
 
     /**
      * Called when a node answers with a retryable error, such as a redirection. The request's
      * future is not complete, so the sender must retry or fail it.
      */
-    void refused(Request<?> request, RetryableError retryable);
+    void onRetryableError(Request<?> request, RetryableError retryable);
 
     /**
      * Called when a blocking command has timed out at the server. Returns true if the sender has
@@ -275,13 +275,13 @@ final class Request<R> {
     }
 
     /** A part of a reply has arrived. */
-    default void receiving() {}
+    default void onReceiving() {}
 
     /**
      * Announces the upload of a large command, which extends timeouts. Called again with the
      * negated size when its reply arrives.
      */
-    default void uploading(int bytes) {}
+    default void onUploading(int bytes) {}
   }
 
   /**
@@ -290,15 +290,15 @@ final class Request<R> {
    */
   private static final class FailLost implements Sender {
     @Override
-    public void answered(Request<?> request) {}
+    public void onAnswered(Request<?> request) {}
 
     @Override
-    public void refused(Request<?> request, RetryableError retryable) {
+    public void onRetryableError(Request<?> request, RetryableError retryable) {
       request.result.completeExceptionally(new QueueConnectionException(retryable.message(), null));
     }
 
     @Override
-    public void lost(Request<?> request, boolean mayHaveRun) {
+    public void onLost(Request<?> request, boolean mayHaveRun) {
       request.result.completeExceptionally(new QueueConnectionException("connection lost", null));
     }
   }
@@ -326,7 +326,7 @@ final class Request<R> {
       written = true;
       if (out.writerIndex() - start >= LARGE_BYTES) {
         largeBytes = out.writerIndex() - start;
-        sender.uploading(largeBytes);
+        sender.onUploading(largeBytes);
       }
     }
 
@@ -337,7 +337,7 @@ final class Request<R> {
     @Override
     public CommandOutput<byte[], byte[], @Nullable Object> getOutput() {
       if (written) {
-        sender.receiving();
+        sender.onReceiving();
       }
       return super.getOutput();
     }
@@ -349,7 +349,7 @@ final class Request<R> {
       }
       super.complete();
       if (largeBytes > 0) {
-        sender.uploading(-largeBytes);
+        sender.onUploading(-largeBytes);
       }
       String error = getError();
       RetryableError retryable =
@@ -361,13 +361,13 @@ final class Request<R> {
           && !(failsOnReplacement && RetryableError.isForReplacement(retryable.message()))) {
         lastError = retryable;
         retryableErrors++;
-        sender.refused(Request.this, retryable);
+        sender.onRetryableError(Request.this, retryable);
         return;
       }
       if (error == null && get() == null && sender.renew()) {
         return;
       }
-      sender.answered(Request.this);
+      sender.onAnswered(Request.this);
       if (error != null) {
         result.completeExceptionally(problem(error));
       } else {
@@ -386,7 +386,7 @@ final class Request<R> {
         return false;
       }
       super.completeExceptionally(problem);
-      sender.lost(Request.this, true);
+      sender.onLost(Request.this, true);
       return true;
     }
 
@@ -394,7 +394,7 @@ final class Request<R> {
     public void cancel() {
       if (!isDone()) {
         super.cancel();
-        sender.lost(Request.this, true);
+        sender.onLost(Request.this, true);
       }
     }
 
@@ -410,7 +410,7 @@ final class Request<R> {
     void notSent() {
       if (!isDone()) {
         super.cancel();
-        sender.lost(Request.this, false);
+        sender.onLost(Request.this, false);
       }
     }
   }

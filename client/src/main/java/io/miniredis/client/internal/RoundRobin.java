@@ -37,10 +37,10 @@ final class RoundRobin {
 
   private void run() {
     timer.after(periodNanos, this::run);
-    due().forEach(Runnable::run);
+    takeDue().forEach(Runnable::run);
   }
 
-  private synchronized List<Runnable> due() {
+  private synchronized List<Runnable> takeDue() {
     List<Runnable> due = checks.stream().limit(MAX_CHECKS_PER_PERIOD).toList();
     due.forEach(checks::remove);
     checks.addAll(due);

@@ -69,7 +69,7 @@ final class StepFailures {
    * attached to stored step failures only here: a replay lacks them, so the handler must never see
    * them.
    */
-  synchronized Throwable toReport(Throwable thrown) {
+  synchronized Throwable prepareReport(Throwable thrown) {
     originals.keySet().removeIf(failure -> failure.getCause() != null); // set by the handler
     originals.forEach(Throwable::initCause);
     Source source = source(thrown);

@@ -219,14 +219,14 @@ final class StepRunner {
    */
   synchronized void checkMayWait(String name) {
     if (isInsideStep()) {
-      throw fatal(
+      throw recordFatal(
           new DoNotRetryException(
               "step "
                   + LogText.escape(name)
                   + " waits inside the work of another step, which would run twice: move it out"));
     }
     if (suspension != null && isSuspendedByAnotherThread()) {
-      throw fatal(
+      throw recordFatal(
           new DoNotRetryException(
               "the steps "
                   + LogText.escape(suspension.step)
@@ -253,7 +253,7 @@ final class StepRunner {
    * Records a fatal error, and returns it for the caller to throw. The job becomes dead when its
    * handler ends, even if the handler catches the exception.
    */
-  synchronized DoNotRetryException fatal(DoNotRetryException reason) {
+  synchronized DoNotRetryException recordFatal(DoNotRetryException reason) {
     if (fatal == null) {
       fatal = reason;
     }
@@ -292,7 +292,7 @@ final class StepRunner {
         loseLease.run();
       }
       throw RetryingSender.isPermanentError(e)
-          ? fatal(RetryingSender.permanentFailure("step " + name, e))
+          ? recordFatal(RetryingSender.permanentFailure("step " + name, e))
           : e;
     }
   }
@@ -337,11 +337,11 @@ final class StepRunner {
     if (hasWork) {
       waitFor(allStored);
     }
-    Throwable outcome = outcome(thrown);
-    return outcome == null ? null : failures.toReport(outcome);
+    Throwable outcome = decideOutcome(thrown);
+    return outcome == null ? null : failures.prepareReport(outcome);
   }
 
-  private synchronized @Nullable Throwable outcome(@Nullable Throwable thrown) {
+  private synchronized @Nullable Throwable decideOutcome(@Nullable Throwable thrown) {
     if (fatal != null) {
       return fatal;
     }

@@ -90,7 +90,7 @@ final class Topology {
    * Updates the routing after a node has refused a request. Follows ASK and MOVED, and looks the
    * masters up again if they may have changed. Does not resend the request.
    */
-  void refused(Node node, Request<?> request, RetryableError error) {
+  void onRetryableError(Node node, Request<?> request, RetryableError error) {
     if (request.retryableErrors == ERRORS_BEFORE_WARNING && request.command == CommandName.GET) {
       LOG.warn("{} refuses {}, retrying: {}", node, request.command, error.message());
     }
@@ -100,7 +100,7 @@ final class Topology {
     switch (error.code()) {
       case "ASK" -> request.ask(error.target(node));
       case "MOVED" -> {
-        moved(error.slot(), error.target(node));
+        onMoved(error.slot(), error.target(node));
         lookUp();
       }
       case "READONLY" -> lookUp();
@@ -108,7 +108,7 @@ final class Topology {
     }
   }
 
-  private synchronized void moved(int slot, Node owner) {
+  private synchronized void onMoved(int slot, Node owner) {
     @Nullable Node[] known = owners;
     if (known == null || !owner.equals(known[slot])) {
       @Nullable Node[] slots = known == null ? new Node[SlotHash.SLOT_COUNT] : known.clone();
@@ -119,7 +119,7 @@ final class Topology {
   }
 
   /** Forgets the slots of a node that accepts no connection; MOVED names their next master. */
-  synchronized void unreachable(Node node) {
+  synchronized void onUnreachable(Node node) {
     @Nullable Node[] known = owners;
     if (known != null) {
       @Nullable Node[] slots = known.clone();

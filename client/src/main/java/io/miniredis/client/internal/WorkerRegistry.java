@@ -162,7 +162,7 @@ final class WorkerRegistry {
       watchdog.start();
       hasWatchdog = true;
     }
-    terminated.thenRun(() -> ended(worker));
+    terminated.thenRun(() -> onEnded(worker));
   }
 
   private void runWatchdog() {
@@ -194,7 +194,7 @@ final class WorkerRegistry {
     return hasWatchdog;
   }
 
-  private synchronized void ended(Running worker) {
+  private synchronized void onEnded(Running worker) {
     running.remove(worker);
     if (running.isEmpty()) {
       notifyAll();

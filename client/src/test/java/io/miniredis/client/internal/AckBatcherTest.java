@@ -15,7 +15,7 @@ class AckBatcherTest {
   }
 
   private static List<List<LeasedJob>> retries(String refused, LeasedJob... batch) {
-    return AckBatcher.toRetry(
+    return AckBatcher.splitForRetry(
         List.of(batch),
         Replies.error("NOTLEASED there is no such lease: " + refused),
         (job, problem) -> {});

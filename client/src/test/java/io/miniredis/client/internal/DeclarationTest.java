@@ -109,12 +109,12 @@ class DeclarationTest {
     queue.admin().repeat("of-another-program", HOUR, "x");
     Declaration deployed = queue.declare(version(5, "@app/kept"));
     deployed.applied().get();
-    ((DefaultDeclaration) old).pass().get();
+    ((DefaultDeclaration) old).reconcile().get();
     assertThat(stored()).isEqualTo("5 [@app/kept=v5, of-another-program=x]");
 
     server.call("Q.ALTER", "q", "MAXDELIVERIES", 9);
-    ((DefaultDeclaration) old).pass().get();
-    ((DefaultDeclaration) deployed).pass().get();
+    ((DefaultDeclaration) old).reconcile().get();
+    ((DefaultDeclaration) deployed).reconcile().get();
     assertThat(stored()).startsWith("9 ");
   }
 
@@ -127,7 +127,7 @@ class DeclarationTest {
     assertThatThrownBy(wrong.applied()::join).hasCauseInstanceOf(QueueCommandException.class);
 
     server.call("Q.ALTER", "q", "MAXDELIVERIES", 9);
-    ((DefaultDeclaration) wrong).pass().get();
+    ((DefaultDeclaration) wrong).reconcile().get();
     assertThat(wrong.failure().orElseThrow()).hasMessageContaining("CRON");
     assertThat(stored()).isEqualTo("9 []");
   }
@@ -143,7 +143,7 @@ class DeclarationTest {
     assertThat(declaration.failure()).isEmpty();
 
     server.faults().clear();
-    ((DefaultDeclaration) declaration).pass().get();
+    ((DefaultDeclaration) declaration).reconcile().get();
     awaitOldVersion();
   }
 
