@@ -32,9 +32,7 @@ final class Acknowledgements {
 
   static Request<Long> done(byte[] key, String id, long delivery, byte[] result) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery)
-            .add("RESULT")
-            .add(result);
+        delivery(Request.arguments(key, id), delivery).add("RESULT").add(result);
     return done(arguments);
   }
 
@@ -47,8 +45,7 @@ final class Acknowledgements {
   }
 
   static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {
-    CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery);
+    CommandArgs<byte[], byte[]> arguments = delivery(Request.arguments(key, id), delivery);
     Duration delay = options.delay();
     if (delay != null) {
       arguments.add("DELAY").add(delay.toMillis());
@@ -65,7 +62,7 @@ final class Acknowledgements {
 
   static Request<String> release(byte[] key, String id, long delivery) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)), delivery).add("RELEASE");
+        delivery(Request.arguments(key, id), delivery).add("RELEASE");
     return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments));
   }
 
@@ -108,14 +105,14 @@ final class Acknowledgements {
    */
   static Request<Long> extend(byte[] key, String id, long delivery, long millis) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)).add(millis), delivery);
+        delivery(Request.arguments(key, id).add(millis), delivery);
     return new Request<>(CommandName.EXTEND, arguments, true, Replies::number);
   }
 
   static Request<String> progress(
       byte[] key, String id, long delivery, int percent, String message) {
     CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments().addKey(key).add(Utf8.bytes(id)).add(percent), delivery);
+        delivery(Request.arguments(key, id).add(percent), delivery);
     return new Request<>(
         CommandName.PROGRESS,
         arguments.add("MESSAGE").add(Utf8.bytes(message)),

@@ -11,8 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state that all queues of a client share: connections, waiting puts and gets, interceptors,
- * codecs, declarations and workers. Callers that wait for the same queue share one blocking
- * command.
+ * codecs, declarations and workers. Callers that wait for one queue share a blocking command.
  */
 final class ClientState {
 

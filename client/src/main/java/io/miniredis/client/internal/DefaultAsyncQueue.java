@@ -552,7 +552,7 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private CommandArgs<byte[], byte[]> job(String id) {
-    return Request.arguments().addKey(key).add(Utf8.bytes(id));
+    return Request.arguments(key, id);
   }
 
   private CompletableFuture<Boolean> change(

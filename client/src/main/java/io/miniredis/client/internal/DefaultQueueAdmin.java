@@ -1,7 +1,5 @@
 package io.miniredis.client.internal;
 
-import static io.miniredis.client.internal.Futures.await;
-
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.ConsumerInfo;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +44,24 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     return Request.arguments().addKey(key);
   }
 
+  private <R> R call(Request<R> request) {
+    return Futures.await(router.send(request));
+  }
+
+  private long callOnce(CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return call(QueueCommands.once(command, arguments));
+  }
+
+  private <R> R query(
+      CommandName command,
+      CommandArgs<byte[], byte[]> arguments,
+      Function<@Nullable Object, R> reader) {
+    return call(new Request<>(command, arguments, true, reader));
+  }
+
   @Override
   public QueueInfo info() {
-    return await(router.send(QueueCommands.info(key)));
+    return call(QueueCommands.info(key));
   }
 
   @Override
@@ -64,7 +78,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     Request<String> request = QueueCommands.pause(key, group, duration);
     CompletableFuture<?> handled = workers.beforePause(queueName, group, duration, request.result);
     router.send(request);
-    await(handled);
+    Futures.await(handled);
   }
 
   @Override
@@ -77,14 +91,17 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     CompletableFuture<?> handled =
         request.result.thenRun(() -> workers.afterResume(queueName, group));
     router.send(request);
-    await(handled);
+    Futures.await(handled);
   }
 
   @Override
   public List<JobInfo<T>> peek(JobState state, int start, int count) {
-    CommandArgs<byte[], byte[]> arguments =
-        arguments().add("STATE").add(state.name()).add(start).add(count);
-    return await(router.send(new Request<>(CommandName.PEEK, arguments, true, this::jobs)));
+    return peek(state.name(), start, count);
+  }
+
+  private List<JobInfo<T>> peek(String state, int start, int count) {
+    return query(
+        CommandName.PEEK, arguments().add("STATE").add(state).add(start).add(count), this::jobs);
   }
 
   private List<JobInfo<T>> jobs(@Nullable Object reply) {
@@ -97,40 +114,28 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public List<JobInfo<T>> finished(int start, int count) {
-    CommandArgs<byte[], byte[]> arguments =
-        arguments().add("STATE").add("FINISHED").add(start).add(count);
-    return await(router.send(new Request<>(CommandName.PEEK, arguments, true, this::jobs)));
+    return peek("FINISHED", start, count);
   }
 
   @Override
   public List<ConsumerInfo> consumers() {
-    return await(
-        router.send(
-            new Request<>(
-                CommandName.INFO,
-                arguments().add("CONSUMERS"),
-                true,
-                reply ->
-                    Replies.list(reply).stream()
-                        .map(map -> ApiAccess.get().consumerInfo(new Fields(map)))
-                        .toList())));
+    return query(
+        CommandName.INFO,
+        arguments().add("CONSUMERS"),
+        reply ->
+            Replies.list(reply).stream()
+                .map(map -> ApiAccess.get().consumerInfo(new Fields(map)))
+                .toList());
   }
 
   @Override
   public Optional<JobInfo<T>> job(String id) {
-    return await(
-        router.send(QueueCommands.job(key, id, job -> ApiAccess.get().jobInfo(job, codec))));
+    return call(QueueCommands.job(key, id, job -> ApiAccess.get().jobInfo(job, codec)));
   }
 
   @Override
   public List<StepInfo> steps(String id) {
-    return await(
-        router.send(
-            new Request<>(
-                CommandName.STEPS,
-                arguments().add(Utf8.bytes(id)),
-                true,
-                reply -> steps(id, reply))));
+    return query(CommandName.STEPS, Request.arguments(key, id), reply -> steps(id, reply));
   }
 
   private List<StepInfo> steps(String id, @Nullable Object reply) {
@@ -144,51 +149,42 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public boolean retry(String id) {
-    return await(
-            router.send(QueueCommands.once(CommandName.RETRY, arguments().add(Utf8.bytes(id)))))
-        > 0;
+    return callOnce(CommandName.RETRY, Request.arguments(key, id)) > 0;
   }
 
   @Override
   public boolean retryFrom(String id, String step) {
     CommandArgs<byte[], byte[]> arguments =
-        arguments().add(Utf8.bytes(id)).add("FROM").add(Utf8.bytes(step));
-    return await(router.send(QueueCommands.once(CommandName.RETRY, arguments))) > 0;
+        Request.arguments(key, id).add("FROM").add(Utf8.bytes(step));
+    return callOnce(CommandName.RETRY, arguments) > 0;
   }
 
   @Override
   public long retryAll() {
-    return await(router.send(QueueCommands.once(CommandName.RETRY, arguments().add("ALL"))));
+    return callOnce(CommandName.RETRY, arguments().add("ALL"));
   }
 
   @Override
   public long retryAllFrom(String step) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("ALL").add("FROM").add(Utf8.bytes(step));
-    return await(router.send(QueueCommands.once(CommandName.RETRY, arguments)));
+    return callOnce(CommandName.RETRY, arguments);
   }
 
   @Override
   public long purge() {
-    return await(router.send(QueueCommands.once(CommandName.PURGE, arguments())));
+    return callOnce(CommandName.PURGE, arguments());
   }
 
   @Override
   public long purge(JobState state) {
-    return await(
-        router.send(
-            QueueCommands.once(CommandName.PURGE, arguments().add("STATE").add(state.name()))));
+    return callOnce(CommandName.PURGE, arguments().add("STATE").add(state.name()));
   }
 
   @Override
   public GroupInfo group(String name) {
-    return await(
-        router.send(
-            new Request<>(
-                CommandName.INFO,
-                ofGroup(name),
-                true,
-                map -> ApiAccess.get().groupInfo(new Fields(map)))));
+    return query(
+        CommandName.INFO, ofGroup(name), map -> ApiAccess.get().groupInfo(new Fields(map)));
   }
 
   @Override
@@ -221,8 +217,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     if (group != null) {
       arguments.add("GROUP").add(Utf8.bytes(group));
     }
-    List<@Nullable Object> reply =
-        await(router.send(new Request<>(command, arguments, true, Replies::list)));
+    List<@Nullable Object> reply = query(command, arguments, Replies::list);
     return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
   }
 
@@ -243,14 +238,12 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public long purgeGroup(String name) {
-    return await(router.send(QueueCommands.once(CommandName.PURGE, ofGroup(name))));
+    return callOnce(CommandName.PURGE, ofGroup(name));
   }
 
   @Override
   public long purgeGroup(String name, JobState state) {
-    return await(
-        router.send(
-            QueueCommands.once(CommandName.PURGE, ofGroup(name).add("STATE").add(state.name()))));
+    return callOnce(CommandName.PURGE, ofGroup(name).add("STATE").add(state.name()));
   }
 
   /**
@@ -282,17 +275,16 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   }
 
   private void store(Schedule<T> schedule) {
-    await(router.send(schedule.request(key, schedule.encodePayload(codec), false)));
+    call(schedule.request(key, schedule.encodePayload(codec), false));
   }
 
   @Override
   public List<RepeatInfo<T>> repeats() {
-    return await(router.send(QueueCommands.repeats(key, codec)));
+    return call(QueueCommands.repeats(key, codec));
   }
 
   @Override
   public boolean unrepeat(String name) {
-    return await(
-        router.send(QueueCommands.flag(CommandName.UNREPEAT, arguments().add(Utf8.bytes(name)))));
+    return call(QueueCommands.flag(CommandName.UNREPEAT, arguments().add(Utf8.bytes(name))));
   }
 }

@@ -568,7 +568,7 @@ final class DefaultSteps implements Steps {
   }
 
   private CommandArgs<byte[], byte[]> ofJob() {
-    return Request.arguments().addKey(job.raw.key()).add(Utf8.bytes(job.raw.id()));
+    return Request.arguments(job.raw.key(), job.raw.id());
   }
 
   private CommandArgs<byte[], byte[]> named(String name) {

@@ -23,12 +23,9 @@ final class DurabilityWarning {
   /** Checks the server's durability with Q.INFO after the client's first put. */
   void afterPut(RequestRouter router, byte[] key) {
     if (!asked.get() && asked.compareAndSet(false, true)) {
-      answer =
-          router
-              .send(
-                  new Request<>(
-                      CommandName.INFO, Request.arguments().addKey(key), true, Fields::new))
-              .whenComplete((info, problem) -> onAnswer(key, info, problem));
+      var request =
+          new Request<>(CommandName.INFO, Request.arguments().addKey(key), true, Fields::new);
+      answer = router.send(request).whenComplete((info, problem) -> onAnswer(key, info, problem));
     }
   }
 

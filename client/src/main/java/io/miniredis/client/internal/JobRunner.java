@@ -48,6 +48,7 @@ final class JobRunner {
   private final RetryingSender sender;
   private final Runnable suspended;
   private final WorkerOptions options;
+  private final RateLimitedLog warnings;
   private final JobInterceptorChain interceptors;
   private final WorkerRegistry workers;
   private final Body body;
@@ -100,6 +101,7 @@ final class JobRunner {
     this.sender = sender;
     this.suspended = suspended;
     this.options = options;
+    this.warnings = options.warnings();
     this.interceptors = new JobInterceptorChain(client.interceptors());
     this.body = body;
     this.newBatcher = queue -> new AckBatcher(this::acknowledge);
@@ -111,10 +113,8 @@ final class JobRunner {
    */
   boolean admitSuspect(LeasedJob job) {
     if (Quarantine.admit(job, connections::isClosed)) {
-      options
-          .warnings()
-          .alwaysWarn(
-              job + " runs again after a lost lease, in delivery " + job.raw.deliveries(), null);
+      warnings.alwaysWarn(
+          job + " runs again after a lost lease, in delivery " + job.raw.deliveries(), null);
       return true;
     }
     if (job.end()) {
@@ -137,9 +137,7 @@ final class JobRunner {
         batch.get(i).hasThread = false;
         leases.remove(batch.get(i));
       }
-      options
-          .warnings()
-          .alwaysWarn("cannot report the outcome of " + batch + ", whose lease will expire", e);
+      warnings.alwaysWarn("cannot report the outcome of " + batch + ", whose lease will expire", e);
     }
   }
 
@@ -239,16 +237,14 @@ final class JobRunner {
 
   /** Runs each half of a failed batch again, until the jobs that fail are alone. */
   private void bisect(List<LeasedJob> jobs, Throwable thrown, long start) {
-    options
-        .warnings()
-        .warn(
-            "a batch of queue "
-                + jobs.get(0).queue
-                + " failed, and its "
-                + jobs.size()
-                + " jobs run again in halves: "
-                + ErrorText.summary(thrown),
-            thrown);
+    warnings.warn(
+        "a batch of queue "
+            + jobs.get(0).queue
+            + " failed, and its "
+            + jobs.size()
+            + " jobs run again in halves: "
+            + ErrorText.summary(thrown),
+        thrown);
     int middle = (jobs.size() + 1) / 2;
     for (List<LeasedJob> half :
         List.of(jobs.subList(0, middle), jobs.subList(middle, jobs.size()))) {
@@ -276,10 +272,8 @@ final class JobRunner {
     try {
       interceptors.run(List.of(job), hook);
     } catch (Throwable thrown) {
-      options
-          .warnings()
-          .alwaysWarn(
-              "the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
+      warnings.alwaysWarn(
+          "the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
     }
     synchronized (hooks) {
       hooks.remove(Thread.currentThread());
@@ -503,10 +497,8 @@ final class JobRunner {
     }
     String summary = ErrorText.summary(failure);
     if (job.raw.isAtMostOnce()) {
-      options
-          .warnings()
-          .alwaysWarn(
-              job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
+      warnings.alwaysWarn(
+          job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
       return CompletableFuture.completedFuture(false);
     }
     Duration delay = postponement(failure);
@@ -515,14 +507,13 @@ final class JobRunner {
       if (ErrorText.verdict(failure) instanceof RetryLaterException) {
         LOG.debug(message);
       } else {
-        options.warnings().warn(message, null);
+        warnings.warn(message, null);
       }
       sendFail(job, Acknowledgements.postpone(job.raw, delay));
       return CompletableFuture.completedFuture(false);
     }
-    options
-        .warnings()
-        .alwaysWarn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
+    warnings.alwaysWarn(
+        job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
     Request<String> request =
         Acknowledgements.fail(
             job.raw.key(), job.raw.id(), job.raw.delivery(), failOptions(job, failure));
@@ -541,15 +532,9 @@ final class JobRunner {
                 state -> {
                   boolean isDead = state.equals("dead") || state.equals("moved");
                   if (isDead) {
-                    options
-                        .warnings()
-                        .alwaysWarn(
-                            job
-                                + " is dead after delivery "
-                                + job.raw.deliveries()
-                                + ": "
-                                + summary,
-                            null);
+                    warnings.alwaysWarn(
+                        job + " is dead after delivery " + job.raw.deliveries() + ": " + summary,
+                        null);
                     options.listener().died(job);
                   }
                   return isDead;
@@ -569,7 +554,7 @@ final class JobRunner {
     } else if (scope == ApiAccess.Scope.GROUP && group != null) {
       pause(job, group, later);
     } else if (scope == ApiAccess.Scope.GROUP) {
-      options.warnings().warn(job + " has no job group to pause: " + later.getMessage(), null);
+      warnings.warn(job + " has no job group to pause: " + later.getMessage(), null);
     }
   }
 
@@ -580,10 +565,8 @@ final class JobRunner {
     track(
         router.send(request),
         problem ->
-            options
-                .warnings()
-                .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null));
-    options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
+            warnings.warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null));
+    warnings.warn(job + " pauses " + paused + ": " + later.getMessage(), null);
   }
 
   /**
@@ -706,9 +689,7 @@ final class JobRunner {
   }
 
   private void warnUnacknowledged(LeasedJob job, Throwable problem) {
-    options
-        .warnings()
-        .warn(job + " was not acknowledged and may run again: " + problem.getMessage(), null);
+    warnings.warn(job + " was not acknowledged and may run again: " + problem.getMessage(), null);
     options.listener().leaseLost(job);
   }
 

@@ -4,7 +4,6 @@ import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.QueueConnectionException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -189,21 +188,12 @@ final class PendingGets {
           .thenCompose(released -> distribute(jobs.stream().filter(RawJob::isAtMostOnce).toList()));
     }
     List<RawJob> left = jobs;
-    if (jobs.isEmpty() && ofWorker) {
-      answerWithoutJobs();
+    Getter worker = jobs.isEmpty() && ofWorker ? pollGetter() : null;
+    if (worker != null) {
+      worker.complete(List.of()); // it decides about its next fetch
     }
     while (!left.isEmpty()) {
-      Getter getter;
-      lock.lock();
-      try {
-        Iterator<Getter> first = getters.iterator();
-        getter = first.hasNext() ? first.next() : null;
-        if (getter != null) {
-          first.remove();
-        }
-      } finally {
-        lock.unlock();
-      }
+      Getter getter = pollGetter();
       if (getter == null) {
         return release(connections.router(), left)
             .thenRun(this::sendNextGet); // the next Q.GET must get the returned jobs first
@@ -235,20 +225,16 @@ final class PendingGets {
     return request;
   }
 
-  /** Passes an empty reply on, so that the worker decides about its next fetch. */
-  private void answerWithoutJobs() {
-    Getter first;
+  /** Removes and returns the caller that has waited longest, or null. */
+  private @Nullable Getter pollGetter() {
     lock.lock();
     try {
-      first = getters.isEmpty() ? null : getters.iterator().next();
-      if (first == null) {
-        return;
-      }
+      Getter first = getters.isEmpty() ? null : getters.iterator().next();
       getters.remove(first);
+      return first;
     } finally {
       lock.unlock();
     }
-    first.complete(List.of());
   }
 
   /**

@@ -100,6 +100,7 @@ final class PendingPuts {
   /** Sends the oldest waiting put as a blocking command, unless one is in flight. */
   private void sendOldest() {
     Putter putter;
+    BlockingCommand<List<String>> started;
     lock.lock();
     try {
       if (wait != null || putters.isEmpty()) {
@@ -107,11 +108,12 @@ final class PendingPuts {
       }
       putter = putters.iterator().next();
       first = putter;
-      wait = BlockingCommand.start(connections, putter.createBlockingRequest());
+      started = BlockingCommand.start(connections, putter.put.request(false));
+      wait = started;
     } finally {
       lock.unlock();
     }
-    putter.listen();
+    started.result().whenComplete((answer, problem) -> onBlockingReply(putter, answer, problem));
   }
 
   private void onBlockingReply(
@@ -169,26 +171,11 @@ final class PendingPuts {
   static final class Putter extends CompletableFuture<List<String>> {
     private final PendingPuts owner;
     private final DefaultPut put;
-    private @Nullable Request<List<String>> waiting;
     private volatile boolean aborted;
 
     private Putter(PendingPuts owner, DefaultPut put) {
       this.owner = owner;
       this.put = put;
-    }
-
-    private Request<List<String>> createBlockingRequest() {
-      Request<List<String>> request = put.request(false);
-      waiting = request;
-      return request;
-    }
-
-    private void listen() {
-      Request<List<String>> request = waiting;
-      if (request != null) {
-        request.result.whenComplete(
-            (answer, problem) -> owner.onBlockingReply(this, answer, problem));
-      }
     }
 
     private boolean endIfAborted() {

@@ -50,7 +50,7 @@ final class QueueCommands {
   static <R> Request<Optional<R>> job(byte[] key, String id, Function<Fields, R> reader) {
     return new Request<>(
         CommandName.JOB,
-        Request.arguments().addKey(key).add(Utf8.bytes(id)),
+        Request.arguments(key, id),
         true,
         reply -> Optional.ofNullable(reply).map(Fields::new).map(reader));
   }
@@ -81,7 +81,7 @@ final class QueueCommands {
   }
 
   static Request<Optional<byte[]>> result(byte[] key, String id, boolean nowait) {
-    CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(Utf8.bytes(id));
+    CommandArgs<byte[], byte[]> job = Request.arguments(key, id);
     return new Request<>(
         CommandName.RESULT,
         nowait ? job.add("NOWAIT") : new WaitArguments(job),

@@ -216,6 +216,11 @@ final class Request<R> {
     return new CommandArgs<>(ByteArrayCodec.INSTANCE);
   }
 
+  /** Returns the arguments with which a command for one job begins. */
+  static CommandArgs<byte[], byte[]> arguments(byte[] key, String id) {
+    return arguments().addKey(key).add(Utf8.bytes(id));
+  }
+
   /** Returns the exception for a command whose outcome is unknown because its reply was lost. */
   static QueueConnectionException unknown(CommandName command, @Nullable Throwable retryError) {
     return new QueueConnectionException(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the non-blocking commands of a client, on one {@link NodeConnection} for each master. After
- * MOVED or another {@link RetryableError}, that updates the {@link Topology} and returns the
- * request.
+ * a {@link RetryableError} such as MOVED, {@link Topology} learns the new master, and the request
+ * is routed again.
  */
 final class RequestRouter {
   /**

@@ -19,9 +19,8 @@ import org.slf4j.LoggerFactory;
  * Chooses the node for each command. The choice may be out of date: a node that is not the master
  * refuses the command, which then is sent again.
  *
- * <p>The masters are looked up after a retryable error or a lost connection. They are also looked
- * up periodically, because a master that hangs neither refuses a command nor closes its
- * connections.
+ * <p>The masters are looked up after a retryable error or a lost connection. That also happens
+ * periodically, because a master that hangs neither refuses a command nor closes its connections.
  */
 final class Topology {
   private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
