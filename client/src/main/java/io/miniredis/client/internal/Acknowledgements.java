@@ -44,7 +44,9 @@ final class Acknowledgements {
     return request.retryUntilAnswered().within(Request.FOREVER);
   }
 
-  static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {
+  /** Creates Q.FAIL. It names the step that has failed, unless {@code step} is null. */
+  static Request<String> fail(
+      byte[] key, String id, long delivery, FailOptions options, @Nullable String step) {
     CommandArgs<byte[], byte[]> arguments = delivery(Request.arguments(key, id), delivery);
     Duration delay = options.delay();
     if (delay != null) {
@@ -56,6 +58,9 @@ final class Acknowledgements {
     }
     if (options.isDead()) {
       arguments.add("DEAD");
+    }
+    if (step != null) {
+      arguments.add("STEP").add(Utf8.bytes(step));
     }
     return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments));
   }
@@ -94,9 +99,10 @@ final class Acknowledgements {
    * Creates the request that returns a job to its queue after a delay, without using up an attempt.
    */
   static Request<String> postpone(RawJob job, Duration delay) {
-    Request<String> request = release(job);
-    request.arguments.add("DELAY").add(delay.toMillis());
-    return request;
+    CommandArgs<byte[], byte[]> arguments =
+        delivery(Request.arguments(job.key(), job.id()), job.delivery());
+    arguments.add("RELEASE").add("DELAY").add(delay.toMillis());
+    return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments));
   }
 
   /**

@@ -208,7 +208,7 @@ final class BlockingCommand<R> implements Request.Sender {
     boolean moved;
     lock.lock();
     try {
-      request.uncertain = false;
+      request.forgetLostAttempts();
       used = connection;
       if (cancelled || used == null) {
         return false;

@@ -371,12 +371,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
       return job.decode(codec);
     } catch (QueueCodecException e) {
       if (!job.isAtMostOnce()) {
-        router.send(
-            Acknowledgements.fail(
-                job.key(),
-                job.id(),
-                job.delivery(),
-                FailOptions.defaults().withError(ErrorText.of(e))));
+        FailOptions options = FailOptions.defaults().withError(ErrorText.of(e));
+        router.send(Acknowledgements.fail(job.key(), job.id(), job.delivery(), options, null));
       }
       throw e;
     }
@@ -446,7 +442,8 @@ final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   @Override
   public CompletableFuture<JobState> fail(Job<?> job, FailOptions options) {
     return router
-        .send(limitWait(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options)))
+        .send(
+            limitWait(Acknowledgements.fail(keyOf(job), job.id(), job.deliveryId(), options, null)))
         .thenApply(QueueCommands::state);
   }
 

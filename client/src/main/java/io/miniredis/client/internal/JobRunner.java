@@ -514,14 +514,11 @@ final class JobRunner {
     }
     warnings.alwaysWarn(
         job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
-    Request<String> request =
-        Acknowledgements.fail(
-            job.raw.key(), job.raw.id(), job.raw.delivery(), failOptions(job, failure));
+    FailOptions how = failOptions(job, failure);
     StepRunner steps = job.stepRunner;
     String step = steps == null ? null : steps.failures.stepOf(failure);
-    if (step != null) {
-      request.arguments.add("STEP").add(Utf8.bytes(step));
-    }
+    Request<String> request =
+        Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how, step);
     CompletableFuture<Boolean> died =
         request
             .result

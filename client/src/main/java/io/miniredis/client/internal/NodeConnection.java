@@ -392,7 +392,7 @@ final class NodeConnection implements Request.Sender {
     }
     for (Request<?> request : expired) {
       request.deadline = now + Request.FOREVER; // if it is retried until it is answered
-      request.expire(hasFailed || request.lastError == null ? reason : null);
+      request.expire(hasFailed || request.lastError() == null ? reason : null);
     }
     if (silent != null) {
       connector.close(silent);

@@ -129,7 +129,7 @@ public final class PutProbes {
     if (probe.outcome.isDone()) {
       return probe.outcome.join();
     }
-    RetryableError error = probe.request.lastError;
+    RetryableError error = probe.request.lastError();
     QueueException failure = connections.router().failure(Utf8.bytes(queue));
     QueueException reason =
         failure == null && error != null ? Replies.error(error.message()) : failure;
@@ -172,13 +172,13 @@ public final class PutProbes {
   }
 
   private void send(Kind kind, Probe probe) {
-    probe.request.onRetry =
+    probe.request.onRetry(
         () -> {
-          probe.request.uncertain = false; // an attempt that was lost has changed nothing
+          probe.request.forgetLostAttempts();
           if (System.nanoTime() - probe.lastUse > MAX_UNUSED_NANOS) {
             probe.request.abandon(Replies.timedOut("the server has accepted no put for a minute"));
           }
-        };
+        });
     connections
         .router()
         .send(probe.request)

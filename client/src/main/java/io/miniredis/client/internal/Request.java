@@ -62,10 +62,7 @@ final class Request<R> {
   /** Whether the command is valid only on the connection that it was first sent on. */
   boolean singleAttempt;
 
-  /** Whether Q.SEND fails at once, instead of being retried, while its job awaits replacement. */
-  boolean failsOnReplacement;
-
-  /** Called before each retry. If it is set, the command is also retried after an OOM error. */
+  private boolean failsOnReplacement;
   @Nullable Runnable onRetry;
 
   /** The node for the next attempt; null for the master of the key. */
@@ -74,9 +71,7 @@ final class Request<R> {
   /** Whether {@link #node} comes from ASK, and so holds for one attempt only. */
   volatile boolean asking;
 
-  volatile @Nullable RetryableError lastError;
-
-  /** The number of retryable errors, which lengthens the pause before the next one. */
+  private volatile @Nullable RetryableError lastError;
   int retryableErrors;
 
   /** The number of attempts that were refused or lost on the shared connection. */
@@ -115,6 +110,18 @@ final class Request<R> {
     return this;
   }
 
+  /** Sets the action before each retry. The command is then also retried after an OOM error. */
+  Request<R> onRetry(Runnable action) {
+    onRetry = action;
+    return this;
+  }
+
+  /** Makes Q.SEND fail at once, instead of being retried, while its job awaits replacement. */
+  Request<R> failOnReplacement() {
+    failsOnReplacement = true;
+    return this;
+  }
+
   /** Sets the time limit for the reply. */
   Request<R> within(long nanos) {
     timeoutNanos = nanos;
@@ -131,6 +138,20 @@ final class Request<R> {
   boolean waitsForMemory() {
     RetryableError last = lastError;
     return last != null && last.isForMemory();
+  }
+
+  @Nullable RetryableError lastError() {
+    return lastError;
+  }
+
+  /** The number of retryable errors, which lengthens the pause before the next attempt. */
+  int retryableErrors() {
+    return retryableErrors;
+  }
+
+  /** Declares that the attempts so far have changed nothing, even if their replies were lost. */
+  void forgetLostAttempts() {
+    uncertain = false;
   }
 
   /** Whether no further attempt is wanted. */

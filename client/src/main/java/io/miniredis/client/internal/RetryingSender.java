@@ -52,11 +52,11 @@ final class RetryingSender {
    * @param onRetry called on a network thread before each retry
    */
   <R> CompletableFuture<R> send(List<LeasedJob> jobs, Request<R> request, Runnable onRetry) {
-    request.onRetry =
+    request.onRetry(
         () -> {
           beforeRetry(jobs, request);
           onRetry.run();
-        };
+        });
     return router.send(Acknowledgements.untilAnswered(request));
   }
 
@@ -66,7 +66,7 @@ final class RetryingSender {
         request.abandon(jobs.get(0).notLeased());
         return;
       }
-      if (request.retryableErrors == 1) {
+      if (request.retryableErrors() == 1) {
         warnings.warn(
             jobs.get(0) + " repeats " + request.command + " until the server has memory for it",
             null);
@@ -106,7 +106,7 @@ final class RetryingSender {
     retrying.forEach(
         (request, jobs) -> {
           if (jobs.contains(job) && which.test(request)) {
-            RetryableError last = request.lastError;
+            RetryableError last = request.lastError();
             DoNotRetryException reason =
                 new DoNotRetryException(
                     "the work of the job could not be stored within "

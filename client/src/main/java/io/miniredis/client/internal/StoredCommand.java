@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredCommand(
     String name, String queue, List<String> arguments, List<byte[]> payloads) {
-  public static final String PUT = "Q.PUT";
+  static final String PUT = "Q.PUT";
   public static final String MPUT = "Q.MPUT";
   public static final String SEND = "Q.SEND";
 
@@ -53,8 +53,7 @@ public record StoredCommand(
 
     ClientState state = stateOf(client, queue);
     RequestRouter router = state.connections().router();
-    Request<Boolean> request = request(key, force);
-    request.failsOnReplacement = true;
+    Request<Boolean> request = request(key, force).failOnReplacement();
     CompletableFuture<?> reply = router.send(request.within(Request.nanos(timeout)));
     state.durabilityWarning().afterPut(router, key);
     return reply;
