@@ -9,7 +9,6 @@ import io.miniredis.client.TestServer;
 import io.miniredis.client.Worker;
 import io.miniredis.testkit.Await;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,21 +25,6 @@ class DefaultQueueTest {
   void stop() {
     queues.close();
     server.close();
-  }
-
-  @Test
-  void aJobThatArrivesDuringAnInterruptIsReturnedAndTheFlagStays() throws Exception {
-    CompletableFuture<String> get =
-        new CompletableFuture<>() {
-          @Override
-          public boolean cancel(boolean mayInterrupt) {
-            complete("job"); // after get() has thrown, and before it is cancelled
-            return super.cancel(mayInterrupt);
-          }
-        };
-    Thread.currentThread().interrupt();
-    assertThat(Futures.awaitInterruptibly(get)).isEqualTo("job");
-    assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test

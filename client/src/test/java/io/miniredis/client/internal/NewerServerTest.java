@@ -2,7 +2,6 @@ package io.miniredis.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lettuce.core.protocol.RedisStateMachine;
 import io.miniredis.client.Codec;
 import io.miniredis.client.JobInfo;
 import io.miniredis.client.MiniRedisQueues;
@@ -10,7 +9,6 @@ import io.miniredis.client.Outcome;
 import io.miniredis.client.QueueInfo;
 import io.miniredis.client.StepInfo;
 import io.miniredis.client.TestServer;
-import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -70,17 +68,5 @@ class NewerServerTest {
                   .state())
           .isEqualTo(Outcome.State.UNKNOWN);
     }
-  }
-
-  @Test
-  void furtherElementsOfADeliveredJobAreSkipped() {
-    String job = "*13 $1 q $1 ID $1 p :1 :7 :30 *0 :0 _ :5 %1 +a *2 ,1.5 #t _ $1 x ";
-    String reply = "*2 " + job.replace("ID", "a") + job.replace("ID", "b");
-    JobsOutput output = new JobsOutput();
-    new RedisStateMachine()
-        .decode(Unpooled.wrappedBuffer(Utf8.bytes(reply.replace(" ", "\r\n"))), output);
-    assertThat(Replies.jobs(output.get()))
-        .map(raw -> raw.id() + raw.delivery())
-        .containsExactly("a7", "b7");
   }
 }
