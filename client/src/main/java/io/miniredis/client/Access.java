@@ -27,52 +27,52 @@ final class Access extends ApiAccess {
   }
 
   @Override
-  protected <T> Batch<T> batch(List<Job<T>> jobs, Codecs codecs) {
+  public <T> Batch<T> batch(List<Job<T>> jobs, Codecs codecs) {
     return new Batch<>(jobs, codecs);
   }
 
   @Override
-  protected List<Optional<byte[]>> close(Batch<?> batch) {
+  public List<Optional<byte[]>> close(Batch<?> batch) {
     return batch.close();
   }
 
   @Override
-  protected Map<String, String> values(QueueOptions options) {
+  public Map<String, String> values(QueueOptions options) {
     return options.values();
   }
 
   @Override
-  protected Scope scope(RetryLaterException later) {
+  public Scope scope(RetryLaterException later) {
     return later.scope;
   }
 
   @Override
-  protected QueueInfo queueInfo(Fields fields) {
+  public QueueInfo queueInfo(Fields fields) {
     return new QueueInfo(fields);
   }
 
   @Override
-  protected GroupInfo groupInfo(Fields fields) {
+  public GroupInfo groupInfo(Fields fields) {
     return new GroupInfo(fields);
   }
 
   @Override
-  protected ConsumerInfo consumerInfo(Fields fields) {
+  public ConsumerInfo consumerInfo(Fields fields) {
     return new ConsumerInfo(fields);
   }
 
   @Override
-  protected StepInfo stepInfo(Fields fields) {
+  public StepInfo stepInfo(Fields fields) {
     return new StepInfo(fields);
   }
 
   @Override
-  protected <T> JobInfo<T> jobInfo(Fields fields, Codec<T> codec) {
+  public <T> JobInfo<T> jobInfo(Fields fields, Codec<T> codec) {
     return new JobInfo<>(fields, codec);
   }
 
   @Override
-  protected <T> RepeatInfo<T> repeatInfo(Fields fields, Codec<T> codec) {
+  public <T> RepeatInfo<T> repeatInfo(Fields fields, Codec<T> codec) {
     return new RepeatInfo<>(fields, codec);
   }
 

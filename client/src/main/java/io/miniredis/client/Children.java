@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-import io.miniredis.client.internal.DefaultChildren;
+import io.miniredis.client.internal.worker.DefaultChildren;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-import io.miniredis.client.internal.ClientBuilder;
+import io.miniredis.client.internal.queue.ClientBuilder;
 import java.net.PasswordAuthentication;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

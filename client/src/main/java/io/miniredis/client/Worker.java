@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-import io.miniredis.client.internal.DefaultWorkerBuilder;
+import io.miniredis.client.internal.worker.DefaultWorkerBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.client.internal.FrameworkHooks;
-import io.miniredis.client.internal.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkHooks;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

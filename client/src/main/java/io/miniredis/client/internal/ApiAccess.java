@@ -46,7 +46,7 @@ public abstract class ApiAccess {
     instance = access;
   }
 
-  static ApiAccess get() {
+  public static ApiAccess get() {
     if (instance == null) {
       try {
         MethodHandles.lookup().ensureInitialized(Job.class);
@@ -59,25 +59,25 @@ public abstract class ApiAccess {
 
   protected abstract <T> Job<T> job(RawJob raw, T payload, @Nullable Supplier<Steps> steps);
 
-  protected abstract <T> Batch<T> batch(List<Job<T>> jobs, Codecs codecs);
+  public abstract <T> Batch<T> batch(List<Job<T>> jobs, Codecs codecs);
 
-  protected abstract List<Optional<byte[]>> close(Batch<?> batch);
+  public abstract List<Optional<byte[]>> close(Batch<?> batch);
 
-  protected abstract Map<String, String> values(QueueOptions options);
+  public abstract Map<String, String> values(QueueOptions options);
 
-  protected abstract Scope scope(RetryLaterException later);
+  public abstract Scope scope(RetryLaterException later);
 
-  protected abstract QueueInfo queueInfo(Fields fields);
+  public abstract QueueInfo queueInfo(Fields fields);
 
-  protected abstract GroupInfo groupInfo(Fields fields);
+  public abstract GroupInfo groupInfo(Fields fields);
 
-  protected abstract ConsumerInfo consumerInfo(Fields fields);
+  public abstract ConsumerInfo consumerInfo(Fields fields);
 
-  protected abstract StepInfo stepInfo(Fields fields);
+  public abstract StepInfo stepInfo(Fields fields);
 
-  protected abstract <T> JobInfo<T> jobInfo(Fields fields, Codec<T> codec);
+  public abstract <T> JobInfo<T> jobInfo(Fields fields, Codec<T> codec);
 
-  protected abstract <T> RepeatInfo<T> repeatInfo(Fields fields, Codec<T> codec);
+  public abstract <T> RepeatInfo<T> repeatInfo(Fields fields, Codec<T> codec);
 
   protected abstract Type type(JsonCodec<?> codec);
 }

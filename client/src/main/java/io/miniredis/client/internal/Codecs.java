@@ -28,7 +28,7 @@ public final class Codecs {
   private volatile @Nullable Supplier<@Nullable Object> frameworkMapper;
 
   /** Registers a framework, which supplies its Jackson mapper, or null for the default one. */
-  void useMapperOf(Supplier<@Nullable Object> framework) {
+  public void useMapperOf(Supplier<@Nullable Object> framework) {
     frameworkMapper = framework;
   }
 
@@ -38,7 +38,7 @@ public final class Codecs {
    * unchanged.
    */
   @SuppressWarnings("unchecked") // each codec is kept under its type
-  <V> Codec<V> bind(Codec<V> codec) {
+  public <V> Codec<V> bind(Codec<V> codec) {
     Supplier<@Nullable Object> framework = frameworkMapper;
     if (framework == null || !(codec instanceof JsonCodec<V> json)) {
       return Objects.requireNonNull(codec, "codec");
@@ -60,7 +60,7 @@ public final class Codecs {
     }
   }
 
-  <R> R decodeResult(Codec<R> codec, byte[] bytes, String queue, String id) {
+  public <R> R decodeResult(Codec<R> codec, byte[] bytes, String queue, String id) {
     try {
       return bind(codec).decode(bytes);
     } catch (Exception e) {
@@ -72,7 +72,7 @@ public final class Codecs {
    * Encodes the value of a step or of Q.SEND. A value that looks like the {@link #NULL} marker is
    * escaped with an extra zero byte.
    */
-  <V> byte[] encodeValue(Codec<V> codec, @Nullable V value) throws Exception {
+  public <V> byte[] encodeValue(Codec<V> codec, @Nullable V value) throws Exception {
     if (value == null) {
       return NULL;
     }
@@ -80,7 +80,7 @@ public final class Codecs {
     return looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length + 1) : bytes;
   }
 
-  <V> @Nullable V decodeValue(Codec<V> codec, byte[] bytes) throws Exception {
+  public <V> @Nullable V decodeValue(Codec<V> codec, byte[] bytes) throws Exception {
     return Arrays.equals(bytes, NULL)
         ? null
         : bind(codec).decode(looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length - 1) : bytes);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Examines the causes of a failure, and describes it as the error of a job: one line with its
  * causes, then a bounded stack trace.
  */
-final class ErrorText {
+public final class ErrorText {
   private static final int MAX_SUMMARY_LENGTH = 1000;
   private static final int MAX_TRACE_LENGTH = 3000;
   private static final int MAX_PARTS = 5;
@@ -21,7 +21,7 @@ final class ErrorText {
    * Returns the summary and the stack traces. The causes share the length limit equally, and a long
    * chain keeps only its first exceptions and its root cause.
    */
-  static String of(Throwable failure) {
+  public static String of(Throwable failure) {
     List<Throwable> parts = parts(failure);
     StringBuilder text = new StringBuilder(summary(failure));
     for (Throwable each : parts) {
@@ -44,7 +44,7 @@ final class ErrorText {
   }
 
   /** Returns the exception and its causes in one line. */
-  static String summary(Throwable failure) {
+  public static String summary(Throwable failure) {
     List<Throwable> parts = parts(failure);
     StringBuilder text = new StringBuilder();
     for (Throwable each : parts) {
@@ -64,7 +64,7 @@ final class ErrorText {
   }
 
   /** Returns the outermost exception of a type among a failure and its causes, or null. */
-  static <E extends Throwable> @Nullable E find(Throwable failure, Class<E> type) {
+  public static <E extends Throwable> @Nullable E find(Throwable failure, Class<E> type) {
     return chain(failure).stream()
         .filter(type::isInstance)
         .map(type::cast)
@@ -76,7 +76,7 @@ final class ErrorText {
    * Returns the outermost cause that overrides the retry policy: {@link DoNotRetryException},
    * {@link RetryLaterException} or the server's OOM error. Null if there is none.
    */
-  static @Nullable Throwable verdict(Throwable failure) {
+  public static @Nullable Throwable verdict(Throwable failure) {
     for (Throwable each : chain(failure)) {
       if (each instanceof DoNotRetryException
           || each instanceof RetryLaterException
@@ -88,7 +88,7 @@ final class ErrorText {
   }
 
   /** Returns a failure and its causes. */
-  static List<Throwable> chain(Throwable failure) {
+  public static List<Throwable> chain(Throwable failure) {
     List<Throwable> chain = new ArrayList<>();
     for (Throwable each = failure; each != null && !chain.contains(each); each = each.getCause()) {
       chain.add(each);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Fields {
   private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
 
-  Fields(@Nullable Object reply) {
+  public Fields(@Nullable Object reply) {
     List<@Nullable Object> pairs = Replies.list(reply);
     for (int i = 0; i + 1 < pairs.size(); i += 2) {
       values.put(Replies.text(pairs.get(i)), pairs.get(i + 1));
@@ -38,7 +38,7 @@ public final class Fields {
     return unknown;
   }
 
-  @Nullable Object get(String name) {
+  public @Nullable Object get(String name) {
     return values.get(name);
   }
 

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Waits for futures, and turns their failures into the exceptions that callers get. */
-final class Futures {
+public final class Futures {
   private Futures() {}
 
-  static CompletableFuture<Void> allOf(Stream<? extends CompletableFuture<?>> futures) {
+  public static CompletableFuture<Void> allOf(Stream<? extends CompletableFuture<?>> futures) {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
   }
 
   /** Returns the cause of a failed future, without the wrappers that futures add. */
-  static Throwable cause(Throwable problem) {
+  public static Throwable cause(Throwable problem) {
     Throwable cause = problem;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
@@ -35,7 +35,7 @@ final class Futures {
     return cause;
   }
 
-  static <R> R await(CompletableFuture<R> future) {
+  public static <R> R await(CompletableFuture<R> future) {
     try {
       return future.join();
     } catch (CompletionException e) {
@@ -47,7 +47,7 @@ final class Futures {
    * Waits for {@code future}. A result that arrives at the moment of an interrupt is returned, and
    * the thread stays interrupted.
    */
-  static <R> R awaitInterruptibly(CompletableFuture<R> future) throws InterruptedException {
+  public static <R> R awaitInterruptibly(CompletableFuture<R> future) throws InterruptedException {
     try {
       return future.get();
     } catch (ExecutionException e) {
@@ -65,7 +65,7 @@ final class Futures {
    * Waits until a future is done or {@code nanos} have passed, without depending on a timer thread.
    * An interrupt does not end the wait, and stays set.
    */
-  static void awaitUninterruptibly(Future<?> future, long nanos) {
+  public static void awaitUninterruptibly(Future<?> future, long nanos) {
     long deadline = System.nanoTime() + nanos;
     boolean interrupted = false;
     for (long left = nanos; left > 0 && !future.isDone(); left = deadline - System.nanoTime()) {
@@ -83,7 +83,7 @@ final class Futures {
   }
 
   /** Runs an action, and completes a future with its outcome. */
-  static void complete(CompletableFuture<Void> outcome, Runnable action) {
+  public static void complete(CompletableFuture<Void> outcome, Runnable action) {
     try {
       action.run();
       outcome.complete(null);
@@ -93,7 +93,7 @@ final class Futures {
   }
 
   /** Copies the exception, so that its stack trace is the caller's. */
-  static RuntimeException rethrown(Exception wrapper) {
+  public static RuntimeException rethrown(Exception wrapper) {
     Throwable cause = wrapper.getCause();
     if (cause instanceof QueueException problem) {
       return copyOf(problem);
@@ -107,7 +107,7 @@ final class Futures {
    * Copies an exception, with the stack trace of this thread and the original as its cause or
    * suppressed exception.
    */
-  static QueueException copyOf(QueueException problem) {
+  public static QueueException copyOf(QueueException problem) {
     String message = String.valueOf(problem.getMessage());
     QueueException copy;
     if (problem instanceof QueueFullException) {

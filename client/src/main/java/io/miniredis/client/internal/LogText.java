@@ -50,7 +50,7 @@ public final class LogText {
    * Returns an exception to log with its stack trace: itself, or an escaped copy if any message in
    * it needs that. The application's exceptions often quote a part of the job.
    */
-  static @Nullable Throwable escapeMessages(@Nullable Throwable thrown) {
+  public static @Nullable Throwable escapeMessages(@Nullable Throwable thrown) {
     return thrown == null || isSafe(thrown, identitySet())
         ? thrown
         : withMessages(thrown, each -> escape(each.toString()));

@@ -5,17 +5,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The unfinished operations that the close of a client waits for. Thread-safe. */
-final class PendingFutures {
+public final class PendingFutures {
   private final Set<CompletableFuture<?>> futures = ConcurrentHashMap.newKeySet();
 
   @SuppressWarnings("UndefinedEquals") // a CompletableFuture equals only itself
-  void add(CompletableFuture<?> future) {
+  public void add(CompletableFuture<?> future) {
     futures.add(future);
     future.whenComplete((value, problem) -> futures.remove(future));
   }
 
   /** Completes when the futures that were added so far are done. */
-  CompletableFuture<Void> whenDone() {
+  public CompletableFuture<Void> whenDone() {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -32,15 +32,15 @@ public record RawJob(
    * Whether the job has no lease. The server has then finished it on delivery, so it can be neither
    * failed nor released.
    */
-  boolean isAtMostOnce() {
+  public boolean isAtMostOnce() {
     return delivery == 0;
   }
 
-  <T> Job<T> decode(Codec<T> codec) {
+  public <T> Job<T> decode(Codec<T> codec) {
     return decode(codec, null);
   }
 
-  <T> Job<T> decode(Codec<T> codec, @Nullable Supplier<Steps> steps) {
+  public <T> Job<T> decode(Codec<T> codec, @Nullable Supplier<Steps> steps) {
     try {
       return ApiAccess.get().job(this, codec.decode(payload), steps);
     } catch (Exception e) {

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the replies that {@link ReplyOutput} collected. */
-final class Replies {
+/** Converts the replies that {@code ReplyOutput} collected. */
+public final class Replies {
   /** The error code for a batch that exceeds MAXSIZE, so that waiting cannot help it. */
-  static final String BATCH_TOO_LARGE = "BATCHTOOLARGE";
+  public static final String BATCH_TOO_LARGE = "BATCHTOOLARGE";
 
   private Replies() {}
 
-  static String text(@Nullable Object reply) {
+  public static String text(@Nullable Object reply) {
     if (reply instanceof byte[] bytes) {
       return new String(bytes, StandardCharsets.UTF_8);
     }
@@ -31,14 +31,14 @@ final class Replies {
     return reply.toString();
   }
 
-  static byte[] bytes(@Nullable Object reply) {
+  public static byte[] bytes(@Nullable Object reply) {
     if (reply instanceof byte[] bytes) {
       return bytes;
     }
     throw unexpected("bytes", String.valueOf(reply));
   }
 
-  static long number(@Nullable Object reply) {
+  public static long number(@Nullable Object reply) {
     if (reply instanceof Long number) {
       return number;
     }
@@ -46,14 +46,14 @@ final class Replies {
   }
 
   @SuppressWarnings("unchecked") // ReplyOutput creates no other lists
-  static List<@Nullable Object> list(@Nullable Object reply) {
+  public static List<@Nullable Object> list(@Nullable Object reply) {
     if (reply instanceof List<?> list) {
       return (List<@Nullable Object>) list;
     }
     throw unexpected("a list", String.valueOf(reply));
   }
 
-  static List<String> texts(@Nullable Object reply) {
+  public static List<String> texts(@Nullable Object reply) {
     List<String> texts = new ArrayList<>();
     for (Object element : list(reply)) {
       texts.add(text(element));
@@ -63,12 +63,12 @@ final class Replies {
 
   /** Returns the jobs of a Q.GET reply; an empty list for nil. */
   @SuppressWarnings("unchecked") // from JobsOutput
-  static List<RawJob> jobs(@Nullable Object reply) {
+  public static List<RawJob> jobs(@Nullable Object reply) {
     return reply == null ? List.of() : (List<RawJob>) reply;
   }
 
   /** Returns the exception for an error reply. */
-  static QueueException error(String reply) {
+  public static QueueException error(String reply) {
     String message = withoutArguments(reply);
     return switch (code(message)) {
       case "QUEUEFULL", BATCH_TOO_LARGE -> new QueueFullException(message);
@@ -82,29 +82,29 @@ final class Replies {
   }
 
   /** Removes what the error for an unknown command quotes, such as a payload or a password. */
-  static String withoutArguments(String error) {
+  public static String withoutArguments(String error) {
     int arguments = error.indexOf(", with args beginning with");
     return arguments < 0 ? error : error.substring(0, arguments);
   }
 
   /** Returns the first word of an error reply. */
-  static String code(String message) {
+  public static String code(String message) {
     int end = message.indexOf(' ');
     return end < 0 ? message : message.substring(0, end);
   }
 
-  static QueueConnectionException timedOut(String message) {
+  public static QueueConnectionException timedOut(String message) {
     return new QueueConnectionException(message, new TimeoutException());
   }
 
   /** Whether a command has failed with this error code. */
-  static boolean hasCode(Throwable problem, String code) {
+  public static boolean hasCode(Throwable problem, String code) {
     return Futures.cause(problem) instanceof QueueCommandException refused
         && refused.code().equals(code);
   }
 
   /** Returns the exception of a failed future as a {@link QueueException}. */
-  static QueueException asQueueException(Throwable problem) {
+  public static QueueException asQueueException(Throwable problem) {
     Throwable cause = Futures.cause(problem);
     return cause instanceof QueueException known
         ? known

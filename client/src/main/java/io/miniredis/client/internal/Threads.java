@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullUnmarked;
 
 /** Makes daemon threads, and knows which threads must not wait for a worker or a client to end. */
-final class Threads {
+public final class Threads {
   private static final int FIRST_JAVA_WITH_VIRTUAL_THREADS = 21;
 
   private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
@@ -18,7 +18,7 @@ final class Threads {
    * Runs code that may call the application, and that the end of a worker or a client waits for. A
    * stop or a close from within it does not wait, since it would wait for itself.
    */
-  static void runCallback(Runnable task) {
+  public static void runCallback(Runnable task) {
     boolean outer = IN_CALLBACK.get();
     IN_CALLBACK.set(true);
     try {
@@ -30,7 +30,7 @@ final class Threads {
 
   /** Like {@link #runCallback}, for code with a result. */
   @NullUnmarked
-  static <T> T callAsCallback(Callable<T> task) throws Exception {
+  public static <T> T callAsCallback(Callable<T> task) throws Exception {
     boolean outer = IN_CALLBACK.get();
     IN_CALLBACK.set(true);
     try {
@@ -41,18 +41,18 @@ final class Threads {
   }
 
   /** Whether this thread is within {@link #runCallback}, of any client. */
-  static boolean isInCallback() {
+  public static boolean isInCallback() {
     return IN_CALLBACK.get();
   }
 
   /** The threads of a client's event loops and timers, which run the callbacks of its futures. */
-  static ThreadFactory network(String poolName) {
+  public static ThreadFactory network(String poolName) {
     ThreadFactory netty = new DefaultThreadFactory(poolName, true);
     return task -> netty.newThread(() -> runCallback(task));
   }
 
   /** Numbered platform threads, with the context class loader of the calling thread. */
-  static ThreadFactory platform(String prefix) {
+  public static ThreadFactory platform(String prefix) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return named(
         prefix,
@@ -64,12 +64,12 @@ final class Threads {
         });
   }
 
-  static boolean hasVirtual() {
+  public static boolean hasVirtual() {
     return Runtime.version().feature() >= FIRST_JAVA_WITH_VIRTUAL_THREADS;
   }
 
   /** Virtual threads where the JVM has them, else platform threads. */
-  static ThreadFactory virtual(String prefix) {
+  public static ThreadFactory virtual(String prefix) {
     return hasVirtual() ? named(prefix, ofVirtual()) : platform(prefix);
   }
 

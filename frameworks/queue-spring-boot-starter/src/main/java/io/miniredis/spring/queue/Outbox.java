@@ -2,7 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
-import io.miniredis.client.internal.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

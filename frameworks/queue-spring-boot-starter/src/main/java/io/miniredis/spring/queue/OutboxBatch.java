@@ -8,7 +8,7 @@ import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.QueueCommandException;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueFullException;
-import io.miniredis.client.internal.StoredCommand;
+import io.miniredis.client.internal.queue.StoredCommand;
 import io.miniredis.spring.queue.OutboxTable.Page;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static io.miniredis.client.internal.LogText.escape;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
-import io.miniredis.client.internal.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import io.miniredis.protocol.Docs;
 import io.miniredis.spring.queue.OutboxBatch.Outcome;
 import io.miniredis.spring.queue.OutboxBatch.Result;

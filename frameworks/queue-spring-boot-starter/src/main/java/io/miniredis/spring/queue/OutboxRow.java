@@ -4,8 +4,8 @@ import static io.miniredis.client.internal.LogText.escape;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.client.Put;
-import io.miniredis.client.internal.FrameworkSupport;
-import io.miniredis.client.internal.StoredCommand;
+import io.miniredis.client.internal.queue.FrameworkSupport;
+import io.miniredis.client.internal.queue.StoredCommand;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.miniredis.spring.queue;
 import static io.miniredis.spring.queue.OutboxConnection.NO_ROWS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.client.internal.StoredCommand;
+import io.miniredis.client.internal.queue.StoredCommand;
 import io.miniredis.spring.queue.OutboxConnection.Reader;
 import io.miniredis.spring.queue.OutboxRow.Content;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
-import io.miniredis.client.internal.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.function.Supplier;

@@ -9,7 +9,7 @@ import io.miniredis.client.QueueException;
 import io.miniredis.client.SendResult;
 import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.LogText;
-import io.miniredis.client.internal.StoredCommand;
+import io.miniredis.client.internal.queue.StoredCommand;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
-import io.miniredis.client.internal.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
-import io.miniredis.client.internal.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

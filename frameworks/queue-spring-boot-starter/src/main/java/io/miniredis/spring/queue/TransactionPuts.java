@@ -4,7 +4,7 @@ import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.internal.LogText;
-import io.miniredis.client.internal.PutProbes;
+import io.miniredis.client.internal.queue.PutProbes;
 import io.miniredis.protocol.Docs;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.SendResult;
-import io.miniredis.client.internal.StoredCommand;
+import io.miniredis.client.internal.queue.StoredCommand;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;

@@ -1,0 +1,80 @@
+package io.miniredis.client.internal.connection;
+
+import io.netty.util.concurrent.EventExecutorGroup;
+import io.netty.util.concurrent.Future;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Runs actions after a delay, on the client's own threads. The actions must not block. */
+public final class DelayedExecutor {
+  private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final EventExecutorGroup executors;
+  private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  DelayedExecutor(EventExecutorGroup executors) {
+    this.executors = executors;
+  }
+
+  /**
+   * Runs {@code action} after {@code nanos} nanoseconds, unless the client is closed by then.
+   *
+   * @return cancels the action
+   */
+  public Runnable after(long nanos, Runnable action) {
+    Future<?> scheduled;
+    try {
+      scheduled = executors.schedule(action, nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException shutDown) {
+      return () -> {};
+    }
+    return () -> scheduled.cancel(false);
+  }
+
+  /**
+   * Runs {@code action} after {@code nanos} nanoseconds. If the client is closed before then, runs
+   * {@code ifClosed} instead.
+   */
+  void after(long nanos, Runnable action, Runnable ifClosed) {
+    Runnable entry = ifClosed::run; // distinct for each call
+    atClose.add(entry);
+    if (closed) {
+      runIfPending(entry, entry);
+    } else {
+      after(nanos, () -> runIfPending(entry, action));
+    }
+  }
+
+  private void runIfPending(Runnable entry, Runnable action) {
+    if (atClose.remove(entry)) {
+      action.run();
+    }
+  }
+
+  /** Runs the pending {@code ifClosed} actions. Called before the threads are shut down. */
+  void close() {
+    closed = true;
+    atClose.forEach(entry -> runIfPending(entry, entry));
+  }
+
+  /**
+   * Like {@link CompletableFuture#orTimeout}, whose one thread serves the whole JVM, and is blocked
+   * by any slow callback of the application.
+   */
+  <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long nanos) {
+    Runnable cancel = after(nanos, () -> future.completeExceptionally(new TimeoutException()));
+    future.whenComplete((value, problem) -> cancel.run());
+    return future;
+  }
+
+  /** The delay before a retry, in nanoseconds: 1 ms, doubled with each failure, at most 500 ms. */
+  public static long backoff(int failures) {
+    return Math.min(MIN_NANOS << Math.min(failures, 20), MAX_NANOS);
+  }
+}

@@ -1,0 +1,340 @@
+package io.miniredis.client.internal.queue;
+
+import io.miniredis.client.Codec;
+import io.miniredis.client.Put;
+import io.miniredis.client.PutInterceptor;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.QueueFullException;
+import io.miniredis.client.internal.Futures;
+import io.miniredis.client.internal.LogText;
+import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.connection.Request;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put on its way through the interceptors to the server.
+ *
+ * <p>It is immutable. {@link #send} passes a copy to the next interceptor, and after the last one
+ * sends its {@link PutCommand}, through {@link PendingPuts} if it may wait for room. The command
+ * has an idempotency token, so it can be retried after a lost reply without making a second job.
+ */
+public final class DefaultPut implements Put {
+  /** The {@code maxWait} value that makes a put fail at once if the queue is full. */
+  static final Duration NOWAIT = Duration.ZERO;
+
+  /** A put waits at least this long for its reply, even if its own timeout is shorter. */
+  private static final Duration MIN_REPLY_WAIT = Duration.ofSeconds(2);
+
+  /**
+   * How long a put is retried at most by default: half as long as the server remembers its token.
+   */
+  private static final Duration MAX_RETRY_TIME = Duration.ofMinutes(1);
+
+  private final Call call;
+  private final PutOptions options;
+  private final @Nullable String generatedId;
+  private final int position; // of the next interceptor
+
+  /**
+   * The arguments of the original call, which all copies of a put share.
+   *
+   * @param batch whether it is a putAll, even with a single payload
+   * @param maxWait how long to wait while the queue is full; null for no limit
+   * @param force whether it may exceed the queue's MAXSIZE
+   * @param followUp whether a handler is the caller, so that a full server may use its reserve
+   * @param outcome the caller's future, through which it can abort the wait
+   * @param gather null for an ordinary put. For the children of a gather, nothing is sent, and this
+   *     future receives their final options
+   */
+  private record Call(
+      DefaultAsyncQueue<?> queue,
+      List<byte[]> payloads,
+      boolean batch,
+      @Nullable Duration maxWait,
+      boolean force,
+      boolean followUp,
+      String token,
+      List<PutInterceptor> chain,
+      Thread caller,
+      PutFuture<?> outcome,
+      @Nullable CompletableFuture<PutOptions> gather) {}
+
+  DefaultPut(
+      DefaultAsyncQueue<?> queue,
+      List<byte[]> payloads,
+      PutOptions options,
+      boolean batch,
+      @Nullable Duration maxWait,
+      PutFuture<?> outcome) {
+    this(
+        new Call(
+            queue,
+            payloads,
+            batch,
+            maxWait,
+            false,
+            WorkerRegistry.ofCurrentThread() != null,
+            queue.client().nextToken(),
+            queue.client().interceptors().ofPuts(),
+            Thread.currentThread(),
+            outcome,
+            null),
+        options,
+        null,
+        0);
+  }
+
+  private DefaultPut(Call call, PutOptions options, @Nullable String generatedId, int position) {
+    if (call.batch && call.gather == null && options.id() != null) {
+      throw new IllegalArgumentException(
+          LogText.escape("several jobs cannot share an id, was " + options.id()));
+    }
+    if (!options.isReplace() && (options.isReset() || options.maxDelay() != null)) {
+      throw new IllegalArgumentException(
+          "reset and debounce need a put that replaces, was " + options);
+    }
+    this.call = call;
+    this.options = options;
+    this.generatedId = generatedId;
+    this.position = position;
+  }
+
+  /**
+   * Passes the children of a gather through the put interceptors. Returns the resulting options, or
+   * null if an interceptor has dropped or deferred the put.
+   */
+  public static @Nullable PutOptions interceptChildren(
+      ClientState client, String queue, List<byte[]> payloads, PutOptions options) {
+    CompletableFuture<PutOptions> sent = new CompletableFuture<>();
+    Call call =
+        new Call(
+            new DefaultAsyncQueue<>(client, queue, Codec.bytes(), DefaultAsyncQueue.LEASE_OF_QUEUE),
+            payloads,
+            true,
+            null,
+            false,
+            true,
+            "",
+            client.interceptors().ofPuts(),
+            Thread.currentThread(),
+            new PutFuture<>(),
+            sent);
+    Futures.await(new DefaultPut(call, options.withImmediate(), null, 0).send());
+    return sent.isDone() ? sent.join() : null;
+  }
+
+  @Override
+  public boolean isGather() {
+    return call.gather != null;
+  }
+
+  @Override
+  public String queue() {
+    return call.queue.name();
+  }
+
+  @Override
+  public List<byte[]> payloads() {
+    return Collections.unmodifiableList(call.payloads);
+  }
+
+  @Override
+  public PutOptions options() {
+    return options;
+  }
+
+  @Override
+  public DefaultPut withOptions(PutOptions options) {
+    return new DefaultPut(call, options, generatedId, position);
+  }
+
+  /**
+   * Returns a put whose {@link #ids} are known before it is sent. They are generated unless the
+   * options have an ID.
+   */
+  DefaultPut withIds() {
+    return ids().isEmpty() && !isGather()
+        ? new DefaultPut(call, options, UUID.randomUUID().toString(), position)
+        : this;
+  }
+
+  /**
+   * Returns a copy of this put that fails with {@link QueueFullException} if the queue stays full
+   * for {@code maxWait}. Returns this put unchanged if it already has a limit.
+   */
+  DefaultPut withDefaultWait(Duration maxWait) {
+    return call.maxWait == null ? withWait(maxWait, false) : this;
+  }
+
+  /** Returns a copy of this put that never waits for room, and may exceed the queue's MAXSIZE. */
+  DefaultPut forced() {
+    return withWait(NOWAIT, true);
+  }
+
+  /** Whether the caller has said how long to wait for room, or not to wait. */
+  boolean hasOwnWait() {
+    return call.maxWait != null;
+  }
+
+  ClientState client() {
+    return call.queue.client();
+  }
+
+  /** Returns the check that the server would accept this put. */
+  PutProbes.Check check() {
+    long bytes = call.payloads.stream().mapToLong(payload -> payload.length).sum();
+    boolean hasPriority = options().priority() != null;
+    return client().probes().ofPut(queue(), call.batch, call.followUp, hasPriority, bytes);
+  }
+
+  /** Returns the command of this put, to be sent later and by any client. */
+  StoredCommand stored() {
+    String name = call.batch ? StoredCommand.MPUT : StoredCommand.PUT;
+    return new StoredCommand(name, queue(), encodeOptions(), call.payloads);
+  }
+
+  private DefaultPut withWait(Duration maxWait, boolean force) {
+    Call limited =
+        new Call(
+            call.queue,
+            call.payloads,
+            call.batch,
+            maxWait,
+            force,
+            call.followUp,
+            call.token,
+            call.chain,
+            call.caller,
+            call.outcome,
+            call.gather);
+    return new DefaultPut(limited, options, generatedId, position);
+  }
+
+  @Override
+  public List<String> ids() {
+    String id = id();
+    if (id == null) {
+      return List.of();
+    }
+    return call.batch
+        ? IntStream.range(0, call.payloads.size()).mapToObj(i -> id + "-" + i).toList()
+        : List.of(id);
+  }
+
+  boolean needsReply() {
+    return call.outcome.needsReply;
+  }
+
+  private @Nullable String id() {
+    return options.id() == null ? generatedId : options.id();
+  }
+
+  @Override
+  public CompletableFuture<List<String>> send() {
+    if (position == call.chain.size()) {
+      return sendToServer();
+    }
+    if (!call.caller.equals(Thread.currentThread())
+        && !(call.chain.get(position - 1) instanceof FrameworkHooks)) {
+      throw new IllegalStateException(
+          call.chain.get(position - 1)
+              + " sent the "
+              + this
+              + " from another thread, where the next interceptors cannot see the caller's context or transaction. Call send() within intercept()");
+    }
+    return call.chain
+        .get(position)
+        .intercept(new DefaultPut(call, options, generatedId, position + 1));
+  }
+
+  private CompletableFuture<List<String>> sendToServer() {
+    if (call.gather != null) {
+      call.gather.complete(options);
+      return CompletableFuture.completedFuture(List.of());
+    }
+    CompletableFuture<List<String>> sent = sendOnce();
+    ClientState client = call.queue.client();
+    client.durabilityWarning().afterPut(client.connections().router(), call.queue.key());
+    if (options.priority() == null) {
+      return sent;
+    }
+    return sent.exceptionallyCompose(
+        problem ->
+            client
+                .declarations()
+                .restoreForPriority(queue(), problem)
+                .thenCompose(
+                    retry -> retry ? sendOnce() : CompletableFuture.failedFuture(problem)));
+  }
+
+  private CompletableFuture<List<String>> sendOnce() {
+    ClientState client = call.queue.client();
+    Duration maxWait = call.maxWait;
+    if (NOWAIT.equals(maxWait)) {
+      return client.connections().router().send(request(true));
+    }
+    PendingPuts.Putter putter = client.puts.use(queue(), pending -> pending.put(this));
+    call.outcome.onAbort(putter::abortWait);
+    if (maxWait != null) {
+      Runnable stop = client.connections().timer().after(Request.nanos(maxWait), putter::abortWait);
+      putter.whenComplete((ids, problem) -> stop.run());
+    }
+    return putter;
+  }
+
+  /**
+   * Builds Q.PUT or Q.MPUT.
+   *
+   * @param nowait whether it fails if the queue is full, instead of blocking
+   */
+  Request<List<String>> request(boolean nowait) {
+    Request<List<String>> request =
+        new PutCommand(call.queue.key(), call.batch, call.payloads, encodeOptions())
+            .request(nowait ? PutCommand.Mode.NOWAIT : PutCommand.Mode.WAIT, this::read);
+    Duration maxWait = call.maxWait;
+    long timeout =
+        nowait && maxWait != null && !NOWAIT.equals(maxWait)
+            ? Math.max(Request.nanos(maxWait), MIN_REPLY_WAIT.toNanos())
+            : Request.FOREVER;
+    return request.within(Math.min(retryNanos(), timeout));
+  }
+
+  private long retryNanos() {
+    Duration time = options.retryFor();
+    return time == null
+        ? Math.min(
+            call.queue.client().connections().router().replyTimeoutNanos(),
+            MAX_RETRY_TIME.toNanos())
+        : time.toNanos();
+  }
+
+  private List<String> encodeOptions() {
+    return PutCommand.encodeOptions(
+        options, call.batch, id(), call.followUp, call.force, call.token);
+  }
+
+  private List<String> read(@Nullable Object reply, boolean mayHaveRun) {
+    if (reply == null) {
+      throw mayHaveRun
+          ? new QueueConnectionException("connection lost; the put may or may not have run", null)
+          : PendingPuts.noRoom();
+    }
+    if (reply instanceof Long) {
+      call.outcome.takenId = id();
+      return List.of();
+    }
+    return call.batch ? Replies.texts(reply) : List.of(Replies.text(reply));
+  }
+
+  @Override
+  public String toString() {
+    return LogText.escape("put into " + call.queue + (id() == null ? "" : " with the id " + id()));
+  }
+}

@@ -1,0 +1,298 @@
+package io.miniredis.client.internal.queue;
+
+import io.lettuce.core.protocol.CommandArgs;
+import io.miniredis.client.Codec;
+import io.miniredis.client.ConsumerInfo;
+import io.miniredis.client.GroupInfo;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobState;
+import io.miniredis.client.NoSuchJobException;
+import io.miniredis.client.QueueAdmin;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.client.RepeatInfo;
+import io.miniredis.client.RepeatOptions;
+import io.miniredis.client.StepInfo;
+import io.miniredis.client.internal.ApiAccess;
+import io.miniredis.client.internal.Fields;
+import io.miniredis.client.internal.Futures;
+import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.Utf8;
+import io.miniredis.client.internal.connection.CommandName;
+import io.miniredis.client.internal.connection.Request;
+import io.miniredis.client.internal.connection.RequestRouter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the administrative commands of a queue. */
+final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
+  private static final int PAGE = 1000;
+
+  private final RequestRouter router;
+  private final WorkerRegistry workers;
+  private final String queueName;
+  private final byte[] key;
+  private final Codec<T> codec;
+
+  DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
+    this.router = queue.client().connections().router();
+    this.workers = queue.client().workers();
+    this.queueName = queue.name();
+    this.key = Utf8.bytes(queue.name());
+    this.codec = queue.codec();
+  }
+
+  private CommandArgs<byte[], byte[]> arguments() {
+    return Request.arguments().addKey(key);
+  }
+
+  private <R> R call(Request<R> request) {
+    return Futures.await(router.send(request));
+  }
+
+  private long callOnce(CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    return call(QueueCommands.once(command, arguments));
+  }
+
+  private <R> R query(
+      CommandName command,
+      CommandArgs<byte[], byte[]> arguments,
+      Function<@Nullable Object, R> reader) {
+    return call(new Request<>(command, arguments, true, reader));
+  }
+
+  @Override
+  public QueueInfo info() {
+    return call(QueueCommands.info(key));
+  }
+
+  @Override
+  public void pause() {
+    sendPause(null, null);
+  }
+
+  @Override
+  public void pause(Duration duration) {
+    sendPause(null, Objects.requireNonNull(duration));
+  }
+
+  private void sendPause(@Nullable String group, @Nullable Duration duration) {
+    Request<String> request = QueueCommands.pause(key, group, duration);
+    CompletableFuture<?> handled = workers.beforePause(queueName, group, duration, request.result);
+    router.send(request);
+    Futures.await(handled);
+  }
+
+  @Override
+  public void resume() {
+    sendResume(null, arguments());
+  }
+
+  private void sendResume(@Nullable String group, CommandArgs<byte[], byte[]> arguments) {
+    Request<String> request = QueueCommands.text(CommandName.RESUME, arguments);
+    CompletableFuture<?> handled =
+        request.result.thenRun(() -> workers.afterResume(queueName, group));
+    router.send(request);
+    Futures.await(handled);
+  }
+
+  @Override
+  public List<JobInfo<T>> peek(JobState state, int start, int count) {
+    return peek(state.name(), start, count);
+  }
+
+  private List<JobInfo<T>> peek(String state, int start, int count) {
+    return query(
+        CommandName.PEEK, arguments().add("STATE").add(state).add(start).add(count), this::jobs);
+  }
+
+  private List<JobInfo<T>> jobs(@Nullable Object reply) {
+    List<JobInfo<T>> jobs = new ArrayList<>();
+    for (Object job : Replies.list(reply)) {
+      jobs.add(ApiAccess.get().jobInfo(new Fields(job), codec));
+    }
+    return jobs;
+  }
+
+  @Override
+  public List<JobInfo<T>> finished(int start, int count) {
+    return peek("FINISHED", start, count);
+  }
+
+  @Override
+  public List<ConsumerInfo> consumers() {
+    return query(
+        CommandName.INFO,
+        arguments().add("CONSUMERS"),
+        reply ->
+            Replies.list(reply).stream()
+                .map(map -> ApiAccess.get().consumerInfo(new Fields(map)))
+                .toList());
+  }
+
+  @Override
+  public Optional<JobInfo<T>> job(String id) {
+    return call(QueueCommands.job(key, id, job -> ApiAccess.get().jobInfo(job, codec)));
+  }
+
+  @Override
+  public List<StepInfo> steps(String id) {
+    return query(CommandName.STEPS, Request.arguments(key, id), reply -> steps(id, reply));
+  }
+
+  private List<StepInfo> steps(String id, @Nullable Object reply) {
+    if (reply == null) {
+      throw new NoSuchJobException("queue " + Replies.text(key) + " has no job " + id);
+    }
+    return Replies.list(reply).stream()
+        .map(map -> ApiAccess.get().stepInfo(new Fields(map)))
+        .toList();
+  }
+
+  @Override
+  public boolean retry(String id) {
+    return callOnce(CommandName.RETRY, Request.arguments(key, id)) > 0;
+  }
+
+  @Override
+  public boolean retryFrom(String id, String step) {
+    CommandArgs<byte[], byte[]> arguments =
+        Request.arguments(key, id).add("FROM").add(Utf8.bytes(step));
+    return callOnce(CommandName.RETRY, arguments) > 0;
+  }
+
+  @Override
+  public long retryAll() {
+    return callOnce(CommandName.RETRY, arguments().add("ALL"));
+  }
+
+  @Override
+  public long retryAllFrom(String step) {
+    CommandArgs<byte[], byte[]> arguments =
+        arguments().add("ALL").add("FROM").add(Utf8.bytes(step));
+    return callOnce(CommandName.RETRY, arguments);
+  }
+
+  @Override
+  public long purge() {
+    return callOnce(CommandName.PURGE, arguments());
+  }
+
+  @Override
+  public long purge(JobState state) {
+    return callOnce(CommandName.PURGE, arguments().add("STATE").add(state.name()));
+  }
+
+  @Override
+  public GroupInfo group(String name) {
+    return query(
+        CommandName.INFO, ofGroup(name), map -> ApiAccess.get().groupInfo(new Fields(map)));
+  }
+
+  @Override
+  public Stream<GroupInfo> groups() {
+    return scan(CommandName.GROUPS, null).map(map -> ApiAccess.get().groupInfo(new Fields(map)));
+  }
+
+  @Override
+  public Stream<String> jobsOfGroup(String name) {
+    return scan(CommandName.PEEK, Objects.requireNonNull(name)).map(Replies::text);
+  }
+
+  private Stream<@Nullable Object> scan(CommandName command, @Nullable String group) {
+    return Stream.iterate(
+            Optional.of(page(command, "0", group)),
+            Optional::isPresent,
+            last ->
+                last.map(Page::cursor)
+                    .filter(next -> !next.equals("0"))
+                    .map(next -> page(command, next, group)))
+        .flatMap(page -> page.orElseThrow().elements.stream());
+  }
+
+  private record Page(String cursor, List<@Nullable Object> elements) {}
+
+  private Page page(CommandName command, String cursor, @Nullable String group) {
+    CommandArgs<byte[], byte[]> arguments =
+        command == CommandName.PEEK ? arguments().add("CURSOR") : arguments();
+    arguments.add(cursor).add("COUNT").add(PAGE);
+    if (group != null) {
+      arguments.add("GROUP").add(Utf8.bytes(group));
+    }
+    List<@Nullable Object> reply = query(command, arguments, Replies::list);
+    return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
+  }
+
+  @Override
+  public void pauseGroup(String name) {
+    sendPause(Objects.requireNonNull(name), null);
+  }
+
+  @Override
+  public void pauseGroup(String name, Duration duration) {
+    sendPause(Objects.requireNonNull(name), Objects.requireNonNull(duration));
+  }
+
+  @Override
+  public void resumeGroup(String name) {
+    sendResume(name, ofGroup(name));
+  }
+
+  @Override
+  public long purgeGroup(String name) {
+    return callOnce(CommandName.PURGE, ofGroup(name));
+  }
+
+  @Override
+  public long purgeGroup(String name, JobState state) {
+    return callOnce(CommandName.PURGE, ofGroup(name).add("STATE").add(state.name()));
+  }
+
+  /**
+   * Returns the arguments that select a job group. Rejects null, which would select the whole
+   * queue.
+   */
+  private CommandArgs<byte[], byte[]> ofGroup(String name) {
+    return QueueCommands.arguments(key, Objects.requireNonNull(name, "the name of the job group"));
+  }
+
+  @Override
+  public void repeat(String name, Duration every, T payload) {
+    repeat(name, every, payload, RepeatOptions.defaults());
+  }
+
+  @Override
+  public void repeat(String name, Duration every, T payload, RepeatOptions options) {
+    store(Schedule.every(name, every, payload, options));
+  }
+
+  @Override
+  public void repeatByCron(String name, String cron, T payload) {
+    repeatByCron(name, cron, payload, RepeatOptions.defaults());
+  }
+
+  @Override
+  public void repeatByCron(String name, String cron, T payload, RepeatOptions options) {
+    store(Schedule.byCron(name, cron, payload, options));
+  }
+
+  private void store(Schedule<T> schedule) {
+    call(schedule.request(key, schedule.encodePayload(codec), false));
+  }
+
+  @Override
+  public List<RepeatInfo<T>> repeats() {
+    return call(QueueCommands.repeats(key, codec));
+  }
+
+  @Override
+  public boolean unrepeat(String name) {
+    return call(QueueCommands.flag(CommandName.UNREPEAT, arguments().add(Utf8.bytes(name))));
+  }
+}
