@@ -42,7 +42,7 @@
  * <h2>Compatibility</h2>
  *
  * <p>Queues and workers are stable. Flows are experimental, and may change in a minor release. The
- * subpackage {@code internal} is no API.
+ * subpackage {@code internal} and its subpackages are no API.
  *
  * <p>A newer server does not break this client: unknown fields are ignored, and an unknown state or
  * reason is the constant {@code UNKNOWN} of its enum. Later releases may add constants and methods.

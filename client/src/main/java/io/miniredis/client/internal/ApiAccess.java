@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives this package access to package-private members of the API's value classes, so that they
- * need not be public. The JDK's {@code SharedSecrets} work in the same way.
+ * Gives the implementation access to package-private members of the API's value classes, so that
+ * they need not be public. The JDK's {@code SharedSecrets} work in the same way.
  */
 public abstract class ApiAccess {
   /** What a {@link RetryLaterException} delays: only its job, its job group, or the whole queue. */

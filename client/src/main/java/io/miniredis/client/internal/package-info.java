@@ -1,14 +1,16 @@
 /**
  * The implementation of the client. It is no API, even where a class is public: any release may
- * change it.
+ * change it. It has three layers, each of which uses only those after it:
  *
- * <p>Each interface of the API has its {@code Default} class here. They create a {@code Request},
- * which a {@code RequestRouter} or a {@code BlockingCommand} sends to the node that {@code
- * Topology} names.
+ * <ol>
+ *   <li>{@code worker} fetches jobs, renews their leases, and runs their handlers and steps.
+ *   <li>{@code queue} implements the client and its queues: puts, gets and administration.
+ *   <li>{@code connection} gets a command to the right server, and retries it.
+ * </ol>
  *
- * <p>To follow a job, read {@code DefaultQueue}, {@code DefaultAsyncQueue}, {@code DefaultPut} and
- * {@code PendingPuts} for its put, then {@code DefaultWorker}, {@code Fetcher}, {@code
- * LeaseRenewer} and {@code JobRunner} for its delivery.
+ * <p>This package is their base, and knows no connection. It has codecs, the conversion of replies,
+ * the text of errors and logs, and helpers for futures and threads. An interface of the API is
+ * implemented by the class of its name with the prefix {@code Default}.
  */
 @NullMarked
 package io.miniredis.client.internal;
