@@ -17,4 +17,6 @@ module io.miniredis.client {
   exports io.miniredis.client;
   exports io.miniredis.client.internal to
       io.miniredis.spring.queue;
+  exports io.miniredis.client.internal.queue to
+      io.miniredis.spring.queue;
 }
