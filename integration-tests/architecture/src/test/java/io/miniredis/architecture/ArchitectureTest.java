@@ -13,6 +13,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
 import static com.tngtech.archunit.library.GeneralCodingRules.USE_JAVA_UTIL_LOGGING;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -60,6 +61,7 @@ class ArchitectureTest {
     "io.miniredis.stack.json.path",
     "io.miniredis.stack.vector"
   };
+  private static final String CLIENT = "io.miniredis.client";
   private static final String LAUNCHER = "io.miniredis.standalone";
 
   private static final String[] JAVA_AND_ANNOTATIONS = {
@@ -225,9 +227,44 @@ class ArchitectureTest {
         .matching("io.miniredis.(**)")
         .should()
         .beFreeOfCycles()
-        .ignoreDependency(
-            resideInAPackage("io.miniredis.client"),
-            resideInAPackage("io.miniredis.client.internal"))
+        .ignoreDependency(resideInAPackage(CLIENT), resideInAPackage(CLIENT + ".internal.."))
+        .check(ALL_MODULES);
+  }
+
+  /** A further package must take its place in this list. */
+  @Test
+  void layersOfTheClientUseOnlyThoseBelow() {
+    String internal = CLIENT + ".internal";
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("worker")
+        .definedBy(internal + ".worker")
+        .layer("queue")
+        .definedBy(internal + ".queue")
+        .layer("connection")
+        .definedBy(internal + ".connection")
+        .layer("base")
+        .definedBy(internal)
+        .whereLayer("worker")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("queue")
+        .mayOnlyBeAccessedByLayers("worker")
+        .whereLayer("connection")
+        .mayOnlyBeAccessedByLayers("worker", "queue")
+        .ensureAllClassesAreContainedInArchitecture()
+        .check(ALL_MODULES.that(resideInAPackage(internal + "..")));
+  }
+
+  @Test
+  void layersOfTheClientShareNoMutableField() {
+    fields()
+        .that()
+        .arePublic()
+        .and()
+        .areDeclaredInClassesThat()
+        .resideInAPackage(CLIENT + "..")
+        .should()
+        .beFinal()
         .check(ALL_MODULES);
   }
 
