@@ -57,6 +57,7 @@ class ArchitectureTest {
   private static final String STACK = "io.miniredis.stack..";
   private static final String[] VALUES = {
     SERVER + "..value..",
+    SERVER + ".queue.cron",
     "io.miniredis.stack.*.value",
     "io.miniredis.stack.json.path",
     "io.miniredis.stack.vector"

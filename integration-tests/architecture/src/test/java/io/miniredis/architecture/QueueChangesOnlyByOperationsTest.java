@@ -22,7 +22,7 @@ class QueueChangesOnlyByOperationsTest {
 
   /** Their fields are caches, timers, or no part of a queue. */
   private static final String TOOLS =
-      ".*\\.(JobPager|JobIndex|FlowIndex|MemoryStall|TimerWheel|QueueHasher|\\w*Cron\\w*)(\\$.*)?";
+      ".*\\.(JobPager|JobIndex|FlowIndex|MemoryStall|TimerWheel|QueueHasher)(\\$.*)?";
 
   @Test
   void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {

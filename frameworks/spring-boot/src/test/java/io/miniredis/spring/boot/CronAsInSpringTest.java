@@ -2,7 +2,7 @@ package io.miniredis.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.queue.value.CronExpression;
+import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.testkit.Sample;
 import java.time.Instant;
 import java.time.ZoneId;

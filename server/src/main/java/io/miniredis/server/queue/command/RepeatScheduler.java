@@ -3,7 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.MonotonicMillis;
-import io.miniredis.server.queue.value.CronExpression;
+import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;

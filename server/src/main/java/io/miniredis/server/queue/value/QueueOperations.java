@@ -11,6 +11,7 @@ import static io.miniredis.server.queue.value.OperationReader.Jobs.NEWEST;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.bytes.Slice;
 

@@ -1,4 +1,4 @@
-package io.miniredis.server.queue.value;
+package io.miniredis.server.queue.cron;
 
 /** The fields of a {@link CronExpression} in one of its dialects, with their time zone. */
 interface CronFields {

@@ -1,4 +1,4 @@
-package io.miniredis.server.queue.value;
+package io.miniredis.server.queue.cron;
 
 import java.time.DateTimeException;
 import java.time.ZoneId;

@@ -1,4 +1,4 @@
-package io.miniredis.server.queue.value;
+package io.miniredis.server.queue.cron;
 
 import static java.time.temporal.ChronoUnit.MINUTES;
 
