@@ -47,7 +47,7 @@ final class LetterIndex {
     Set<DeadLetter> ofOrigin =
         byOrigin.computeIfAbsent(origin.queue(), absent -> new TreeSet<>(BY_DEATH));
     if (change > 0) {
-      long diedAt = MoreMath.clamp(letter.putAt() + origin.died(), 0, OperationReader.LATEST);
+      long diedAt = MoreMath.clamp(letter.putAt() + origin.died(), 0, QueueJob.LATEST);
       DeadLetter entry = new DeadLetter(letter, diedAt, ++serial);
       byJob.put(letter, entry);
       all.add(entry);

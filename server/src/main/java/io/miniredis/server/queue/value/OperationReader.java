@@ -19,9 +19,6 @@ public final class OperationReader {
   private static final int MAX_WORD_LENGTH = 32;
   private static final int KEPT_JOBS = 4096; // the longest list whose array is reused
 
-  /** The largest valid timestamp. */
-  static final long LATEST = 1L << 53;
-
   /** The states that an operation requires of its jobs. */
   enum Jobs {
     ANY("job"),
@@ -185,7 +182,7 @@ public final class OperationReader {
 
   /** Reads the next argument as a time in milliseconds since the epoch; 0 stands for none. */
   long time() {
-    return number(0, LATEST);
+    return number(0, QueueJob.LATEST);
   }
 
   <E extends Enum<E>> E constant(E[] constants) {

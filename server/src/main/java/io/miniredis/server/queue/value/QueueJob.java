@@ -22,6 +22,9 @@ public class QueueJob extends QueueNode {
   /** The largest delivery number, low enough that numbering one more batch cannot overflow. */
   public static final long MAX_DELIVERY = Long.MAX_VALUE - Integer.MAX_VALUE - 1;
 
+  /** The largest valid timestamp. */
+  static final long LATEST = 1L << 53;
+
   JobState state = JobState.READY;
   int deliveries;
   long delivery;
@@ -239,9 +242,7 @@ public class QueueJob extends QueueNode {
     JobStep last = flow().last();
     long after =
         deferred != null ? deferred.timeout().deadline() : last == null ? 0 : last.deadline;
-    return after == JobStep.NEVER
-        ? after
-        : MoreMath.clamp(putAt() + after, 0, OperationReader.LATEST);
+    return after == JobStep.NEVER ? after : MoreMath.clamp(putAt() + after, 0, LATEST);
   }
 
   public final JobIsolation isolation() {

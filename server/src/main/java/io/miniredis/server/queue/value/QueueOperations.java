@@ -112,7 +112,7 @@ public final class QueueOperations {
 
   /** Sets the queue's clock, which timestamps the jobs that become ready or dead afterwards. */
   static final OfNumber CLOCK =
-      register(new OfNumber("CLOCK at", UNNAMED, OperationReader.LATEST, QueueValue::clock));
+      register(new OfNumber("CLOCK at", UNNAMED, QueueJob.LATEST, QueueValue::clock));
 
   /**
    * Sets the last generated id, so that a recreated queue does not repeat the ids of a deleted one.
@@ -375,31 +375,25 @@ public final class QueueOperations {
    * rate limit holds back a job.
    */
   public static final OfNumber SLIDE =
-      register(
-          new OfNumber(
-              "SLIDE at", QueueEvents.READY, OperationReader.LATEST, QueueValue::slideRate));
+      register(new OfNumber("SLIDE at", QueueEvents.READY, QueueJob.LATEST, QueueValue::slideRate));
 
   /**
    * Advances the rate limit windows while no job is held back by them. Unlike {@link #SLIDE}, it
    * does not announce a ready job.
    */
   public static final OfNumber LAPSE =
-      register(new OfNumber("LAPSE at", UNNAMED, OperationReader.LATEST, QueueValue::slideRate));
+      register(new OfNumber("LAPSE at", UNNAMED, QueueJob.LATEST, QueueValue::slideRate));
 
   /** The queue is paused until a time or indefinitely, unless it is paused for longer. */
   public static final OfNumber PAUSE =
       register(
-          new OfNumber(
-              "PAUSE until", QueueEvents.PAUSE, OperationReader.LATEST, QueueValue::pauseUntil));
+          new OfNumber("PAUSE until", QueueEvents.PAUSE, QueueJob.LATEST, QueueValue::pauseUntil));
 
   /** The pause of the queue has ended. */
   public static final OfNumber RESUME =
       register(
           new OfNumber(
-              "RESUME at",
-              QueueEvents.RESUME,
-              OperationReader.LATEST,
-              (queue, at) -> queue.unpause()));
+              "RESUME at", QueueEvents.RESUME, QueueJob.LATEST, (queue, at) -> queue.unpause()));
 
   /** The delay of a job is over. */
   public static final OfJob READY =
@@ -754,10 +748,7 @@ public final class QueueOperations {
   public static final OfNumber SWEEP =
       register(
           new OfNumber(
-              "SWEEP at",
-              UNNAMED,
-              OperationReader.LATEST,
-              (queue, at) -> queue.history().expire(at)));
+              "SWEEP at", UNNAMED, QueueJob.LATEST, (queue, at) -> queue.history().expire(at)));
 
   // ---- repeating jobs
 
