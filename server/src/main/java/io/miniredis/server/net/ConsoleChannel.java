@@ -99,7 +99,7 @@ final class ConsoleChannel extends AbstractChannel {
   }
 
   private void onLoop(Runnable task) {
-    NetworkServer.executeIfOpen(eventLoop(), task);
+    NettyLoop.executeIfOpen(eventLoop(), task);
   }
 
   private void deliver() {

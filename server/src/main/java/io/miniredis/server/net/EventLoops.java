@@ -147,7 +147,7 @@ final class EventLoops {
             dispatchers.get(index), executor::executeAfterIo, executor::runPendingTasks);
     context.balancer = balancer;
     context.staging = transport.canSendDirectly() ? new StagingBuffer() : null;
-    pubsub.mailbox(index).bind(task -> NetworkServer.executeIfOpen(executor, task));
+    pubsub.mailbox(index).bind(task -> NettyLoop.executeIfOpen(executor, task));
     Loop loop = new Loop(executor, context);
     loops.set(index, loop);
     return loop;

@@ -26,7 +26,7 @@ final class HealthCheckHandler extends ChannelInitializer<Channel> {
     List<ReentrantEventLoop> existing = loops.existing();
     AtomicInteger pending = new AtomicInteger(existing.size());
     for (ReentrantEventLoop loop : existing) {
-      NetworkServer.executeIfOpen(
+      NettyLoop.executeIfOpen(
           loop,
           () -> {
             if (pending.decrementAndGet() == 0) {

@@ -238,7 +238,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void execute(Runnable task) {
-    NetworkServer.executeIfOpen(channel.eventLoop(), task);
+    NettyLoop.executeIfOpen(channel.eventLoop(), task);
   }
 
   /**

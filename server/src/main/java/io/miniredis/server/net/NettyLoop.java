@@ -22,9 +22,18 @@ public final class NettyLoop implements Scheduler.Loop {
     return scheduler.adopt(new NettyLoop(loop));
   }
 
+  /** Runs a task on a loop, unless that has ended. */
+  public static void executeIfOpen(EventExecutor loop, Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException e) {
+      // the server is shutting down, and that loop has no clients left
+    }
+  }
+
   @Override
   public void execute(Runnable task) {
-    NetworkServer.executeIfOpen(loop, task);
+    executeIfOpen(loop, task);
   }
 
   @Override

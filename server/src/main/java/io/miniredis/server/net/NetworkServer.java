@@ -29,7 +29,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ThreadPerTaskExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,7 +38,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -170,15 +168,6 @@ public final class NetworkServer implements AutoCloseable {
   private void paceUnixSocket(Channel listener) {
     IntSupplier batch = () -> engine.config().integer(Settings.MAX_NEW_CONNECTIONS_PER_CYCLE);
     listener.pipeline().addLast(new AcceptBackpressure(batch));
-  }
-
-  /** Runs a task on a loop, unless that has ended. */
-  public static void executeIfOpen(EventExecutor loop, Runnable task) {
-    try {
-      loop.execute(task);
-    } catch (RejectedExecutionException e) {
-      // the server is shutting down, and that loop has no clients left
-    }
   }
 
   private void tick() {

@@ -16,7 +16,7 @@ import io.miniredis.server.engine.admission.PreAuthBudget;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.net.AcceptFailureHandler;
-import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.net.NettyLoop;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -473,8 +473,7 @@ public final class TcpBus implements ClusterBus {
             link.connected(connecting.channel());
           } else {
             // If no socket could be opened, Netty calls this listener on another thread.
-            NetworkServer.executeIfOpen(
-                loop.next(), () -> connectFailed(link, source, done.cause()));
+            NettyLoop.executeIfOpen(loop.next(), () -> connectFailed(link, source, done.cause()));
           }
         });
   }

@@ -7,7 +7,6 @@ import io.miniredis.server.net.AdmissionControl;
 import io.miniredis.server.net.KeepAlive;
 import io.miniredis.server.net.NettyInternals;
 import io.miniredis.server.net.NettyLoop;
-import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -362,7 +361,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   }
 
   private void execute(Runnable task) {
-    NetworkServer.executeIfOpen(client.eventLoop(), task);
+    NettyLoop.executeIfOpen(client.eventLoop(), task);
   }
 
   private void after(int millis, Runnable task) {

@@ -2,7 +2,7 @@ package io.miniredis.server.cluster.net;
 
 import io.miniredis.server.cluster.sentinel.Sentinel;
 import io.miniredis.server.cluster.sentinel.SentinelSession;
-import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.net.NettyLoop;
 import io.miniredis.server.net.RejectionLog;
 import io.miniredis.server.net.SocketAddresses;
 import io.miniredis.server.net.preauth.PreAuthGuard;
@@ -93,7 +93,7 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void execute(Runnable task) {
-    NetworkServer.executeIfOpen(channel.eventLoop(), task);
+    NettyLoop.executeIfOpen(channel.eventLoop(), task);
   }
 
   @Override
