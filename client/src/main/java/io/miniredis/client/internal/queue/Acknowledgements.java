@@ -5,7 +5,6 @@ import io.miniredis.client.FailOptions;
 import io.miniredis.client.Job;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.RawJob;
-import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
@@ -38,9 +37,8 @@ public final class Acknowledgements {
   }
 
   public static Request<Long> done(byte[] key, String id, long delivery, byte[] result) {
-    CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments(key, id), delivery).add("RESULT").add(result);
-    return done(arguments);
+    CommandArgs<byte[], byte[]> arguments = delivery(Request.arguments(key, id), delivery);
+    return done(arguments.add("RESULT").add(result));
   }
 
   public static Request<Long> done(CommandArgs<byte[], byte[]> arguments) {
@@ -73,9 +71,8 @@ public final class Acknowledgements {
   }
 
   static Request<String> release(byte[] key, String id, long delivery) {
-    CommandArgs<byte[], byte[]> arguments =
-        delivery(Request.arguments(key, id), delivery).add("RELEASE");
-    return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments));
+    CommandArgs<byte[], byte[]> arguments = delivery(Request.arguments(key, id), delivery);
+    return untilAnswered(QueueCommands.text(CommandName.FAIL, arguments.add("RELEASE")));
   }
 
   /**
@@ -119,18 +116,15 @@ public final class Acknowledgements {
   public static Request<Long> extend(byte[] key, String id, long delivery, long millis) {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments(key, id).add(millis), delivery);
-    return new Request<>(CommandName.EXTEND, arguments, true, Replies::number);
+    return QueueCommands.number(CommandName.EXTEND, arguments);
   }
 
   static Request<String> progress(
       byte[] key, String id, long delivery, int percent, String message) {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments(key, id).add(percent), delivery);
-    return new Request<>(
-        CommandName.PROGRESS,
-        arguments.add("MESSAGE").add(Utf8.bytes(message)),
-        true,
-        Replies::text);
+    return QueueCommands.text(
+        CommandName.PROGRESS, arguments.add("MESSAGE").add(Utf8.bytes(message)));
   }
 
   private static CommandArgs<byte[], byte[]> delivery(

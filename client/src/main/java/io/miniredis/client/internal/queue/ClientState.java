@@ -19,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * codecs, declarations and workers. Callers that wait for one queue share a blocking command.
  */
 public final class ClientState {
-
   private static final int TOKEN_PREFIX_BYTES = 9;
 
   private final Connections connections;

@@ -19,7 +19,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A client: it creates queues, and at its close ends first the workers, then the connections. */
 final class DefaultMiniRedisQueues implements MiniRedisQueues {
-
   /** How long a close waits for the server to take back jobs, after all workers have ended. */
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
 

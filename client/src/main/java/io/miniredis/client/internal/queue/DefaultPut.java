@@ -295,9 +295,10 @@ public final class DefaultPut implements Put {
    * @param nowait whether it fails if the queue is full, instead of blocking
    */
   Request<List<String>> request(boolean nowait) {
+    PutCommand.Mode mode = nowait ? PutCommand.Mode.NOWAIT : PutCommand.Mode.WAIT;
     Request<List<String>> request =
-        new PutCommand(call.queue.key(), call.batch, call.payloads, encodeOptions())
-            .request(nowait ? PutCommand.Mode.NOWAIT : PutCommand.Mode.WAIT, this::read);
+        PutCommand.request(
+            call.queue.key(), call.batch, call.payloads, encodeOptions(), mode, this::read);
     Duration maxWait = call.maxWait;
     long timeout =
         nowait && maxWait != null && !NOWAIT.equals(maxWait)

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 
 /** The interceptor chains of a client. A put or a job uses the chain that exists when it starts. */
 public final class Interceptors {
-
   private volatile List<PutInterceptor> ofPuts = List.of();
   private volatile List<JobInterceptor> ofJobs = List.of();
 

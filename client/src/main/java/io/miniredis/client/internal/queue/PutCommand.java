@@ -22,11 +22,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each option of {@link PutOptions} that the server gets is encoded in {@link #jobOptions}.
- *
- * @param isBatch whether it is Q.MPUT, even with a single payload
- * @param options from {@link #encodeOptions}
  */
-public record PutCommand(byte[] key, boolean isBatch, List<byte[]> payloads, List<String> options) {
+public final class PutCommand {
   /** Whether the command waits for room, fails without it, ignores MAXSIZE, or only probes. */
   enum Mode {
     WAIT,
@@ -35,7 +32,16 @@ public record PutCommand(byte[] key, boolean isBatch, List<byte[]> payloads, Lis
     DRYRUN
   }
 
-  <R> Request<R> request(Mode mode, Request.Reader<R> reader) {
+  private PutCommand() {}
+
+  /** Creates Q.MPUT for a batch, else Q.PUT. The options are from {@link #encodeOptions}. */
+  static <R> Request<R> request(
+      byte[] key,
+      boolean isBatch,
+      List<byte[]> payloads,
+      List<String> options,
+      Mode mode,
+      Request.Reader<R> reader) {
     CommandArgs<byte[], byte[]> head = Request.arguments().addKey(key);
     if (!isBatch) {
       head.add(payloads.get(0));
@@ -51,11 +57,8 @@ public record PutCommand(byte[] key, boolean isBatch, List<byte[]> payloads, Lis
     if (isBatch) {
       addValues(tail, payloads);
     }
-    return new Request<>(
-        isBatch ? CommandName.MPUT : CommandName.PUT,
-        mode == Mode.WAIT ? new WaitArguments(head, tail) : head,
-        true,
-        reader);
+    CommandArgs<byte[], byte[]> all = mode == Mode.WAIT ? new WaitArguments(head, tail) : head;
+    return new Request<>(isBatch ? CommandName.MPUT : CommandName.PUT, all, true, reader);
   }
 
   /** Appends the options and payloads of child jobs to Q.GATHER, which has Q.MPUT's syntax. */

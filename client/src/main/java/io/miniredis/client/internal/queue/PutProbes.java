@@ -172,8 +172,9 @@ public final class PutProbes {
         kind.hasPriority ? PutOptions.defaults().withPriority(1) : PutOptions.defaults();
     List<String> words =
         PutCommand.encodeOptions(options, kind.isBatch, null, kind.isFollowUp, false, null);
-    return new PutCommand(Utf8.bytes(kind.queue), kind.isBatch, payloads, words)
-        .request(PutCommand.Mode.DRYRUN, (reply, mayHaveRun) -> true)
+    byte[] key = Utf8.bytes(kind.queue);
+    return PutCommand.request(
+            key, kind.isBatch, payloads, words, PutCommand.Mode.DRYRUN, (reply, mayHaveRun) -> true)
         .within(Request.FOREVER)
         .retryUntilAnswered();
   }

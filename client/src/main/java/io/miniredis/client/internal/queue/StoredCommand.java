@@ -67,9 +67,9 @@ public record StoredCommand(
 
   private Request<Boolean> request(byte[] key, boolean force) {
     if (!name.equals(SEND)) {
-      return new PutCommand(key, name.equals(MPUT), payloads, arguments)
-          .request(
-              force ? PutCommand.Mode.FORCE : PutCommand.Mode.NOWAIT, (reply, mayHaveRun) -> true);
+      PutCommand.Mode mode = force ? PutCommand.Mode.FORCE : PutCommand.Mode.NOWAIT;
+      return PutCommand.request(
+          key, name.equals(MPUT), payloads, arguments, mode, (reply, mayHaveRun) -> true);
     }
     CommandArgs<byte[], byte[]> all = Request.arguments().addKey(key);
     arguments.forEach(argument -> all.add(Utf8.bytes(argument)));

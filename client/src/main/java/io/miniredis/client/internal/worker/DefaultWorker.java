@@ -141,8 +141,7 @@ final class DefaultWorker implements WorkerRegistry.Running {
     leases = new LeaseRenewer(connections, options, sender, this::onTimeLimit);
     runner = new JobRunner(client, leases, sender, this::pausePrefetch, options, body);
     fetcher =
-        new Fetcher(
-            queue.client(), names, options, this::onJobsFetched, this::isIdle, this::stopFetching);
+        new Fetcher(client, names, options, this::onJobsFetched, this::isIdle, this::stopFetching);
     health =
         new WorkerHealth(
             "worker " + options.name() + " of " + names,
