@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.client.internal.Framework;
+import io.miniredis.client.internal.queue.FrameworkHooks;
+import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +45,10 @@ class InterceptorTest {
     PutInterceptor first = header("first");
     queues.interceptPuts(first);
     queues.interceptPuts(
-        new Framework() {
+        new FrameworkHooks() {
           @Override
           public CompletableFuture<List<String>> intercept(Put put) {
-            deferred.add(Framework.withIds(put));
+            deferred.add(FrameworkSupport.withIds(put));
             return CompletableFuture.completedFuture(deferred.get(0).ids());
           }
         });

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,12 @@ public final class Codecs {
   private static final byte[] NULL = "\0null".getBytes(StandardCharsets.US_ASCII);
 
   private final Map<Type, Codec<?>> ofFramework = new ConcurrentHashMap<>();
-  volatile @Nullable Framework framework;
+  private volatile @Nullable Supplier<@Nullable Object> frameworkMapper;
+
+  /** Registers a framework, which supplies its Jackson mapper, or null for the default one. */
+  public void useMapperOf(Supplier<@Nullable Object> framework) {
+    frameworkMapper = framework;
+  }
 
   /**
    * Returns the codec to use in place of {@code codec}. If a framework is registered, a {@link
@@ -32,12 +38,12 @@ public final class Codecs {
    * unchanged.
    */
   @SuppressWarnings("unchecked") // each codec is kept under its type
-  <V> Codec<V> bind(Codec<V> codec) {
-    Framework host = framework;
-    if (host == null || !(codec instanceof JsonCodec<V> json)) {
+  public <V> Codec<V> bind(Codec<V> codec) {
+    Supplier<@Nullable Object> framework = frameworkMapper;
+    if (framework == null || !(codec instanceof JsonCodec<V> json)) {
       return Objects.requireNonNull(codec, "codec");
     }
-    Object mapper = host.jsonMapper();
+    Object mapper = framework.get();
     return (Codec<V>)
         ofFramework.computeIfAbsent(ApiAccess.get().type(json), type -> Json.codec(mapper, type));
   }
@@ -54,7 +60,7 @@ public final class Codecs {
     }
   }
 
-  <R> R decodeResult(Codec<R> codec, byte[] bytes, String queue, String id) {
+  public <R> R decodeResult(Codec<R> codec, byte[] bytes, String queue, String id) {
     try {
       return bind(codec).decode(bytes);
     } catch (Exception e) {
@@ -66,7 +72,7 @@ public final class Codecs {
    * Encodes the value of a step or of Q.SEND. A value that looks like the {@link #NULL} marker is
    * escaped with an extra zero byte.
    */
-  <V> byte[] encodeValue(Codec<V> codec, @Nullable V value) throws Exception {
+  public <V> byte[] encodeValue(Codec<V> codec, @Nullable V value) throws Exception {
     if (value == null) {
       return NULL;
     }
@@ -74,7 +80,7 @@ public final class Codecs {
     return looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length + 1) : bytes;
   }
 
-  <V> @Nullable V decodeValue(Codec<V> codec, byte[] bytes) throws Exception {
+  public <V> @Nullable V decodeValue(Codec<V> codec, byte[] bytes) throws Exception {
     return Arrays.equals(bytes, NULL)
         ? null
         : bind(codec).decode(looksLikeNull(bytes) ? Arrays.copyOf(bytes, bytes.length - 1) : bytes);
@@ -108,7 +114,7 @@ public final class Codecs {
   private static QueueCodecException withoutData(String message, Exception failure) {
     Throwable copy =
         LogText.withMessages(failure, each -> each.getClass().getName() + Json.position(each));
-    Throwable verdict = JobRunner.verdict(failure);
+    Throwable verdict = ErrorText.verdict(failure);
     Throwable cause =
         verdict instanceof DoNotRetryException
             ? new DoNotRetryException("the codec has ruled out a retry", copy)

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param deliveries number of deliveries, including this one
  * @param delivery the unique number of this delivery, for acknowledgements
  * @param leaseMillis the length of the lease, if a worker has asked for it
- * @param isolation for a worker: 0, or after lost leases {@link Quarantine#SUSPECT} or {@link
- *     Quarantine#ALONE}
+ * @param isolation 0, or after lost leases one of the levels of the worker's {@code Quarantine}
  */
 public record RawJob(
     byte[] key,
@@ -33,15 +32,15 @@ public record RawJob(
    * Whether the job has no lease. The server has then finished it on delivery, so it can be neither
    * failed nor released.
    */
-  boolean isAtMostOnce() {
+  public boolean isAtMostOnce() {
     return delivery == 0;
   }
 
-  <T> Job<T> decode(Codec<T> codec) {
+  public <T> Job<T> decode(Codec<T> codec) {
     return decode(codec, null);
   }
 
-  <T> Job<T> decode(Codec<T> codec, @Nullable Supplier<Steps> steps) {
+  public <T> Job<T> decode(Codec<T> codec, @Nullable Supplier<Steps> steps) {
     try {
       return ApiAccess.get().job(this, codec.decode(payload), steps);
     } catch (Exception e) {
