@@ -56,7 +56,7 @@ class LettuceLinkageTest {
     for (String directory : List.of("io/miniredis/client", "io/miniredis/spring/queue")) {
       for (Resource file :
           new PathMatchingResourcePatternResolver()
-              .getResources("classpath*:" + directory + "/*.class")) {
+              .getResources("classpath*:" + directory + "/**/*.class")) {
         arguments.add(file.getURL().toString());
       }
     }
