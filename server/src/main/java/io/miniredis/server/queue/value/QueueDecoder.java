@@ -130,7 +130,7 @@ final class QueueDecoder {
   }
 
   private long time() throws IOException {
-    return within(QueueFormat.LATEST);
+    return within(QueueJob.LATEST);
   }
 
   /** Reads a string, valid until the next one is read. */

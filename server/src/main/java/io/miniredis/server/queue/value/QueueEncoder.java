@@ -109,7 +109,7 @@ final class QueueEncoder implements QueueVisitor {
    * can lead beyond it.
    */
   private void time(long millis) {
-    number(MoreMath.clamp(millis, 0, QueueFormat.LATEST));
+    number(MoreMath.clamp(millis, 0, QueueJob.LATEST));
   }
 
   private void string(Slice text) {

@@ -39,8 +39,5 @@ final class QueueFormat {
    */
   static final int ENTRY = 9;
 
-  /** The largest valid timestamp. */
-  static final long LATEST = 1L << 53;
-
   private QueueFormat() {}
 }

@@ -800,7 +800,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Sets the queue's clock, which timestamps the jobs that become ready or dead afterwards. */
   void clock(long tick) {
-    jobs.clock = Math.min(tick, QueueFormat.LATEST / QueueJobs.NUMBERS_PER_MILLI / 2);
+    jobs.clock = Math.min(tick, QueueJob.LATEST / QueueJobs.NUMBERS_PER_MILLI / 2);
   }
 
   void remember(Slice id, long until) {
