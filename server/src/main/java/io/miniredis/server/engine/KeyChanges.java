@@ -182,6 +182,11 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
+  public boolean isReplaying() {
+    return conditions.has(ServerConditions.LOADING | ServerConditions.REPLICA);
+  }
+
+  @Override
   public void expired(int database, Slice key) {
     stats.expiredKeys.increment();
     logDeletion(database, key.array(), key.offset(), key.length());

@@ -11,6 +11,9 @@ public interface KeyspaceListener {
   /** Whether CLIENT PAUSE forbids changes. */
   boolean isPaused();
 
+  /** Whether the writes are those of a log or a master: the server is loading, or is a replica. */
+  boolean isReplaying();
+
   /** Counts the keys and elements that a step of active expiry has deleted. */
   default void expiredActively(int keys, int elements) {}
 

@@ -29,6 +29,9 @@ import java.util.List;
  *   <li>A copy of a list or stream. Neither retires an array with a copy-on-write mark.
  * </ul>
  *
+ * <p>A replayed write gets the shortest array that the original write could have got. So the data
+ * of a full server fits again after a restart, whatever the pool holds at that time.
+ *
  * <p>With assertions on, a released array is overwritten, so that tests notice a later read.
  *
  * <p>Retired and pooled arrays are limited in number and held weakly, so they are ordinary garbage
@@ -45,19 +48,23 @@ final class ValuePool {
     this.borrowed = borrowed;
   }
 
-  private byte[] take(int length) {
+  private byte[] take(int length, KeyspaceListener listener) {
     if (!arrays.isPooled(length)) {
       return new byte[length];
     }
-    int maxSurplus =
-        length <= Slice.LARGE
-            ? Math.min(length / 8, Slice.LARGE - length)
-            : HeapSize.toleratedSurplus(length);
+    int shortest = sizeClass(length);
+    int longest = listener.isReplaying() ? shortest : longestFor(length);
     byte[] recycled;
     synchronized (this) {
-      recycled = arrays.poll(length, maxSurplus);
+      recycled = arrays.poll(shortest, longest - shortest);
     }
-    return recycled == null ? new byte[sizeClass(length)] : recycled;
+    return recycled == null ? new byte[shortest] : recycled;
+  }
+
+  private static int longestFor(int length) {
+    return length <= Slice.LARGE
+        ? Math.min(length + length / 8, Slice.LARGE)
+        : length + HeapSize.toleratedSurplus(length);
   }
 
   /** Rounds up to one of 32 classes per power of two, so that the array fits more later values. */
@@ -89,7 +96,7 @@ final class ValuePool {
 
     @Override
     public byte[] take(int length) {
-      return ValuePool.this.take(length);
+      return ValuePool.this.take(length, shard.listener);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.miniredis.server.engine.keyspace;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
@@ -10,11 +11,14 @@ import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListValue;
 import io.miniredis.server.value.stream.StreamValue;
 import io.miniredis.server.value.string.StringValue;
+import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.testkit.TestClient;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +142,62 @@ class ValuePoolTest {
     run(type.remove, "k", "");
 
     assertThat(isOverwritten(array)).isFalse();
+  }
+
+  /** The pool has longer arrays at the replay, which the collector had taken originally. */
+  @ParameterizedTest
+  @EnumSource
+  void aLoadTakesNoLongerArrayThanNeeded(Type type) {
+    run(type.add, "original", "b".repeat(LENGTH - 2500));
+    run(type.add + "; " + type.remove, "k", "a".repeat(LENGTH));
+
+    replay(type.add.replace("#", "replayed").replace("@", "b".repeat(LENGTH - 2500)));
+
+    assertThat(arrayOf("replayed").length).isEqualTo(arrayOf("original").length);
+  }
+
+  /** A member of a replication group replays its log in this role, also after a restart. */
+  @ParameterizedTest
+  @CsvSource({"30000, 27500", "100000, 92000"})
+  void aReplicaRecyclesOnlyArraysOfTheSameSizeClass(int length, int shorter) {
+    run("SET # @", "k", "a".repeat(length));
+    byte[] array = arrayOf("k");
+    run("DEL #", "k", "");
+    server.engine().role().becomeReplica();
+
+    apply("SET shorter " + "b".repeat(shorter));
+    apply("SET same " + "b".repeat(length));
+
+    assertThat(arrayOf("shorter") == array).isFalse();
+    assertThat(arrayOf("same") == array).isTrue();
+  }
+
+  /** A snapshot loads into arrays of the exact length, which a replay would not find again. */
+  @Test
+  void aWriteGetsNoShorterArrayThanItsReplay() {
+    String element = "a".repeat(32_800);
+    server
+        .engine()
+        .dataset()
+        .loader()
+        .add(0, Slice.of("k"), null, Slice.of(element), PackedRecord.NO_EXPIRY, -1, -1);
+    run("DEL k; SET # @", "original", element);
+
+    replay("SET replayed " + element);
+
+    assertThat(arrayOf("replayed").length).isEqualTo(arrayOf("original").length);
+  }
+
+  private void replay(String command) {
+    server.engine().loading().begin(TestServer.START);
+    apply(command);
+    server.engine().loading().end();
+  }
+
+  private void apply(String command) {
+    CommandReplay replay = new CommandReplay(server.engine());
+    ByteBuffer bytes = ByteBuffer.wrap(Slice.of(TestClient.encode(command.split(" "))).toBytes());
+    replay.runAndServe(() -> assertThat(replay.runAll(bytes, false)).isNull());
   }
 
   private String run(String commands, String key, String element) {
