@@ -28,9 +28,10 @@ final class EncoderThread {
 
   /**
    * @param encoding writes the value. It must not refer to it once the snapshot has stopped
+   * @param out an empty output, which the thread closes
    */
-  EncoderThread(Consumer<RdbOutput> encoding, boolean compresses) {
-    out = new RdbOutput(compresses);
+  EncoderThread(Consumer<RdbOutput> encoding, RdbOutput out) {
+    this.out = out;
     thread = Threads.daemons("mini-redis-encode").newThread(() -> encode(encoding));
   }
 
@@ -65,6 +66,8 @@ final class EncoderThread {
       failure = e;
       chunks.clear();
       chunks.add(END);
+    } finally {
+      out.close();
     }
   }
 

@@ -35,7 +35,6 @@ final class RdbLoader implements RdbVisitor {
   static final String FEATURE_VERSION = "mini-redis-feature-version";
 
   private static final int MIN_KEY_LENGTH = 4; // bytes
-  private static final int MAX_COPIED_LENGTH = 1 << 20;
   private static final int KEYS_PER_CHECK = 1 << 10;
   private static final long EMPTY_KEYS_LOGGED = 10;
 
@@ -268,9 +267,7 @@ final class RdbLoader implements RdbVisitor {
       engine.monotonicMillis().continueFrom(value.lastTick());
       engine.monotonicMillis().stamp(value.lastTick());
     }
-    // A packed string would be a second copy, for which a full heap has no room.
-    boolean keepsText = value == null && text.length() > MAX_COPIED_LENGTH && in.isOwn(text);
-    Value stored = keepsText ? StringValue.owning(text.array()) : value;
+    Value stored = value == null && in.isOwn(text) ? StringValue.owning(text.array()) : value;
     uncheckedBytes += key.length() + (stored == null ? text.length() : stored.bytes());
     if (!keys.add(database, key, stored, text, expiry, idleSeconds, frequency)) {
       throw in.corrupt("the key " + describe(key) + " is in the file twice");

@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotFile implements AppendOnlyFile.Base {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
   private static final long FORCED_BYTES = 32L << 20;
+  private static final int BUFFERS_PER_SHARE = 4;
   private static final int MILLIS = 1000;
   private static final int NONE = -1;
 
@@ -84,8 +85,6 @@ final class SnapshotFile implements AppendOnlyFile.Base {
                     ? Settings.AOF_REWRITE_INCREMENTAL_FSYNC
                     : Settings.RDB_SAVE_INCREMENTAL_FSYNC);
     compresses = engine.config().get(Settings.RDBCOMPRESSION);
-    out = new RdbOutput(compresses);
-    writer = new RdbWriter(out);
     progress = engine.snapshotProgress();
     long begin = engine.clock().nanos();
     snapshot =
@@ -110,8 +109,19 @@ final class SnapshotFile implements AppendOnlyFile.Base {
               moment.run();
             });
     long took = engine.clock().nanos() - begin;
+    out = newOutput();
+    writer = new RdbWriter(out);
     engine.slowCommandRecorder().took("fork", took);
     progress.begins(isBase, allKeys(), took, snapshot.memory());
+  }
+
+  /**
+   * Creates an output whose buffers count as the snapshot's memory, and leave most of that free.
+   */
+  private RdbOutput newOutput() {
+    RdbOutput output = new RdbOutput(compresses, snapshot.memory()::add);
+    output.limitBuffer(engine.snapshotLimiter().share() / BUFFERS_PER_SHARE);
+    return output;
   }
 
   private static String describe(Value newer) {
@@ -264,7 +274,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     /** Writes data that keeps the given bytes of the keyspace alive while it is encoded. */
     private void stream(Consumer<RdbOutput> encoding, long bytes) throws IOException {
       if (bytes > engine.snapshotLimiter().share()) {
-        new EncoderThread(encoding, compresses).writeTo(this::addAndForce, snapshot.memory());
+        new EncoderThread(encoding, newOutput()).writeTo(this::addAndForce, snapshot.memory());
       } else {
         stream(encoding);
       }

@@ -32,6 +32,17 @@ class SnapshotProgressTest {
   }
 
   @Test
+  void theBufferForCompressedBytesCountsAsMemoryOfTheSnapshot() throws Exception {
+    client.send("SETRANGE k 400000 x");
+    try (SnapshotFile snapshot =
+        SnapshotFile.begin(local.engine, FunctionStore.NONE, false, () -> {})) {
+      snapshot.write(new DiscardingAppender());
+      assertThat(info("current_cow_size")).isBetween(400_000L, 800_000L);
+    }
+    assertThat(info("current_cow_size")).isZero();
+  }
+
+  @Test
   void progressDuringAndAfterASnapshot() throws Exception {
     for (int i = 0; i < KEYS; i++) {
       client.send("SET key" + i + " a-value-of-some-bytes");

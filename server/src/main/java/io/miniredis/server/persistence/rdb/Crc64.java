@@ -39,14 +39,16 @@ public final class Crc64 {
 
   /** The checksum of eight bytes, by the eight rows of the table from an index on. */
   private static long slice(long x, int rows) {
-    return TABLE[rows + 7 * BYTE_VALUES + (int) (x & 0xff)]
-        ^ TABLE[rows + 6 * BYTE_VALUES + (int) (x >>> 8 & 0xff)]
-        ^ TABLE[rows + 5 * BYTE_VALUES + (int) (x >>> 16 & 0xff)]
-        ^ TABLE[rows + 4 * BYTE_VALUES + (int) (x >>> 24 & 0xff)]
-        ^ TABLE[rows + 3 * BYTE_VALUES + (int) (x >>> 32 & 0xff)]
-        ^ TABLE[rows + 2 * BYTE_VALUES + (int) (x >>> 40 & 0xff)]
-        ^ TABLE[rows + BYTE_VALUES + (int) (x >>> 48 & 0xff)]
-        ^ TABLE[rows + (int) (x >>> 56)];
+    return halfSlice((int) x, rows + Integer.BYTES * BYTE_VALUES)
+        ^ halfSlice((int) (x >>> Integer.SIZE), rows);
+  }
+
+  /** Four bytes only, so that the JIT inlines it within the launcher's {@code FreqInlineSize}. */
+  private static long halfSlice(int x, int rows) {
+    return TABLE[rows + 3 * BYTE_VALUES + (x & 0xff)]
+        ^ TABLE[rows + 2 * BYTE_VALUES + (x >>> 8 & 0xff)]
+        ^ TABLE[rows + BYTE_VALUES + (x >>> 16 & 0xff)]
+        ^ TABLE[rows + (x >>> 24)];
   }
 
   /** Returns the checksum of these bytes. */

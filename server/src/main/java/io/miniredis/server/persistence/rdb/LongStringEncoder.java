@@ -5,15 +5,16 @@ import io.miniredis.server.value.bytes.ByteSource;
 import java.util.Arrays;
 
 /**
- * Encodes a string of any length in the memory of one block. The format has the length before the
- * bytes, so the source is read twice: to measure it, and to write it. Compressed blocks in a row
- * are one valid LZF string, since a match never reaches back beyond its block.
+ * Encodes a string of any length in bounded memory. The format has the compressed length before the
+ * bytes, so a first pass compresses all blocks, and keeps as many as fit the buffer. A second pass
+ * compresses the others again. Compressed blocks in a row are one valid LZF string, since a match
+ * never reaches back beyond its block.
  */
 final class LongStringEncoder {
   private static final int BLOCK = 1 << 16;
 
   /** A block that does not compress grows by one byte in 32. */
-  private static final int COMPRESSED_BLOCK = BLOCK + BLOCK / 16;
+  static final int COMPRESSED_BLOCK = BLOCK + BLOCK / 16;
 
   /** A reader may hold the compressed bytes beside the string. */
   private static final int MAX_COMPRESSED_LENGTH = 8 << 20;
@@ -23,6 +24,8 @@ final class LongStringEncoder {
   private int filled;
   private long length;
   private long compressedLength;
+  private long keptLength; // the start of the string, whose compressed bytes are in the buffer
+  private int keptBytes; // of the buffer
 
   LongStringEncoder(RdbOutput out) {
     this.out = out;
@@ -32,15 +35,17 @@ final class LongStringEncoder {
     return block.length;
   }
 
-  void write(ByteSource source, boolean compresses) {
+  void write(ByteSource source, boolean compresses, int maxBuffer) {
     length = 0;
+    keptLength = 0;
+    keptBytes = 0;
     compressedLength = compresses ? 0 : Long.MAX_VALUE;
-    split(source, this::measure);
+    split(source, (bytes, offset, n) -> measure(bytes, offset, n, maxBuffer));
     if (length == 0) {
       out.writeString(block, 0, filled);
       return;
     }
-    measure(block, 0, filled);
+    measure(block, 0, filled, maxBuffer);
     if (compressedLength
         > Math.min(length - RdbOutput.GAIN_OF_COMPRESSION, MAX_COMPRESSED_LENGTH)) {
       out.writeLength(length);
@@ -48,19 +53,31 @@ final class LongStringEncoder {
       return;
     }
     out.writeCompressedHead(compressedLength, length);
-    split(source, this::writeCompressed);
-    writeCompressed(block, 0, filled);
-  }
-
-  private void measure(byte[] bytes, int offset, int n) {
-    length += n;
-    if (compressedLength <= MAX_COMPRESSED_LENGTH) {
-      compressedLength += out.compress(bytes, offset, n, COMPRESSED_BLOCK);
+    out.writeCompressedBytes(keptBytes);
+    if (keptLength < length) {
+      split(source, this::writeUnlessKept);
+      writeUnlessKept(block, 0, filled);
     }
   }
 
-  private void writeCompressed(byte[] bytes, int offset, int n) {
-    out.writeCompressedBytes(out.compress(bytes, offset, n, COMPRESSED_BLOCK));
+  private void measure(byte[] bytes, int offset, int n, int maxBuffer) {
+    if (n > 0 && compressedLength <= MAX_COMPRESSED_LENGTH) {
+      int end = out.compress(bytes, offset, n, keptBytes, COMPRESSED_BLOCK);
+      compressedLength += end - keptBytes;
+      if (keptLength == length && end + COMPRESSED_BLOCK <= maxBuffer) {
+        keptLength += n;
+        keptBytes = end;
+      }
+    }
+    length += n;
+  }
+
+  private void writeUnlessKept(byte[] bytes, int offset, int n) {
+    if (keptLength > 0) {
+      keptLength -= n;
+    } else {
+      out.writeCompressedBytes(out.compress(bytes, offset, n, 0, COMPRESSED_BLOCK));
+    }
   }
 
   /** Passes on whole blocks, and leaves the rest in {@link #block}. */

@@ -123,17 +123,17 @@ public final class Lzf {
   }
 
   /**
-   * Compresses bytes to the beginning of {@code out}.
+   * Compresses bytes into {@code out}, from {@code outOffset} on.
    *
-   * @return the compressed length, or 0 if it would exceed {@code room}
+   * @return the end of the output, or 0 if that would exceed {@code outEnd}
    */
-  public int compress(byte[] in, int offset, int length, byte[] out, int room) {
+  public int compress(byte[] in, int offset, int length, byte[] out, int outOffset, int outEnd) {
     int first = reservePositions(length); // the number of the block's first position
     int end = offset + length;
     int lastHashable = end - Integer.BYTES;
     int literals = offset; // start of pending literals
     int distance = 0; // of the last match, tried first: records of one size repeat it
-    int to = 0;
+    int to = outOffset;
     int at = offset;
     while (at <= lastHashable) {
       int next = (int) INT_LE.get(in, at);
@@ -148,15 +148,15 @@ public final class Lzf {
         distance = at - from;
       }
       int n = matchLength(in, at - distance, at, end);
-      to = writeLiterals(in, literals, at, out, to, room);
-      if (to < 0 || room - to < MAX_TOKEN_LENGTH) {
+      to = writeLiterals(in, literals, at, out, to, outEnd);
+      if (to < 0 || outEnd - to < MAX_TOKEN_LENGTH) {
         return 0;
       }
       to = writeMatch(out, to, distance - 1, n);
       at += n;
       literals = at;
     }
-    to = writeLiterals(in, literals, end, out, to, room);
+    to = writeLiterals(in, literals, end, out, to, outEnd);
     return Math.max(0, to);
   }
 

@@ -352,12 +352,19 @@ public final class RdbInput {
   private byte[] readLarge(int length) throws IOException {
     byte[] a = new byte[length];
     hasReadLarge = true;
-    for (int have = 0; have < length; ) {
-      need(1);
-      int n = Math.min(filled - at, length - have);
-      System.arraycopy(buffer, at, a, have, n);
-      at += n;
-      have += n;
+    int have = Math.min(filled - at, length);
+    System.arraycopy(buffer, at, a, 0, have);
+    at += have;
+    sum();
+    while (have < length) { // the buffer is empty, and is bypassed
+      ByteBuffer part = ByteBuffer.wrap(a, have, Math.min(BUFFER, length - have));
+      int got = channel == null ? -1 : channel.read(part);
+      if (got < 0) {
+        throw cutOff(length - have);
+      }
+      checksum = Crc64.update(checksum, a, have, got);
+      base += got;
+      have += got;
     }
     return a;
   }

@@ -5,6 +5,7 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_BE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
+import io.miniredis.backport.MoreMath;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.value.bytes.ByteSource;
 import io.miniredis.server.value.bytes.Slice;
@@ -29,8 +30,8 @@ public final class RdbOutput {
 
   static final int GAIN_OF_COMPRESSION = 4;
 
-  /** Longer strings are compressed in blocks. */
-  private static final int MAX_LENGTH_AT_ONCE = 384 << 10;
+  /** The limit of the buffer for compressed bytes. From half a region on, G1 takes a whole one. */
+  private static final int MAX_BUFFER = 511 << 10;
 
   private static final int PIECE_BYTES = 72;
 
@@ -54,6 +55,7 @@ public final class RdbOutput {
   private final LongConsumer account;
   private final Queue<Piece> full = new ConcurrentLinkedQueue<>();
   private final LongStringEncoder longStrings = new LongStringEncoder(this);
+  private int maxBuffer = MAX_BUFFER; // longer strings are compressed in blocks
   private int shortestBorrowed = Integer.MAX_VALUE;
   private volatile boolean discarded;
   private long borrowedBytes;
@@ -85,6 +87,11 @@ public final class RdbOutput {
    */
   void borrowStrings(int shortest) {
     shortestBorrowed = shortest;
+  }
+
+  /** Lowers the limit of the buffer for compressed bytes, though not below one block. */
+  public void limitBuffer(long bytes) {
+    maxBuffer = MoreMath.clamp(bytes, LongStringEncoder.COMPRESSED_BLOCK, MAX_BUFFER);
   }
 
   /** The part of {@link #size} that is borrowed. */
@@ -291,7 +298,7 @@ public final class RdbOutput {
       borrow(a, offset, length);
       return;
     }
-    if (compresses && length > MAX_LENGTH_AT_ONCE) {
+    if (compresses && length > maxBuffer) {
       writeString(sink -> sink.write(a, offset, length));
       return;
     }
@@ -309,7 +316,8 @@ public final class RdbOutput {
 
   /** Writes a string that is never in memory as a whole. */
   public void writeString(ByteSource source) {
-    longStrings.write(source, compresses);
+    longStrings.write(source, compresses, maxBuffer);
+    updateAccount();
   }
 
   private void borrow(byte[] a, int offset, int length) {
@@ -346,7 +354,7 @@ public final class RdbOutput {
   }
 
   private boolean writeCompressed(byte[] a, int offset, int length) {
-    int n = compress(a, offset, length, length - GAIN_OF_COMPRESSION);
+    int n = compress(a, offset, length, 0, length - GAIN_OF_COMPRESSION);
     if (n > 0) {
       writeCompressedHead(n, length);
       writeCompressedBytes(n);
@@ -354,16 +362,20 @@ public final class RdbOutput {
     return n > 0;
   }
 
-  /** Compresses bytes for {@link #writeCompressedBytes}; returns 0 if they need more room. */
-  int compress(byte[] a, int offset, int length, int room) {
+  /**
+   * Compresses bytes into the buffer of {@link #writeCompressedBytes}, after its first {@code kept}
+   * bytes. Returns their end there, or 0 if they need more than {@code room} bytes.
+   */
+  int compress(byte[] a, int offset, int length, int kept, int room) {
     checkNotDiscarded();
     Lzf compressor = lzf == null ? new Lzf() : lzf;
     lzf = compressor;
-    if (scratch.length < room) {
-      scratch = new byte[Math.max(room, Math.min(2 * scratch.length, MAX_LENGTH_AT_ONCE))];
+    int end = kept + room;
+    if (scratch.length < end) {
+      scratch = Arrays.copyOf(scratch, Math.max(end, Math.min(2 * scratch.length, maxBuffer)));
       updateAccount();
     }
-    return compressor.compress(a, offset, length, scratch, room);
+    return compressor.compress(a, offset, length, scratch, kept, end);
   }
 
   void writeCompressedHead(long compressedLength, long length) {

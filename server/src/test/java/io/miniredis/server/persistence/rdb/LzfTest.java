@@ -27,14 +27,14 @@ class LzfTest {
   void randomBytesAreNotCompressed() {
     byte[] a = new byte[5000];
     new Random(1).nextBytes(a);
-    assertThat(lzf.compress(a, 0, a.length, new byte[a.length], a.length - 4)).isZero();
+    assertThat(lzf.compress(a, 0, a.length, new byte[a.length], 0, a.length - 4)).isZero();
   }
 
   @Test
   void aBlockThatDidNotFitDoesNotAffectTheNext() {
     byte[] a = "abcdefgh-abcdefgh-abcdefgh-".repeat(9).getBytes(StandardCharsets.US_ASCII);
     for (int room = 0; room < 30; room++) {
-      lzf.compress(a, 0, a.length, new byte[a.length], room);
+      lzf.compress(a, 0, a.length, new byte[a.length], 0, room);
       roundTrip(Arrays.copyOf(a, 40));
     }
   }
@@ -54,7 +54,7 @@ class LzfTest {
                     : random.nextInt(letters));
       }
       byte[] out = new byte[2 * a.length + 10];
-      int n = lzf.compress(a, 0, a.length, out, out.length);
+      int n = lzf.compress(a, 0, a.length, out, 0, out.length);
       byte[] back = new byte[a.length];
       assertThat(Lzf.decompress(out, 0, n, back, 0, a.length))
           .as("seed %d, %d", seed, i)
@@ -95,7 +95,7 @@ class LzfTest {
 
   private int roundTrip(byte[] a) {
     byte[] out = new byte[a.length];
-    int n = lzf.compress(a, 0, a.length, out, a.length - 4);
+    int n = lzf.compress(a, 0, a.length, out, 0, a.length - 4);
     byte[] back = new byte[a.length];
     assertThat(Lzf.decompress(out, 0, n, back, 0, back.length)).isEqualTo(a.length);
     assertThat(back).isEqualTo(a);

@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.Channels;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RdbCodingTest {
@@ -70,6 +73,46 @@ class RdbCodingTest {
 
     assertThat(out.size()).isLessThan(10 + length / 2);
     assertThat(Arrays.equals(input().readStringToKeep(), bytes)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1000000, 511, 1",
+    "1048576, 511, 1",
+    "1000000, 200, 2",
+    "3145728, 511, 2",
+    "200000, 70, 2"
+  })
+  void aLongStringIsCompressedOnceAsFarAsTheAccountedBufferAllows(
+      int length, int bufferKib, int passes) throws IOException {
+    byte[] text = new byte[length];
+    Random random = new Random(length);
+    for (int i = 0; i < length; i++) {
+      text[i] = (byte) (i % 64 < 12 ? random.nextInt() : i % 64);
+    }
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    AtomicLong account = new AtomicLong();
+    AtomicLong reads = new AtomicLong();
+    RdbOutput output = new RdbOutput(true, account::addAndGet);
+    output.limitBuffer(bufferKib << 10);
+    output.overflow((bytes, n) -> file.write(bytes, 0, n));
+
+    output.writeString(
+        sink -> {
+          reads.incrementAndGet();
+          sink.write(text, 0, length);
+        });
+    output.writeString(text, 1, length - 1); // in the same buffer
+    output.drain((bytes, n) -> file.write(bytes, 0, n));
+
+    assertThat(reads).hasValue(passes);
+    assertThat(account.get() >> 10).isBetween((long) bufferKib, bufferKib + 3 * 64L);
+    RdbInput in = new RdbInput(file.toByteArray(), 0, file.size());
+    assertThat(Arrays.equals(in.readStringToKeep(), text)).isTrue();
+    assertThat(Arrays.equals(in.readStringToKeep(), Arrays.copyOfRange(text, 1, length))).isTrue();
+    assertThat(in.remaining()).isZero();
+    output.close();
+    assertThat(account).hasValue(0);
   }
 
   @Test
