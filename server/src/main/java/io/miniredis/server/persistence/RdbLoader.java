@@ -34,6 +34,9 @@ final class RdbLoader implements RdbVisitor {
   /** The auxiliary field with the feature version of a snapshot of the Raft log. */
   static final String FEATURE_VERSION = "mini-redis-feature-version";
 
+  /** The auxiliary field with the database that the replication stream continues in. */
+  static final String STREAM_DATABASE = "repl-stream-db";
+
   private static final int MIN_KEY_LENGTH = 4; // bytes
   private static final int KEYS_PER_CHECK = 1 << 10;
   private static final long EMPTY_KEYS_LOGGED = 10;
@@ -51,6 +54,8 @@ final class RdbLoader implements RdbVisitor {
   private final Set<String> skipped = new HashSet<>();
   private final ExtensionFields extensionFields = new ExtensionFields();
   private int database;
+  private int streamDatabase;
+  private long lastTick; // of all values
   private long loaded;
   private long expired;
   private long empty;
@@ -80,8 +85,8 @@ final class RdbLoader implements RdbVisitor {
     return kind.isBase() || engine.changeLog().isOn();
   }
 
-  /** The result of a load: numbers of keys, and the file's size. */
-  record Outcome(long loaded, long expired, long bytes) {}
+  /** The result of a load: numbers of keys, the file's size, and its {@link #STREAM_DATABASE}. */
+  record Outcome(long loaded, long expired, long bytes, int streamDatabase) {}
 
   /** The context of a snapshot. */
   enum Kind {
@@ -97,11 +102,13 @@ final class RdbLoader implements RdbVisitor {
     BASE,
     /** As BASE, but the commands follow in the same file. */
     PREAMBLE,
+    /** As BASE, from a master. It advances the clock only if it is valid to its end. */
+    MASTER,
     /** As BASE, for data that the heap has just held. It may exceed the limit, as it did then. */
     RESTORED;
 
     boolean isBase() {
-      return this == BASE || this == PREAMBLE || this == RESTORED;
+      return this != WHOLE && this != MERGED;
     }
   }
 
@@ -159,12 +166,13 @@ final class RdbLoader implements RdbVisitor {
       channel.position(in.offset());
       loader.restoreExtensions();
       loader.checkLimit();
+      loader.continueClock(loader.lastTick);
       LOG.info(
           "Done loading RDB, keys loaded: {}, keys expired: {}{}.",
           loader.loaded,
           loader.expired,
           loader.empty == 0 ? "" : ", empty keys skipped: " + loader.empty);
-      return new Outcome(loader.loaded, loader.expired, size);
+      return new Outcome(loader.loaded, loader.expired, size, loader.streamDatabase);
     } catch (RdbException e) {
       throw new DataException(file, e);
     } catch (OutOfMemoryError e) {
@@ -181,6 +189,9 @@ final class RdbLoader implements RdbVisitor {
       if (version > FeatureVersion.newest()) { // its keys would seem damaged, or be skipped
         throw new IOException(FeatureVersion.incompatibility(version));
       }
+    }
+    if (kind == Kind.MASTER && name.toString().equals(STREAM_DATABASE) && text.isLong()) {
+      streamDatabase = checked("a stream in", Math.max(0, text.asLong()));
     }
     if (name.toString().endsWith("-ver")) { // redis-ver, valkey-ver
       LOG.info("Loading RDB produced by version {}", text);
@@ -202,11 +213,15 @@ final class RdbLoader implements RdbVisitor {
 
   @Override
   public void select(int number) throws IOException {
+    database = checked("keys of", number);
+  }
+
+  private int checked(String what, long number) throws RdbException {
     if (number >= databases) {
       throw in.corrupt(
-          "keys of database " + number + ", but there are only " + databases + " (databases)");
+          what + " database " + number + ", but there are only " + databases + " (databases)");
     }
-    database = number;
+    return (int) number;
   }
 
   @Override
@@ -234,17 +249,12 @@ final class RdbLoader implements RdbVisitor {
   @Override
   public void unsupportedKey(Slice key, RdbException problem) throws IOException {
     if (!engine.config().get(Settings.RDB_SKIP_UNSUPPORTED_KEYS)) {
-      throw unsupported(problem);
+      throw new RdbException(
+          problem.offset(),
+          problem.getMessage()
+              + ", which this server does not support; rdb-skip-unsupported-keys loads the rest");
     }
     LOG.warn("Skipped {}, which this server does not support", problem.getMessage());
-  }
-
-  /** The error for a key of a type that this server lacks. */
-  static RdbException unsupported(RdbException problem) {
-    return new RdbException(
-        problem.offset(),
-        problem.getMessage()
-            + ", which this server does not support; rdb-skip-unsupported-keys loads the rest");
   }
 
   @Override
@@ -263,9 +273,10 @@ final class RdbLoader implements RdbVisitor {
     }
     if (kind == Kind.MERGED) {
       keys.remove(database, key);
-    } else if (value != null && value.lastTick() > 0) {
-      engine.monotonicMillis().continueFrom(value.lastTick());
-      engine.monotonicMillis().stamp(value.lastTick());
+    } else if (value != null && kind == Kind.MASTER) {
+      lastTick = Math.max(lastTick, value.lastTick());
+    } else if (value != null) {
+      continueClock(value.lastTick());
     }
     Value stored = value == null && in.isOwn(text) ? StringValue.owning(text.array()) : value;
     uncheckedBytes += key.length() + (stored == null ? text.length() : stored.bytes());
@@ -274,6 +285,13 @@ final class RdbLoader implements RdbVisitor {
     }
     loaded++;
     delay.sleep(loaded);
+  }
+
+  private void continueClock(long tick) {
+    if (tick > 0) {
+      engine.monotonicMillis().continueFrom(tick);
+      engine.monotonicMillis().stamp(tick);
+    }
   }
 
   private void checkLimit() throws DataException {

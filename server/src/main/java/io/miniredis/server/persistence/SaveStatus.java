@@ -23,7 +23,7 @@ final class SaveStatus {
   private static final long NEVER = -1;
 
   private final Clock clock;
-  private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
+  private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0, 0);
   private volatile long lastSaveMillis;
   private volatile long lastSaveTryMillis;
   private volatile long lastRewriteTryMillis;

@@ -341,7 +341,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
       writer.writeAux(RdbLoader.FEATURE_VERSION, Integer.toString(featureVersion));
     }
     if (streamDatabase != NONE) {
-      writer.writeAux(SyncFileCheck.STREAM_DATABASE, Integer.toString(streamDatabase));
+      writer.writeAux(RdbLoader.STREAM_DATABASE, Integer.toString(streamDatabase));
     }
     extensionData.forEach(writer::writeExtensionData);
     derivedData.forEach((name, data) -> writer.writeDerivedData(name, data::writeTo));

@@ -6,8 +6,11 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.rdb.Crc64;
+import io.miniredis.server.persistence.rdb.RdbException;
+import io.miniredis.server.persistence.rdb.RdbInput;
 import io.miniredis.server.persistence.rdb.RdbOpcodes;
 import io.miniredis.server.persistence.rdb.RdbOutput;
+import io.miniredis.server.persistence.rdb.RdbReader;
 import io.miniredis.server.persistence.rdb.RdbWriter;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
@@ -45,8 +48,11 @@ public final class SyncSnapshots {
     /** Removes the part that a failed load has left. */
     void discard();
 
-    /** Ends the loading state. The data is the old one unless the load was complete. */
-    void end(boolean isComplete);
+    /** Ends the loading state with the new data, whose stream continues in the given database. */
+    void loaded(int streamDatabase);
+
+    /** Ends the loading state with the old data. */
+    void restored();
   }
 
   private final Engine engine;
@@ -129,58 +135,54 @@ public final class SyncSnapshots {
   }
 
   /**
-   * Checks the snapshot of a master, without a change of the data.
+   * Replaces all data by the snapshot of a master, expired keys included. The files keep the old
+   * data until the new data is written.
    *
-   * @return the database that the replication stream continues in
-   * @throws DataException if it is damaged, too new, or too large for the heap
-   */
-  public int check(SyncFile file, CompletableFuture<?> abort) throws IOException {
-    var unused = abort.thenRun(file::discard);
-    return SyncFileCheck.check(engine, file.channel, NAME);
-  }
-
-  /**
-   * Replaces all data by a {@linkplain #check checked} snapshot, expired keys included. The files
-   * keep the old data until the new data is written.
-   *
-   * <p>Only the load shows whether a snapshot fits the heap, which has no room for both. So the old
-   * data waits in a temporary file, and returns if the load fails.
+   * <p>A wrong version or checksum is found before the data is touched. Only the load shows whether
+   * the values are valid and fit the heap, which has no room for both datasets. So the old data
+   * waits in a temporary file, and returns if the load fails.
    *
    * @return false if the data stays, as the load is no longer wanted
+   * @throws DataException if the snapshot is damaged, too new, or too large for the heap
    */
   public boolean load(SyncFile file, CompletableFuture<?> abort, Replacement replacement)
       throws IOException {
+    var unused = abort.thenRun(file::discard);
+    try {
+      RdbReader.verify(new RdbInput(file.channel.position(0), file.size()));
+    } catch (RdbException e) {
+      throw new DataException(NAME, e);
+    }
     jobs.cancel(PersistenceJobs.Kind.SAVE);
     jobs.cancel(PersistenceJobs.Kind.REWRITE);
     if (!jobs.await(PersistenceJobs.Kind.LOAD, abort)) {
       return false;
     }
-    boolean isLoaded = false;
+    RdbLoader.Outcome loaded = null;
     try (SyncFile old = newFile()) {
       keep(old);
       if (!replacement.begin()) {
         return false;
       }
-      replace(file, old, replacement);
-      isLoaded = true;
+      loaded = replace(file, old, replacement);
     } finally {
       jobs.release();
-      if (isLoaded) {
-        complete(replacement);
+      if (loaded != null) {
+        complete(replacement, loaded.streamDatabase());
       }
     }
     return true;
   }
 
   /** Ends the loading state once the append-only file takes changes again, if it is wanted. */
-  private void complete(Replacement replacement) {
+  private void complete(Replacement replacement, int streamDatabase) {
     boolean appends = engine.config().get(Settings.APPENDONLY);
     try {
       if (appends) {
         persistence.resumeAppending();
       }
     } finally {
-      replacement.end(true);
+      replacement.loaded(streamDatabase);
     }
     if (!appends && !engine.config().get(Settings.SAVE).isEmpty()) {
       persistence.saveInBackground(true); // a load counts for no save point
@@ -199,10 +201,13 @@ public final class SyncSnapshots {
     }
   }
 
-  private void replace(SyncFile file, SyncFile old, Replacement replacement) throws IOException {
+  private RdbLoader.Outcome replace(SyncFile file, SyncFile old, Replacement replacement)
+      throws IOException {
     try {
-      persistence.endAppending();
-      persistence.loaded(read(file, NAME, RdbLoader.Kind.BASE));
+      RdbLoader.Outcome outcome = read(file, NAME, RdbLoader.Kind.MASTER);
+      persistence.endAppending(); // only now, since the file is still valid for the old data
+      persistence.loaded(outcome);
+      return outcome;
     } catch (IOException | RuntimeException | Error e) {
       restore(old, replacement);
       throw e;
@@ -218,7 +223,7 @@ public final class SyncSnapshots {
     try {
       replacement.discard();
       read(old, OLD_NAME, RdbLoader.Kind.RESTORED);
-      replacement.end(false);
+      replacement.restored();
     } catch (IOException | RuntimeException | Error e) {
       LOG.error("Can't restore the data after a failed synchronization. Exiting...", e);
       persistence.abandon(ABANDON_MILLIS);

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * follows the stream, and begins again after a failure.
  *
  * <p>A broken connection is retried at once, and then every second. Data that this server cannot
- * take is retried after ever longer pauses, since each attempt costs the master a snapshot. The log
+ * take is retried after ever longer pauses, since each attempt costs the master a snapshot. After a
+ * slow load the pause is longer still, so that clients are served for most of the time. The log
  * gets a reason once, until another one follows.
  */
 public final class MasterLink {
@@ -41,6 +42,7 @@ public final class MasterLink {
   private static final long RETRY_MILLIS = 1000;
   private static final long FIRST_RETRY_MILLIS = 50;
   private static final long MAX_RETRY_MILLIS = 300_000;
+  private static final long PAUSE_PER_LOAD = 4; // as a multiple of its duration
   private static final long WAIT_MILLIS = 5;
   private static final long JOIN_MILLIS = 2000;
   private static final long MAX_PARK_NANOS = 100_000_000; // the ticker need not show real time
@@ -101,6 +103,7 @@ public final class MasterLink {
     final Socket socket = new Socket(Proxy.NO_PROXY);
     final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     volatile @Nullable MasterConnection connection;
+    long nextLoadNanos; // the earliest retry if the data is unusable
 
     boolean mayChangeData() {
       return !stopped && !closed.isDone() && !isHeld();
@@ -274,6 +277,7 @@ public final class MasterLink {
   /** Runs one connection to its end, and returns the milliseconds until the next. */
   private long runAttempt() {
     Attempt current = new Attempt();
+    current.nextLoadNanos = engine.ticker().nanos();
     attempt = current;
     try {
       if (!stopped) {
@@ -322,7 +326,7 @@ public final class MasterLink {
     failure = reason;
     if (isDataUnusable) {
       backoffMillis = Math.min(MAX_RETRY_MILLIS, 2 * backoffMillis);
-      return backoffMillis;
+      return Math.max(backoffMillis, awaitRestoredIndexes(current));
     }
     String position = feeds.backlog.id() + feeds.backlog.offset();
     retryMillis =
@@ -331,6 +335,19 @@ public final class MasterLink {
             : FIRST_RETRY_MILLIS;
     lastPosition = position;
     return retryMillis;
+  }
+
+  /**
+   * Waits for the search indexes of restored data, whose rebuild counts as part of the failed load.
+   * Returns the milliseconds for which clients are served before the next load.
+   */
+  private long awaitRestoredIndexes(Attempt current) {
+    long begin = engine.ticker().nanos();
+    while (data.isRebuildingRestored() && !stopped) {
+      pause(WAIT_MILLIS);
+    }
+    long rebuild = engine.ticker().nanos() - begin;
+    return TimeUnit.NANOSECONDS.toMillis(current.nextLoadNanos - begin + PAUSE_PER_LOAD * rebuild);
   }
 
   private void connect(Attempt current) throws IOException {
@@ -376,7 +393,7 @@ public final class MasterLink {
         while (isHeld() && !current.closed.isDone()) {
           pause(WAIT_MILLIS);
         }
-        boolean isLoaded = data.load(file, start, current.closed, current::mayChangeData);
+        boolean isLoaded = load(current, file, start);
         while (isLoaded && lacksPromisedDurability() && !current.closed.isDone()) {
           pause(WAIT_MILLIS);
         }
@@ -385,6 +402,17 @@ public final class MasterLink {
         loaded.complete(true);
         LockSupport.unpark(keeper);
       }
+    }
+  }
+
+  private boolean load(Attempt current, SyncFile file, MasterConnection.Start start)
+      throws IOException {
+    long begin = engine.ticker().nanos();
+    try {
+      return data.load(file, start, current.closed, current::mayChangeData);
+    } finally {
+      long end = engine.ticker().nanos();
+      current.nextLoadNanos = end + PAUSE_PER_LOAD * (end - begin);
     }
   }
 

@@ -6,10 +6,10 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.SyncFile;
 import io.miniredis.server.persistence.SyncSnapshots;
-import io.miniredis.server.persistence.disk.DataException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,6 +36,7 @@ final class ReplicaData {
   private final ReplicaFeeds feeds;
   private final CommandReplay replay;
   private long nextWarningNanos;
+  private volatile CompletableFuture<Void> restoredIndexes = CompletableFuture.allOf();
 
   ReplicaData(Engine engine, DataReplacer replacer, SyncSnapshots snapshots, ReplicaFeeds feeds) {
     this.engine = engine;
@@ -108,7 +109,6 @@ final class ReplicaData {
       BooleanSupplier mayChange)
       throws IOException {
     try {
-      int database = snapshots.check(file, abort);
       return snapshots.load(
           file,
           abort,
@@ -124,18 +124,33 @@ final class ReplicaData {
             }
 
             @Override
-            public void end(boolean isComplete) {
-              runIf(() -> true, () -> endLoading(isComplete ? start : null, database));
+            public void loaded(int streamDatabase) {
+              runIf(() -> true, () -> endLoading(start, streamDatabase));
+            }
+
+            @Override
+            public void restored() {
+              runIf(() -> true, () -> replacer.end(DataReplacer.Source.MASTER));
+              restoredIndexes = engine.extensions().rebuilt();
             }
           });
-    } catch (DataException e) {
-      throw new UnusableDataException(e.getMessage());
+    } catch (SyncFile.StorageException e) {
+      throw e;
+    } catch (IOException e) {
+      throw abort.isDone()
+          ? e
+          : new UnusableDataException(Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
+  }
+
+  /** Whether the old data has returned after a failed load, and still lacks its search indexes. */
+  boolean isRebuildingRestored() {
+    return !restoredIndexes.isDone();
   }
 
   private void beginLoading() {
     LOG.info("MASTER <-> REPLICA sync: Flushing old data");
-    feeds.endHistory();
+    feeds.closeAll(); // the history stays, since the old data returns if the load fails
     clear();
     LOG.info("MASTER <-> REPLICA sync: Loading DB in memory");
   }
@@ -145,12 +160,10 @@ final class ReplicaData {
     replacer.begin(DataReplacer.Source.MASTER);
   }
 
-  private void endLoading(MasterConnection.@Nullable Start start, int database) {
-    if (start != null) {
-      feeds.beginHistory(start.id(), start.offset());
-      replay.database(database);
-      engine.localWrites().clear();
-    }
+  private void endLoading(MasterConnection.Start start, int database) {
+    feeds.beginHistory(start.id(), start.offset());
+    replay.database(database);
+    engine.localWrites().clear();
     replacer.end(DataReplacer.Source.MASTER);
   }
 

@@ -4,6 +4,7 @@ import static io.miniredis.testkit.FakeMaster.FULL;
 import static io.miniredis.testkit.FakeMaster.HANDSHAKE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.testing.TestLogs;
@@ -12,8 +13,10 @@ import io.miniredis.testkit.FakeMaster;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +32,13 @@ class BadMasterTest extends ReplicationTestBase {
   private static final String END = "\u00ff" + "\0".repeat(8);
   private static final String RDB = "REDIS0009\0\1k\3new" + END;
   private static final String DISKLESS = "$EOF:" + "m".repeat(40) + "\r\n";
+
+  /** Without a checksum, so that only the load finds the damage, after the first key. */
+  private static final String DAMAGED = "REDIS0009\0\1k\3new\0\1x\77" + END;
+
+  private static String head(String field, String text) {
+    return "REDIS0009\u00fa" + (char) field.length() + field + (char) text.length() + text + END;
+  }
 
   private static String bulk(String rdb) {
     return "$" + rdb.length() + "\r\n" + rdb;
@@ -62,7 +72,12 @@ class BadMasterTest extends ReplicationTestBase {
         new Case(HANDSHAKE + "+CONTINUE\r\n", "", "the reply to PSYNC is '+CONTINUE", "old"),
         new Case(FULL + "$-5\r\n", "", "'$-5' in place of its snapshot", "old"),
         new Case(FULL + bulk("garbage, and more of it"), "", "not an RDB file", "old"),
-        new Case(FULL + bulk(RDB.substring(0, 14)), "", "a string of 3 bytes", "old"),
+        new Case(FULL + bulk(RDB.substring(0, 14)), "", "the data ends here", "old"),
+        new Case(FULL + bulk(RDB.substring(0, 18)), "", "CRC error", "old"),
+        new Case(FULL + bulk(DAMAGED), "", "a string of 63 bytes", "old"),
+        new Case(FULL + DISKLESS + DAMAGED + "m".repeat(40), "", "a string of 63 bytes", "old"),
+        new Case(FULL + bulk(RDB + "\0".repeat(8)), "", "8 bytes after the end", "old"),
+        new Case(FULL + bulk(head("repl-stream-db", "16")), "", "database 16", "old"),
         new Case(FULL + bulk(RDB.substring(0, RDB.length() - 1) + "x"), "", "CRC error", "old"),
         new Case(FULL + bulk(RDB.replace("0009", "0099")), "", "the version 99", "old"),
         new Case(FULL + bulk("REDIS0009\u00fe\u0020" + END), "", "database 32", "old"),
@@ -103,6 +118,87 @@ class BadMasterTest extends ReplicationTestBase {
 
     assertThat(info(replica, "master_link_status")).isEqualTo("down");
     assertThat(readAfterLoad(replica, "GET k")).isEqualTo(bad.value);
+  }
+
+  @Test
+  void aFailedLoadLeavesTheDataItsHistoryAndItsAppendOnlyFile(@TempDir Path directory)
+      throws IOException {
+    MiniRedis master = server();
+    MiniRedis replica = replicaOf(master, "appendonly yes", "dir " + directory);
+    master.execute(
+        "FUNCTION",
+        "LOAD",
+        "#!lua name=lib\nredis.register_function{function_name='f', callback=function() return 7 end, flags={'no-writes'}}");
+    run(master, "SET k old EX 900", "Q.PUT jobs payload", "SELECT 3", "RPUSH list a");
+    awaitInStep(replica, master);
+    awaitInfo(replica, "aof_rewrite_in_progress", "0");
+    String rewrites = info(replica, "aof_rewrites");
+
+    run(replica, "REPLICAOF 127.0.0.1 " + fakeMaster(FULL + bulk(DAMAGED), "").port());
+
+    assertThat(awaitWarnings().get(0)).contains("a string of 63 bytes");
+    assertThat(readAfterLoad(replica, "FCALL_RO f 0")).isEqualTo(":7");
+    assertThat(digest(replica)).isEqualTo(digest(master));
+    run(master, "SELECT 3", "RPUSH list b");
+    assertThat(readAfterLoad(replica, "REPLICAOF 127.0.0.1 " + master.port())).isEqualTo("+OK");
+    awaitInStep(replica, master);
+    assertThat(info(master, "sync_partial_ok")).isEqualTo("1");
+    assertThat(info(replica, "aof_rewrites")).isEqualTo(rewrites);
+    replica.close();
+    assertThat(digest(server("appendonly yes", "dir " + directory))).isEqualTo(digest(master));
+  }
+
+  @Test
+  void aFailedLoadDoesNotAdvanceTheClockOfQueues() throws IOException {
+    MiniRedis ahead = server();
+    MiniRedis replica = server();
+    long now = EngineAccess.of(replica).monotonicMillis().now();
+    long later = now + Duration.ofDays(1).toMillis();
+    EngineAccess.of(ahead).monotonicMillis().continueFrom(later);
+    run(ahead, "Q.PUT jobs payload", "Q.GET jobs", "SELECT 15", "SET k v");
+    MiniRedis small = server("databases 2");
+
+    run(small, "REPLICAOF 127.0.0.1 " + ahead.port());
+    run(replica, "REPLICAOF 127.0.0.1 " + ahead.port());
+
+    assertThat(awaitWarnings().get(0)).contains("database 15");
+    assertThat(EngineAccess.of(small).monotonicMillis().now()).isLessThan(later - 1000);
+    awaitInStep(replica, ahead);
+    assertThat(EngineAccess.of(replica).monotonicMillis().now()).isGreaterThan(later - 1000);
+  }
+
+  static Stream<String> unloadableSnapshots() {
+    String tooNew = head("mini-redis-feature-version", "9999");
+    return Stream.of(DAMAGED, tooNew.replace("REDIS0009", "REDIS0009\0\1k\3new"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("unloadableSnapshots")
+  void afterASlowLoadHasFailedTheOldDataIsServedForFourTimesAsLong(String rdb) throws IOException {
+    FakeMaster master = fakeMaster(FULL + bulk(rdb), "");
+    MiniRedis replica = server("key-load-delay 600000000");
+    run(replica, "SET k old", "REPLICAOF 127.0.0.1 " + master.port());
+    awaitInfo(replica, "loading", "1");
+    skipTime(Duration.ofMinutes(10));
+    run(replica, "CONFIG SET key-load-delay 0");
+    awaitWarnings();
+
+    skipTime(Duration.ofMinutes(39));
+    LockSupport.parkNanos(Duration.ofMillis(300).toNanos()); // the link reads the ticker by then
+
+    assertThat(master.connections()).isEqualTo(1);
+    assertThat(run(replica, "GET k")).isEqualTo("old");
+    skipTimeUntil("the next attempt", () -> master.connections() > 1);
+  }
+
+  @Test
+  void aWrongChecksumIsFoundWithoutALoad() throws IOException {
+    String rdb = RDB.substring(0, RDB.length() - 1) + "x";
+    MiniRedis replica = replicaWithOldData(fakeMaster(FULL + bulk(rdb), "").port());
+
+    awaitWarnings();
+
+    assertThat(EngineAccess.of(replica).loading().totalBytes()).isZero();
   }
 
   @Test

@@ -63,7 +63,7 @@ public final class RdbReader {
       long offset = in.offset();
       int code = in.readByte();
       if (code == RdbOpcodes.END) {
-        readEnd();
+        hasChecksum = version >= FIRST_VERSION_WITH_CHECKSUM && readChecksum(in, checksChecksum);
         return;
       }
       if (code < RdbOpcodes.NO_EVICT) {
@@ -79,15 +79,27 @@ public final class RdbReader {
     return hasChecksum;
   }
 
-  private void readEnd() throws IOException {
-    if (version < FIRST_VERSION_WITH_CHECKSUM) {
-      return;
+  /**
+   * Checks the version and the checksum of a whole file, without decoding its data.
+   *
+   * @throws RdbException if it is too new, or does not match the checksum that it ends with
+   */
+  public static void verify(RdbInput in) throws IOException {
+    if (RdbHeader.read(in) >= FIRST_VERSION_WITH_CHECKSUM) {
+      Slice piece = new Slice();
+      while (in.remaining() > Long.BYTES) {
+        in.readBytes((int) Math.min(Slice.LARGE / 2, in.remaining() - Long.BYTES), piece);
+      }
+      readChecksum(in, true);
     }
+  }
+
+  /** Returns false if the writer has disabled the checksum. */
+  private static boolean readChecksum(RdbInput in, boolean checks) throws IOException {
     long sum = in.checksum();
     long offset = in.offset();
     long expected = in.readLongLe();
-    hasChecksum = expected != 0;
-    if (checksChecksum && hasChecksum && expected != sum) {
+    if (checks && expected != 0 && expected != sum) {
       throw new RdbException(
           offset,
           "RDB CRC error: the checksum is "
@@ -95,6 +107,7 @@ public final class RdbReader {
               + " but that of the data is "
               + Long.toHexString(sum));
     }
+    return expected != 0;
   }
 
   private void readSpecial(int code, long offset) throws IOException {
