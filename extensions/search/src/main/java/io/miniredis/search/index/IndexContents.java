@@ -206,17 +206,19 @@ public final class IndexContents {
    * Makes the calling writer help with flushing documents to Lucene and updating the vector graphs,
    * if the background tasks lag behind. The caller must not hold a monitor.
    */
-  void applyBackpressure() {
-    inverted.applyBackpressure();
+  void applyBackpressure(boolean isBuild) {
+    inverted.applyBackpressure(isBuild);
     vectorFields.values().forEach(field -> field.graph().applyBackpressure());
   }
 
-  /**
-   * Turns bulk loading on or off. While it is on, more documents are buffered before each flush to
-   * Lucene, which speeds up indexing existing keys.
-   */
-  void loading(boolean isLoading) {
-    inverted.loading(isLoading);
+  /** See {@link InvertedIndex#beginLoading}. */
+  void beginLoading() {
+    inverted.beginLoading();
+  }
+
+  /** See {@link InvertedIndex#endLoading}. */
+  void endLoading() {
+    inverted.endLoading();
   }
 
   /** Stops this index's background flushes, merges and vector graph updates. */

@@ -179,7 +179,7 @@ final class Indexer {
       apply(update);
     }
     if (update.analyzer != null) {
-      contents.applyBackpressure();
+      contents.applyBackpressure(/* isBuild= */ false);
     }
     return steps(update);
   }
@@ -249,7 +249,16 @@ final class Indexer {
     this.heapLimit = heapLimit;
     builds = Stream.concat(builds.stream(), Stream.of(build)).toList();
     complete = false;
-    contents.loading(builds.get(0).changesDocuments());
+    if (builds.size() == 1) {
+      prepareFirstBuild();
+    }
+  }
+
+  private void prepareFirstBuild() {
+    index.variants().cacheStems(!builds.isEmpty());
+    if (!builds.isEmpty() && builds.get(0).changesDocuments()) {
+      contents.beginLoading();
+    }
   }
 
   /**
@@ -333,6 +342,7 @@ final class Indexer {
         return visit(seen, next);
       }
       if (build.isFinished()) {
+        contents.endLoading();
         endBuild(seen);
         return 0;
       }
@@ -367,7 +377,7 @@ final class Indexer {
         }
       }
     }
-    contents.applyBackpressure();
+    contents.applyBackpressure(/* isBuild= */ true);
     if (update != null && engine.memory().stored() > heapLimit) {
       LOG.warn("Index {} does not fit in the heap; the next query rebuilds it", index.name());
       index.fail(this, CommandError.OUT_OF_HEAP);
@@ -379,7 +389,7 @@ final class Indexer {
     if (builds == seen) {
       builds = List.copyOf(seen.subList(1, seen.size()));
       builtVersion = contents.version();
-      contents.loading(!builds.isEmpty() && builds.get(0).changesDocuments());
+      prepareFirstBuild();
       contents.graphs().forEach(VectorGraph::documentsAreComplete);
       account();
       if (builds.isEmpty()) {
@@ -475,6 +485,7 @@ final class Indexer {
   /** Stops all indexing for this index, and runs the tasks that were waiting for it to finish. */
   synchronized void close() {
     closed = true;
+    index.variants().cacheStems(false);
     builds = List.of();
     complete = true;
     contents.close();
@@ -487,7 +498,7 @@ final class Indexer {
     long bytes = closed ? 0 : contents.heapBytes();
     memoryAccount.accept(bytes - accounted);
     accounted = bytes;
-    long working = closed ? 0 : contents.workingBytes();
+    long working = closed ? 0 : contents.workingBytes() + index.variants().stemCacheBytes();
     for (IndexBuild build : builds) {
       working += build.heapBytes();
     }

@@ -38,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * nothing, and a small index needs neither a thread nor Lucene's writer. One background task
  * flushes a full buffer, and another one merges segments.
  *
+ * <p>No query reads the index while a build adds all keys. So a flush then only <i>stages</i> its
+ * documents in Lucene's writer, which holds them far more compactly, until they take half of the
+ * buffer's limit. {@link #endLoading} makes the last ones visible.
+ *
  * <p>Documents reach Lucene in the order of their ids, and only adjacent segments are merged. So
  * Lucene's document numbers ascend with our ids. Queries recognize a deleted document by {@link
  * IndexedDocument#deletedAt}; it is deleted in Lucene only to free its memory.
@@ -63,6 +67,9 @@ public final class InvertedIndex {
    */
   static final long FLUSH_BYTES = 2 << 20;
 
+  /** A build stages its documents in batches of this size, while they are in the CPU's cache. */
+  private static final long STAGE_BYTES = 128 << 10;
+
   private static final int FLUSH_DOCUMENTS = 256;
   private static final int FLUSH_DOCUMENTS_OF_BUILD = 2048;
   private static final int FLUSH_DELETIONS = 1024;
@@ -79,6 +86,9 @@ public final class InvertedIndex {
    * faster to search.
    */
   private static final int FLUSH_VIEWS = 64;
+
+  /** More than is ever staged, so that Lucene writes no segment on its own. */
+  private static final double WRITER_BUFFER_MB = 64;
 
   private static final double MIN_MERGE_MB = 0.01;
 
@@ -99,6 +109,7 @@ public final class InvertedIndex {
   private final Maintenance maintenance;
   private final SerialTask flusher;
   private volatile long bufferBytes;
+  private volatile long stagedBytes;
   private volatile boolean closed;
 
   // The documents not yet flushed to Lucene. Guarded by this. Running queries share the array, so
@@ -114,6 +125,8 @@ public final class InvertedIndex {
   private final Lock flushing = new ReentrantLock(true);
   // Lucene's writer, which the first flush creates. Guarded by the lock named flushing.
   private @Nullable IndexWriter writer;
+  // The documents that the writer has, and the segments lack. Guarded by the same lock.
+  private List<IndexedDocument> staged = new ArrayList<>();
 
   /** The segments and the buffered documents at one point in time. */
   record Parts(Segments segments, List<BufferedDocument> buffer) {}
@@ -175,16 +188,20 @@ public final class InvertedIndex {
         || bufferBytes >= FLUSH_BYTES;
   }
 
-  /**
-   * Turns bulk loading on or off. It is on while all existing keys are being indexed: no query
-   * reads the unflushed documents then, so more are buffered, and fewer flushes make indexing
-   * faster.
-   */
-  synchronized void loading(boolean isLoading) {
-    this.isLoading = isLoading;
-    if (isFull()) {
-      flusher.request();
+  /** Begins bulk loading. No query may read the index until {@link #endLoading} has returned. */
+  synchronized void beginLoading() {
+    isLoading = true;
+  }
+
+  /** Makes all documents visible to queries. The caller must not hold a monitor. */
+  void endLoading() {
+    synchronized (this) {
+      isLoading = false;
+      if (isFull()) {
+        flusher.request();
+      }
     }
+    flushIf(() -> !staged.isEmpty());
   }
 
   /**
@@ -209,17 +226,26 @@ public final class InvertedIndex {
   }
 
   long bufferBytes() {
-    return bufferBytes;
+    return bufferBytes + stagedBytes;
   }
 
   /**
    * Makes the calling writer flush buffered documents to Lucene itself if the background flushes
-   * lag behind. The caller must not hold a monitor.
+   * lag behind. A build does so earlier, which leaves the rest of the buffer to the writes of
+   * clients. The caller must not hold a monitor.
    */
-  void applyBackpressure() {
-    if (bufferBytes > maintenance.maxBufferBytes()) {
-      flushIf(() -> bufferBytes > maintenance.maxBufferBytes());
+  void applyBackpressure(boolean isBuild) {
+    long max = maintenance.maxBufferBytes();
+    long limit = !isBuild ? max : isStaging() ? STAGE_BYTES : max / 2;
+    if (bufferBytes > limit) {
+      // A client's write leaves the large segment of the staged documents to the background.
+      flushIf(() -> bufferBytes > limit, isBuild ? max / 2 : max);
     }
+  }
+
+  /** Whether flushes stage their documents. A small index, which needs no writer, has none. */
+  private synchronized boolean isStaging() {
+    return isLoading && (stagedBytes > 0 || segments.size() > 0);
   }
 
   /**
@@ -237,10 +263,14 @@ public final class InvertedIndex {
   }
 
   private void flushIf(BooleanSupplier needed) {
+    flushIf(needed, maintenance.maxBufferBytes() / 2);
+  }
+
+  private void flushIf(BooleanSupplier needed, long maxStaged) {
     flushing.lock();
     try {
       if (!closed && needed.getAsBoolean()) {
-        flush();
+        flush(maxStaged);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -251,14 +281,15 @@ public final class InvertedIndex {
 
   /**
    * Moves the oldest buffered documents into a new Lucene segment, and makes it and the results of
-   * finished merges visible to queries.
+   * finished merges visible to queries. While loading, it may only stage them.
    */
-  private void flush() throws IOException {
+  private void flush(long maxStaged) throws IOException {
     List<BufferedDocument> batch = new ArrayList<>();
     long batchBytes = 0;
     List<IndexedDocument> deleted;
     Segments old;
     boolean purges;
+    boolean stages;
     synchronized (this) {
       while (batch.size() < buffered && batchBytes < FLUSH_BYTES) {
         batchBytes += buffer[batch.size()].heapBytes;
@@ -268,9 +299,14 @@ public final class InvertedIndex {
       deletions = new ArrayList<>();
       old = segments;
       purges = needsPurge();
+      stages = isLoading && !purges;
       deletedValueBytes = purges ? 0 : deletedValueBytes;
     }
-    Segments next = write(batch, deleted, old, purges);
+    IndexWriter to = writer == null ? newWriter() : writer;
+    writer = to;
+    write(to, batch, deleted, old);
+    Segments next = stages && to.ramBytesUsed() < maxStaged ? old : publish(to, old, purges);
+    stagedBytes = staged.isEmpty() ? 0 : to.ramBytesUsed();
     synchronized (this) {
       buffer = Arrays.copyOfRange(buffer, batch.size(), buffered);
       buffered = buffer.length;
@@ -282,31 +318,32 @@ public final class InvertedIndex {
     }
   }
 
-  private Segments write(
-      List<BufferedDocument> batch, List<IndexedDocument> deleted, Segments old, boolean purges)
+  private void write(
+      IndexWriter to, List<BufferedDocument> batch, List<IndexedDocument> deleted, Segments old)
       throws IOException {
-    if (writer == null) {
-      writer = newWriter();
-    }
-    if (old.size() > 0) {
-      writer.deleteDocuments(
+    if (old.size() > 0 || !staged.isEmpty()) {
+      to.deleteDocuments(
           deleted.stream().map(each -> new Term(ID, idTerm(each))).toArray(Term[]::new));
     }
-    List<IndexedDocument> added = new ArrayList<>();
     for (BufferedDocument each : batch) {
       if (!each.document.isDeleted()) {
-        add(writer, each);
-        added.add(each.document);
+        add(to, each);
+        staged.add(each.document);
       }
     }
+  }
+
+  private Segments publish(IndexWriter from, Segments old, boolean purges) throws IOException {
+    List<IndexedDocument> added = staged;
+    staged = new ArrayList<>();
     DirectoryReader newer =
         old.reader == null
-            ? DirectoryReader.open(writer)
-            : DirectoryReader.openIfChanged(old.reader, writer);
+            ? DirectoryReader.open(from)
+            : DirectoryReader.openIfChanged(old.reader, from);
     if (purges
         || (newer != null
             && newer.numDeletedDocs() > Math.max(FLUSH_DELETIONS, 2L * newer.numDocs()))) {
-      writer.forceMergeDeletes(false);
+      from.forceMergeDeletes(false);
     }
     return newer == null ? old : old.next(newer, added);
   }
@@ -352,6 +389,7 @@ public final class InvertedIndex {
         new IndexWriterConfig(null)
             .setMergePolicy(merges)
             .setMergeScheduler(new BackgroundMerges())
+            .setRAMBufferSizeMB(WRITER_BUFFER_MB)
             .setMaxFullFlushMergeWaitMillis(0)
             .setUseCompoundFile(false);
     return new IndexWriter(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.commons.codec.language.DoubleMetaphone;
+import org.jspecify.annotations.Nullable;
 import org.tartarus.snowball.SnowballStemmer;
 
 /**
@@ -32,10 +33,22 @@ public final class TermVariants {
   /** Stemmers need quadratic time for some texts, and no language has longer words. */
   private static final int MAX_WORD_LENGTH = 256;
 
+  private static final int CACHED_STEMS = 1 << 12;
+  private static final int MAX_CACHED_LENGTH = 16;
+
+  /** A {@link Stem} with two strings of the greatest cached length. */
+  private static final int CACHED_STEM_BYTES = 176;
+
+  private static final Stem[] NO_CACHE = {};
+
+  private record Stem(String word, Language language, String stem) {}
+
   private final Map<Language, SnowballStemmer> stemmers = new EnumMap<>(Language.class);
   private final Map<String, Set<String>> synonymGroups = new LinkedHashMap<>();
   private final Config config;
   private long synonymBytes;
+  private @Nullable Stem[] stemCache = NO_CACHE; // by the hash of the word; the last one wins
+  private volatile long stemCacheBytes;
 
   public TermVariants(Config config) {
     this.config = config;
@@ -56,7 +69,32 @@ public final class TermVariants {
     return variants;
   }
 
+  /** Turns the cache of recent stems on for the build of an index, or frees it. */
+  public synchronized void cacheStems(boolean on) {
+    stemCache = on ? new Stem[CACHED_STEMS] : NO_CACHE;
+    stemCacheBytes = (long) Integer.BYTES * stemCache.length;
+  }
+
+  /** An estimate of the heap that the cache of stems takes. */
+  public long stemCacheBytes() {
+    return stemCacheBytes;
+  }
+
   public synchronized String stem(String word, Language language) {
+    if (stemCache.length == 0 || word.length() > MAX_CACHED_LENGTH) {
+      return computeStem(word, language);
+    }
+    int slot = word.hashCode() & (CACHED_STEMS - 1);
+    Stem cached = stemCache[slot];
+    if (cached == null || cached.language != language || !cached.word.equals(word)) {
+      stemCacheBytes = stemCacheBytes + (cached == null ? CACHED_STEM_BYTES : 0);
+      cached = new Stem(word, language, computeStem(word, language));
+      stemCache[slot] = cached;
+    }
+    return cached.stem;
+  }
+
+  private String computeStem(String word, Language language) {
     SnowballStemmer stemmer = stemmers.computeIfAbsent(language, Stemmers::of);
     if (stemmer == null || word.length() > MAX_WORD_LENGTH) {
       return word;

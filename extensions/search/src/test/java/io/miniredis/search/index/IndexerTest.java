@@ -9,6 +9,7 @@ import io.miniredis.server.ServerSnapshot;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -293,6 +294,34 @@ class IndexerTest extends SearchTestBase {
 
     assertThat(found("all")).isEqualTo("p1");
     assertThat(time.workerReads()).isPositive();
+  }
+
+  /** The build stages its documents and caches stems, which differ by language. */
+  @Test
+  @Tag("slow")
+  void aBuiltIndexEqualsOneThatHasFollowedTheWrites() {
+    String schema = " PREFIX 1 doc LANGUAGE_FIELD language SCHEMA t TEXT";
+    given("FT.CREATE followed" + schema);
+    for (int i = 0; i < 600; i++) {
+      String text = "running kindern houses w" + i + " ";
+      send(
+          "HSET",
+          "doc" + i,
+          "t",
+          text.repeat(1 + i % 40),
+          "language",
+          i % 3 == 0 ? "german" : "english");
+    }
+
+    given("FT.CREATE built" + schema);
+
+    for (String query : List.of("run", "kind LANGUAGE german", "house", "w0", "w599", "*")) {
+      String search = " " + query + " WITHSCORES NOCONTENT LIMIT 0 600";
+      assertThat(send("FT.SEARCH built" + search))
+          .startsWith("[:")
+          .doesNotStartWith("[:0")
+          .isEqualTo(send("FT.SEARCH followed" + search));
+    }
   }
 
   @Test
