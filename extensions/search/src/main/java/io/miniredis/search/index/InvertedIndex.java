@@ -127,6 +127,7 @@ public final class InvertedIndex {
   private @Nullable IndexWriter writer;
   // The documents that the writer has, and the segments lack. Guarded by the same lock.
   private List<IndexedDocument> staged = new ArrayList<>();
+  private long unpublishedBytes; // what the staged documents took in the buffer
 
   /** The segments and the buffered documents at one point in time. */
   record Parts(Segments segments, List<BufferedDocument> buffer) {}
@@ -305,7 +306,10 @@ public final class InvertedIndex {
     IndexWriter to = writer == null ? newWriter() : writer;
     writer = to;
     write(to, batch, deleted, old);
-    Segments next = stages && to.ramBytesUsed() < maxStaged ? old : publish(to, old, purges);
+    unpublishedBytes += batchBytes;
+    // The writer's overhead for a schema with many fields must not make each batch a segment.
+    boolean hasRoom = to.ramBytesUsed() < maxStaged || unpublishedBytes < FLUSH_BYTES;
+    Segments next = stages && hasRoom ? old : publish(to, old, purges);
     stagedBytes = staged.isEmpty() ? 0 : to.ramBytesUsed();
     synchronized (this) {
       buffer = Arrays.copyOfRange(buffer, batch.size(), buffered);
@@ -336,6 +340,7 @@ public final class InvertedIndex {
   private Segments publish(IndexWriter from, Segments old, boolean purges) throws IOException {
     List<IndexedDocument> added = staged;
     staged = new ArrayList<>();
+    unpublishedBytes = 0;
     DirectoryReader newer =
         old.reader == null
             ? DirectoryReader.open(from)

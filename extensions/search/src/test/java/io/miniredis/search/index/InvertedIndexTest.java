@@ -9,8 +9,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.lucene.document.DoublePoint;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexableField;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InvertedIndexTest {
@@ -84,6 +87,24 @@ class InvertedIndexTest {
       assertThat(index.bufferBytes()).isLessThan(MAX_BUFFER);
     }
     assertThat(index.retain().segments().size()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void aSchemaWithManyFieldsDoesNotMakeEachDocumentASegment() {
+    index.beginLoading();
+    for (int id = 1; id <= 24; id++) {
+      IndexedDocument document = new IndexedDocument(new byte[0], 0);
+      document.id = id;
+      List<IndexableField> fields =
+          IntStream.range(0, 1000)
+              .<IndexableField>mapToObj(i -> new DoublePoint(Integer.toString(i), i))
+              .toList();
+      index.add(new BufferedDocument(document, fields, List.of(), List.of()));
+      index.applyBackpressure(/* isBuild= */ true);
+    }
+
+    assertThat(index.retain().segments().all).hasSize(2);
   }
 
   @Test
