@@ -9,8 +9,8 @@
  * </ol>
  *
  * <p>This package is their base, and knows no connection. It has codecs, the conversion of replies,
- * the text of errors and logs, and helpers for futures and threads. An interface of the API is
- * implemented by the class of its name with the prefix {@code Default}.
+ * the text of errors and logs, and helpers for futures and threads. Most interfaces of the API are
+ * implemented by the class of their name with the prefix {@code Default}.
  */
 @NullMarked
 package io.miniredis.client.internal;

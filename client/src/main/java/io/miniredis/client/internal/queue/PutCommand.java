@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Q.MPUT key options mode VALUES count payload ...
  * </pre>
  *
- * <p>Each option of {@link PutOptions} that the server gets is encoded in {@link #jobOptions}.
+ * <p>Each option of {@link PutOptions} that the server gets is encoded in {@link #jobOptions}. If
+ * the server can refuse its value, also check it in the starter's {@code TransactionPuts}.
  */
 public final class PutCommand {
   /** Whether the command waits for room, fails without it, ignores MAXSIZE, or only probes. */

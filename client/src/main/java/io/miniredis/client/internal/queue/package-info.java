@@ -6,8 +6,8 @@
  * interceptors in {@code DefaultPut}, and waits for room in {@code PendingPuts}. {@code PutCommand}
  * has its syntax and its options.
  *
- * <p>This layer knows workers only through {@code WorkerRegistry}. The Spring Boot starter uses
- * {@code FrameworkSupport}, and implements {@code FrameworkHooks}.
+ * <p>This layer knows workers only through {@code WorkerRegistry}. The Spring Boot starter starts
+ * at {@code FrameworkSupport}, and implements {@code FrameworkHooks}.
  */
 @NullMarked
 package io.miniredis.client.internal.queue;

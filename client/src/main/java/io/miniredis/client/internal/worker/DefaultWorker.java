@@ -304,7 +304,6 @@ final class DefaultWorker implements WorkerRegistry.Running {
    * negative if it has more.
    */
   private int freeCapacity() {
-
     int withSlot = leases.size() - parked + reentering.size();
     return options.maxLeased() - (prefetchPaused ? options.prefetch() : 0) - Math.max(0, withSlot);
   }

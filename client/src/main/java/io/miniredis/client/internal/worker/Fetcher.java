@@ -94,7 +94,6 @@ final class Fetcher {
    * for the same free capacity.
    */
   boolean reserve() {
-
     lock.lock();
     try {
       reserved = !stopped;

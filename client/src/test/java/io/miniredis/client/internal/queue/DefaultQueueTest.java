@@ -7,6 +7,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.TestServer;
 import io.miniredis.client.Worker;
+import io.miniredis.client.internal.connection.Requests;
 import io.miniredis.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,7 +42,8 @@ class DefaultQueueTest {
     List<Boolean> followUps = new CopyOnWriteArrayList<>();
     queues.interceptPuts(
         put -> {
-          followUps.add(((DefaultPut) put).stored().arguments().contains("FOLLOWUP"));
+          followUps.add(
+              Requests.argumentsOf(((DefaultPut) put).request(true)).contains("FOLLOWUP"));
           return put.send();
         });
     queue.put("a");
