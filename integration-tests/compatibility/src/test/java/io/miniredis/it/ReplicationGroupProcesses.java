@@ -93,6 +93,11 @@ public final class ReplicationGroupProcesses implements AutoCloseable {
     processes.get(nodes.indexOf(node)).process().kill();
   }
 
+  /** Starts a member that was killed, with its files. */
+  public void restart(Node node) {
+    processes.get(nodes.indexOf(node)).restart();
+  }
+
   /** The output of all members so far. */
   public String logs() {
     return processes.stream().map(MiniRedisProcess::log).collect(Collectors.joining("\n"));

@@ -86,6 +86,7 @@ public final class Heartbeats {
     final AtomicInteger unanswered = new AtomicInteger();
     volatile long sentNanos;
     long currentUntilNanos;
+    long probedNanos; // when the last heartbeat that was answered or has failed was sent
     // The peer's clock differs from this machine's by at least this many milliseconds.
     volatile long clockDifference;
     boolean isSkewLogged;
@@ -95,6 +96,7 @@ public final class Heartbeats {
     Peer(long millis, long nanos) {
       contact = new Contact(new Link(true, millis, 0, 0), null, null, nanos, 0);
       sentNanos = nanos - INTERVAL_NANOS;
+      probedNanos = sentNanos;
       currentUntilNanos = nanos;
     }
   }
@@ -183,6 +185,15 @@ public final class Heartbeats {
         pending,
         pending == 0 ? 0 : millisSince(peer.sentNanos),
         millisSince(peer.contact.answeredNanos));
+  }
+
+  /**
+   * Whether the state of a node is known from a heartbeat that was sent at this time or later. Must
+   * run on the control loop.
+   */
+  public boolean isKnownSince(NodeAddress node, long nanos) {
+    Peer peer = peers.get(node);
+    return peer == null ? node.equals(view.self()) : peer.probedNanos - nanos >= 0;
   }
 
   private long millisSince(long nanos) {
@@ -490,6 +501,7 @@ public final class Heartbeats {
         .handleAsync(
             (in, failure) -> {
               peer.unanswered.decrementAndGet();
+              peer.probedNanos = sent.nanos;
               boolean understood = failure == null && isUnderstood(address, peer, in, sent);
               if (!understood) {
                 peer.clockDifference = 0;

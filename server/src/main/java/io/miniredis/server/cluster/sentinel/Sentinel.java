@@ -19,10 +19,10 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,6 +61,19 @@ public final class Sentinel {
    */
   record Ages(long role, long withoutReads, long disconnected) {}
 
+  /**
+   * The group as events describe it.
+   *
+   * @param masterServes whether the master answers reads, which it does not while it loads
+   * @param replicas whether each listed replica answers reads, except those whose state is unknown
+   * @param hasReplicas whether any replica is listed
+   */
+  record Instances(
+      Announcement master,
+      boolean masterServes,
+      Map<Announcement, Boolean> replicas,
+      boolean hasReplicas) {}
+
   /** The last state of a member that was seen, with the uptimes at which its parts began. */
   private record Observation(Node node, boolean isMaster, Ages since) {}
 
@@ -76,12 +89,10 @@ public final class Sentinel {
   private final SentinelInfo info;
   private final long startedNanos;
   private volatile @Nullable Node master;
-  private volatile @Nullable Node lastMaster; // as +switch-master has reported it
+  private volatile @Nullable Node lastMaster;
+  private volatile @Nullable Instances instances;
   private volatile boolean down;
-
-  // The states of the replicas that events, such as +sdown, have reported so far. Only the control
-  // loop uses it.
-  private final Map<NodeAddress, Boolean> reportedUp = new HashMap<>();
+  private long electedNanos; // when the master became known
 
   public Sentinel(
       LeaderWatch watch,
@@ -204,6 +215,11 @@ public final class Sentinel {
     return lastMaster;
   }
 
+  /** The group as events describe it; null during an election. */
+  @Nullable Instances instances() {
+    return instances;
+  }
+
   /** Whether there is no leader, and none is to be expected soon. */
   boolean isDown() {
     return down;
@@ -296,8 +312,8 @@ public final class Sentinel {
   }
 
   /**
-   * Refreshes the known master and replicas, and publishes Sentinel events, such as {@code
-   * +switch-master}, for what has changed. Must run on the control loop.
+   * Refreshes the known master and replicas, and tells the sessions if they have changed. Must run
+   * on the control loop.
    */
   public void update() {
     if (config.integer(Settings.SENTINEL_PORT) == 0) {
@@ -305,15 +321,15 @@ public final class Sentinel {
     }
     NodeAddress leader = watch.leader();
     Node next = leader == null ? null : node(leader);
-    boolean changed = (next == null) != (master == null) || watch.isDown() != down;
+    Instances nextInstances = next == null ? null : describe(next);
+    boolean changed = !Objects.equals(nextInstances, instances) || watch.isDown() != down;
     nodes().forEach(this::observe);
     observations.keySet().retainAll(member.members());
+    // Set this first, so that no event names an older master than a reply has.
+    instances = nextInstances;
     master = next;
+    lastMaster = next == null ? lastMaster : next;
     down = watch.isDown();
-    if (next != null) {
-      publishSwitch(next);
-      replicasOf(next).forEach(replica -> publishHealth(replica, next));
-    }
     if (changed) {
       sessions.forEach(SentinelSession::stateChanged);
     }
@@ -334,49 +350,22 @@ public final class Sentinel {
     observations.put(node.address, new Observation(node, isMaster, since));
   }
 
-  private void publishSwitch(Node next) {
-    Node last = lastMaster;
-    lastMaster = next;
-    if (last != null && !last.announced.endpoint().equals(next.announced.endpoint())) {
-      publish(
-          "+switch-master",
-          masterName() + " " + words(last.announced) + " " + words(next.announced));
+  /**
+   * Leaves out a replica until a heartbeat since the election has shown its state. An earlier one
+   * predates the failure that caused the election, or may have failed only on this node's side.
+   */
+  private Instances describe(Node leader) {
+    Node last = master;
+    if (last == null || !last.address.equals(leader.address)) {
+      electedNanos = loop.nanos();
     }
-  }
-
-  private void publishHealth(Node replica, Node leader) {
-    if (heartbeats.announcement(replica.address) == null) {
-      // Publish nothing until the replica has announced its address: its first event must be
-      // +slave.
-      return;
+    List<Node> listed = replicasOf(leader);
+    Map<Announcement, Boolean> replicas = new LinkedHashMap<>();
+    for (Node replica : listed) {
+      if (heartbeats.isKnownSince(replica.address, electedNanos)) {
+        replicas.put(replica.announced, replica.servesReads);
+      }
     }
-    Boolean wasUp = reportedUp.put(replica.address, replica.servesReads);
-    if (wasUp != null && wasUp == replica.servesReads) {
-      return;
-    }
-    String message =
-        String.format(
-            Locale.ROOT,
-            "slave %s %s @ %s %s",
-            replica.announced.endpoint(),
-            words(replica.announced),
-            masterName(),
-            words(leader.announced));
-    if (wasUp == null) {
-      publish("+slave", message);
-    }
-    if (!replica.servesReads) {
-      publish("+sdown", message);
-    } else if (wasUp != null) {
-      publish("-sdown", message);
-    }
-  }
-
-  private static String words(Announcement address) {
-    return address.host() + " " + address.port();
-  }
-
-  private void publish(String channel, String message) {
-    sessions.forEach(session -> session.publish(channel, message));
+    return new Instances(leader.announced, leader.servesReads, replicas, !listed.isEmpty());
   }
 }

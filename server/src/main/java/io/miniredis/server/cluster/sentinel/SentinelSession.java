@@ -71,7 +71,7 @@ public final class SentinelSession {
   private final CommandDecoder decoder = new CommandDecoder();
   private final ReplyWriter out = new ReplyWriter();
   private final SentinelReplies replies;
-  private final SentinelSubscriptions subscriptions = new SentinelSubscriptions(out);
+  private final SentinelSubscriptions subscriptions;
   private final SentinelClient client = new SentinelClient(out);
   private final long openedMillis;
   private byte[] input = {};
@@ -91,6 +91,7 @@ public final class SentinelSession {
     openedMillis = sentinel.uptimeMillis();
     password = sentinel.config().get(Settings.SENTINEL_PASSWORD);
     replies = new SentinelReplies(sentinel, out);
+    subscriptions = new SentinelSubscriptions(sentinel, out);
     decoder.limits(MAX_ARGUMENTS, MAX_INPUT_BYTES, true);
   }
 
@@ -128,12 +129,13 @@ public final class SentinelSession {
   }
 
   /**
-   * Called when the leader has changed; reruns a command that was waiting for the election. Any
-   * thread may call it.
+   * Called when the leader or a replica has changed: publishes the events, and reruns a command
+   * that was waiting for the election. Any thread may call it.
    */
   void stateChanged() {
     connection.execute(
         () -> {
+          subscriptions.publishChanges();
           if (waitsForElection) {
             waitsForElection = false;
             run();
@@ -142,18 +144,6 @@ public final class SentinelSession {
           // the client, so that it subscribes to +switch-master on another node.
           closing |= sentinel.isDown();
           runInput();
-        });
-  }
-
-  /**
-   * Delivers a Sentinel event, such as {@code +switch-master}, if the client has subscribed to it.
-   * Any thread may call it.
-   */
-  void publish(String channel, String message) {
-    connection.execute(
-        () -> {
-          subscriptions.deliver(channel, message);
-          flush();
         });
   }
 
@@ -301,6 +291,7 @@ public final class SentinelSession {
     if (master == null) {
       waitsForElection = true;
     } else {
+      subscriptions.learned(master);
       reply.accept(master);
     }
   }

@@ -3,9 +3,14 @@ package io.miniredis.server.cluster.sentinel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.cluster.gossip.Announcement;
+import io.miniredis.server.cluster.sentinel.Sentinel.Instances;
+import io.miniredis.server.cluster.sentinel.Sentinel.Node;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Sentinel events to which one client has subscribed. They are separate from the server's
  * channels, on which any client could publish a false event.
+ *
+ * <p>Some clients look for the master only after an event, and a member without a quorum keeps no
+ * subscribers. So a new subscriber first gets the state of each replica, as all subscribers do
+ * after an election. It gets {@code +switch-master} only for a change that this connection has
+ * witnessed, because clients reconnect at that event.
  */
 final class SentinelSubscriptions {
   private static final int MAX_NAMES = 64;
@@ -27,11 +37,21 @@ final class SentinelSubscriptions {
               MAX_NAMES,
               MAX_NAME_LENGTH));
 
+  private final Sentinel sentinel;
   private final ReplyWriter out;
   private final Set<String> channels = new LinkedHashSet<>();
   private final Set<String> patterns = new LinkedHashSet<>();
+  // The delivered events that still describe the group. A client that subscribes again at each
+  // event would never stop if they were repeated.
+  private final Set<Event> delivered = new HashSet<>();
+  private final Set<String> downReplicas = new HashSet<>();
+  private @Nullable Announcement master;
+  private boolean masterServes;
 
-  SentinelSubscriptions(ReplyWriter out) {
+  private record Event(String channel, String message) {}
+
+  SentinelSubscriptions(Sentinel sentinel, ReplyWriter out) {
+    this.sentinel = sentinel;
     this.out = out;
   }
 
@@ -48,10 +68,14 @@ final class SentinelSubscriptions {
         || names.stream().anyMatch(name -> name.length() > MAX_NAME_LENGTH)) {
       throw TOO_MANY;
     }
+    if (master == null) {
+      learned(sentinel.lastMaster());
+    }
     for (String name : names) {
       (byPattern ? patterns : channels).add(name);
       confirm(byPattern ? "psubscribe" : "subscribe", name);
     }
+    publishChanges();
   }
 
   /** Ends these subscriptions, or all of their kind if there are no names. */
@@ -78,7 +102,60 @@ final class SentinelSubscriptions {
     out.integer(count());
   }
 
-  void deliver(String channel, String message) {
+  /** Notes the master that the client knows, so that it misses no switch until it subscribes. */
+  void learned(@Nullable Node known) {
+    if (known != null && count() == 0) {
+      master = known.announced();
+    }
+  }
+
+  /** Publishes what the client does not know yet about the master and the replicas. */
+  void publishChanges() {
+    Instances now = sentinel.instances();
+    if (now == null || (now.masterServes() && !masterServes)) {
+      delivered.clear(); // a client may have found no usable master meanwhile
+    }
+    if (now == null || count() == 0) {
+      return;
+    }
+    String name = sentinel.masterName();
+    if (master != null && !master.endpoint().equals(now.master().endpoint())) {
+      deliver("+switch-master", name + " " + words(master) + " " + words(now.master()));
+    }
+    master = now.master();
+    masterServes = now.masterServes();
+    String ofMaster = name + " " + words(master);
+    List<Event> state = new ArrayList<>();
+    now.replicas()
+        .forEach(
+            (replica, isUp) -> {
+              String text = "slave " + replica.endpoint() + " " + words(replica) + " @ " + ofMaster;
+              if (!isUp) {
+                downReplicas.add(replica.endpoint());
+              } else if (downReplicas.remove(replica.endpoint())) {
+                deliver("-sdown", text);
+              }
+              state.add(new Event(isUp ? "+slave" : "+sdown", text));
+            });
+    downReplicas.remove(master.endpoint());
+    if (!now.hasReplicas()) {
+      state.add(new Event("+elected-leader", "master " + ofMaster));
+    }
+    delivered.retainAll(state);
+    for (Event event : state) {
+      if (!delivered.contains(event) && deliver(event.channel, event.message)) {
+        delivered.add(event);
+      }
+    }
+  }
+
+  private static String words(Announcement address) {
+    return address.host() + " " + address.port();
+  }
+
+  /** Returns whether the client has subscribed to the channel. */
+  private boolean deliver(String channel, String message) {
+    long before = out.size();
     if (channels.contains(channel)) {
       push(List.of("message", channel, message));
     }
@@ -88,6 +165,7 @@ final class SentinelSubscriptions {
         push(List.of("pmessage", pattern, channel, message));
       }
     }
+    return out.size() > before;
   }
 
   private void push(List<String> words) {

@@ -7,6 +7,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.ReplicationGroupFixture;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -31,6 +32,82 @@ class SentinelTest {
     assertThat(byName.readValue()).isEqualTo(List.of("message", "+switch-master", event));
     assertThat(byPattern.read()).contains("pmessage", "+sw*", event);
     assertThat(List.of(ask(1, ADDRESS), ask(2, ADDRESS))).containsOnly(address(1));
+  }
+
+  @Test
+  @Tag("slow")
+  void aNewSubscriberGetsTheStateOfEachReplicaOnce() {
+    group = fixture.start();
+    group.node(2).takeDown();
+    TestClient byName = sentinel(0);
+    TestClient byPattern = sentinel(1).resp3();
+
+    byName.send("SUBSCRIBE", "+slave");
+    assertThat(event(byName)).isEqualTo(replicaEvent("+slave", 1, 0));
+    byName.send("SUBSCRIBE", "+sdown");
+    assertThat(event(byName)).isEqualTo(replicaEvent("+sdown", 2, 0));
+    byPattern.send("PSUBSCRIBE", "*");
+    assertThat(List.of(event(byPattern), event(byPattern)))
+        .containsExactlyInAnyOrder(replicaEvent("+slave", 1, 0), replicaEvent("+sdown", 2, 0));
+
+    assertThat(byPattern.pipeline("PUNSUBSCRIBE *", "PSUBSCRIBE *", "PING")).endsWith("+PONG");
+    group.node(2).bringUp();
+    assertThat(List.of(event(byPattern), event(byPattern)))
+        .containsExactly(replicaEvent("-sdown", 2, 0), replicaEvent("+slave", 2, 0));
+  }
+
+  @Test
+  @Tag("slow")
+  void everyHandoverAnnouncesTheReplicasOfTheNewLeader() {
+    group = fixture.start();
+    TestClient events = sentinel(2);
+    events.send("SUBSCRIBE", "+slave");
+
+    for (int leader : List.of(0, 1, 0)) {
+      if (group.leader() != group.node(leader)) {
+        group.failover(group.node(leader));
+      }
+      assertThat(List.of(event(events), event(events)))
+          .containsExactlyInAnyOrder(
+              replicaEvent("+slave", 1 - leader, leader), replicaEvent("+slave", 2, leader));
+    }
+  }
+
+  @Test
+  void onlyAClientThatWasToldOfTheOldLeaderGetsASwitchThatPrecededItsSubscription() {
+    group = fixture.start();
+    TestClient outdated = sentinel(2);
+    TestClient fresh = sentinel(2);
+    outdated.send(ADDRESS.split(" "));
+    group.leader().takeDown();
+    assertThat(ask(2, ADDRESS)).isEqualTo(address(1));
+
+    outdated.send("SUBSCRIBE", "+switch-master");
+    fresh.send("SUBSCRIBE", "+switch-master");
+
+    assertThat(event(outdated))
+        .isEqualTo("+switch-master mymaster 127.0.0.1 %s 127.0.0.1 %s".formatted(port(0), port(1)));
+    assertThat(fresh.send("PING")).contains("pong");
+  }
+
+  @Test
+  void withoutListedReplicasANewSubscriberHearsOfTheLeader() {
+    group = fixture.start("replica-announced no");
+    TestClient events = sentinel(1);
+
+    events.send("PSUBSCRIBE", "*");
+
+    assertThat(event(events)).isEqualTo("+elected-leader master mymaster 127.0.0.1 " + port(0));
+  }
+
+  /** Reads an event, as its channel and message. */
+  private static String event(TestClient subscriber) {
+    return subscriber.read().replaceAll("^>?\\[(message|pmessage \\S+) |]$", "").replace("'", "");
+  }
+
+  private String replicaEvent(String channel, int replica, int leader) {
+    return "%s slave 127.0.0.1:%2$s 127.0.0.1 %2$s @ mymaster 127.0.0.1 %3$s"
+        .formatted(channel, port(replica), port(leader));
   }
 
   @Test
