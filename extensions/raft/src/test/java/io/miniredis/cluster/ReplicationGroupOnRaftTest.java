@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -183,6 +185,37 @@ class ReplicationGroupOnRaftTest {
       running.add(start.join());
     }
     patiently("it has caught up", () -> send(start.join(), "GET", "key").equals("new"));
+  }
+
+  @Test
+  @Tag("slow")
+  void aFewSlowWritesMakeASnapshotDueEvenAcrossRestarts() throws IOException {
+    NodeAddress member = members.get(0);
+    MiniRedis.Builder alone = node(member).port(member.port()).config("cluster-nodes", "" + member);
+    try (MiniRedis node = alone.start()) {
+      String fill = "for i = 1, 50000 do redis.call('SADD', 'all', 'member' .. i) end return 1";
+      patiently("it serves", () -> send(node, "EVAL", fill, "0").equals(":1"));
+      while (unionMicros(node) < 2_200_000) {
+        send(node, "SUNIONSTORE", "copy", "all", "all");
+      }
+    }
+
+    MiniRedis node = alone.start();
+    running.add(node);
+    patiently("it has replayed the log", () -> send(node, "EXISTS", "copy").equals(":1"));
+    while (unionMicros(node) < 4_000_000) { // includes the replay
+      send(node, "SUNIONSTORE", "copy", "all", "all");
+    }
+
+    patiently(
+        "it takes a snapshot", () -> !send(node, "INFO", "cluster").contains("snapshots_saved:0"));
+  }
+
+  private static long unionMicros(MiniRedis node) {
+    Matcher micros =
+        Pattern.compile("sunionstore:calls=\\d+,usec=(\\d+)")
+            .matcher(send(node, "INFO", "commandstats"));
+    return micros.find() ? Long.parseLong(micros.group(1)) : 0;
   }
 
   private MiniRedis withoutFailover(NodeAddress member) throws IOException {

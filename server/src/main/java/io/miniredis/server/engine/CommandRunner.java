@@ -22,6 +22,7 @@ import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryReservations;
 import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.engine.stats.ErrorStats;
@@ -41,6 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class CommandRunner {
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
+  private static final long USUAL_WRITE_NANOS = 20_000;
+  private static final long MIN_OVERRUN_NANOS = 100_000_000;
 
   private final EventLoopState loop;
   private final CommandChecks checks;
@@ -68,6 +71,7 @@ public final class CommandRunner {
   private final Call nested;
   private final KeyFinder keys = new KeyFinder();
   private long settled; // CLIENT REPLY has been applied to the replies before this mark
+  private long[] overrunNanos = {}; // by command id
 
   CommandRunner(
       CallParts parts,
@@ -151,8 +155,12 @@ public final class CommandRunner {
     if (refusal == null) {
       CommitBarrier ofEarlierReplies = call.session().cluster().barrier();
       int slot = gate.countedSlot();
-      long begin = slot < 0 ? 0 : clock.nanos();
+      boolean isTimed = mayReplaySlowly(row.spec);
+      long begin = slot >= 0 || isTimed ? clock.nanos() : 0;
       outcome = runMeasured(call, row, reply, mark);
+      if (isTimed) {
+        countReplayTime(call, row, clock.nanos() - begin);
+      }
       if (slot >= 0 && outcome == Outcome.DONE) {
         gate.countUsage(slot, clock.nanos() - begin, call, reply.sizeSince(mark));
       }
@@ -171,6 +179,30 @@ public final class CommandRunner {
       gate.ended(call.session(), barrier);
     }
     return outcome;
+  }
+
+  private boolean mayReplaySlowly(CommandSpec spec) {
+    return conditions.has(ServerConditions.RAFT_LOG) && spec.writes && !spec.is(CommandFlag.FAST);
+  }
+
+  /**
+   * Reports the time of writes that are short in the Raft log but slow to replay, such as
+   * ZUNIONSTORE. Quick calls offset slow calls of the same command, so that a pause of the thread
+   * does not count.
+   */
+  private void countReplayTime(Call call, CommandTable.Row row, long took) {
+    if (!call.propagation().isPropagatedVerbatim()) {
+      return;
+    }
+    if (overrunNanos.length == 0) {
+      overrunNanos = new long[CommandTable.MAX_ROWS];
+    }
+    long overrun = Math.max(0, overrunNanos[row.id] + took - USUAL_WRITE_NANOS);
+    if (overrun >= MIN_OVERRUN_NANOS) {
+      changeLog.slowWriteNanos().addAndGet(overrun);
+      overrun = 0;
+    }
+    overrunNanos[row.id] = overrun;
   }
 
   /**
@@ -283,6 +315,9 @@ public final class CommandRunner {
       session.counters().countCommand();
       long took = clock.nanos() - begin;
       loop.stats.ran(row.id, took, settings.latencyTracking);
+      if (mayReplaySlowly(row.spec)) {
+        countReplayTime(nested, row, took);
+      }
       if (slowCommandRecorder.isLong(took)) {
         slowCommandRecorder.ran(session, row.spec, nested, took, loop.timer);
       }
@@ -335,6 +370,9 @@ public final class CommandRunner {
     session.counters().countCommand();
     long took = clock.nanos() - begin;
     loop.stats.ran(row.id, took, settings.latencyTracking);
+    if (mayReplaySlowly(row.spec)) {
+      countReplayTime(call, row, took);
+    }
     if (slowCommandRecorder.isLong(took)) {
       slowCommandRecorder.ranByScript(row.spec, call, took, loop.timer.cpuNanos(took));
     }

@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedData implements CommittedEntry.History {
   private static final int KEPT_THRESHOLDS = 8;
   private static final long MIN_KEPT_THRESHOLD = 128 << 20;
+  // Replaying an entry, however small, takes about as long as this many bytes of batched changes.
+  private static final int BYTES_PER_ENTRY = 1024;
+  private static final long NANOS_PER_ENTRY = 50_000;
+  // So few entries replay quickly, whatever cluster-snapshot-log-size is.
+  private static final int MIN_SNAPSHOT_ENTRIES = 1 << 16;
 
   private final ReplicatedKeyspace keyspace;
   private final ReplicatedState state;
@@ -44,6 +49,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private final List<ByteBuffer> parts = new ArrayList<>();
   private final AtomicLong partBytes = new AtomicLong();
   private final AtomicLong offset = new AtomicLong();
+  private final AtomicLong entriesSinceSnapshot = new AtomicLong();
   private final SnapshotHistory history = new SnapshotHistory();
   // Collects an RDB file that arrives split over several log entries. It spills to disk, because
   // the heap cannot hold both the file and its keys.
@@ -81,6 +87,7 @@ public final class ReplicatedData implements CommittedEntry.History {
    * calls it.
    */
   boolean advance(ReplicationEntry entry) {
+    entriesSinceSnapshot.incrementAndGet();
     if (entry.kind() != Kind.START
         && (entry.leadership() != leadership || entry.sequence() != sequence + 1)) {
       return false;
@@ -260,7 +267,13 @@ public final class ReplicatedData implements CommittedEntry.History {
     dropUnfinished();
     leadership = 0;
     offset.set(0);
+    resetReplayCost();
     state.clear();
+  }
+
+  private void resetReplayCost() {
+    entriesSinceSnapshot.set(0);
+    keyspace.slowWriteNanos().set(0);
   }
 
   @Override
@@ -295,15 +308,19 @@ public final class ReplicatedData implements CommittedEntry.History {
   }
 
   /**
-   * Whether a Raft snapshot is due, because the log has grown enough or the group has moved to a
-   * newer format (feature version). The latter needs one at once, because a later release may be
-   * unable to read the earlier entries.
+   * Whether a Raft snapshot is due, because the log has enough bytes, entries or slow writes, or
+   * the group has moved to a newer format (feature version). The latter needs one at once, because
+   * a later release may be unable to read the earlier entries.
    *
    * @param keepsLog whether a follower still needs the log, which may then grow further, up to a
    *     limit
    */
   boolean needsSnapshot(boolean keepsLog) {
-    long logged = offset() - snapshotOffset;
+    long entries = entriesSinceSnapshot.get() + keyspace.slowWriteNanos().get() / NANOS_PER_ENTRY;
+    long logged =
+        Math.max(
+            offset() - snapshotOffset,
+            entries > MIN_SNAPSHOT_ENTRIES ? entries * BYTES_PER_ENTRY : 0);
     return state.featureVersion() > snapshotVersion
         || (keepsLog
             ? logged / KEPT_THRESHOLDS > Math.max(MIN_KEPT_THRESHOLD, snapshotThreshold())
@@ -361,6 +378,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     void saveAt(CommittedEntry entry) {
       savedOffset = offset();
       snapshotOffset = savedOffset;
+      resetReplayCost();
       snapshotVersion = featureVersion;
       captured.accept(trailer.number(leadership).number(sequence).number(offset()));
       trailer.list(scripts, trailer::bytes);

@@ -24,6 +24,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,10 @@ public final class ReplicatedKeyspace {
   /** Whether there is no key. Needs no lock. */
   public boolean isEmpty() {
     return engine.keyCounts().isEmpty();
+  }
+
+  AtomicLong slowWriteNanos() {
+    return engine.changeLog().slowWriteNanos();
   }
 
   /** Returns the heap that the data uses, in bytes. */

@@ -30,7 +30,10 @@ interface ClusterSettings {
   Setting<String> CLUSTER_JOIN =
       CLUSTER.text("cluster-join", "").with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Minimum growth of the Raft log between two snapshots. */
+  /**
+   * Minimum growth of the Raft log between two snapshots. From 65,536 entries on, one entry per KiB
+   * of this size also suffices.
+   */
   Setting<Long> CLUSTER_SNAPSHOT_LOG_SIZE =
       CLUSTER.memory("cluster-snapshot-log-size", 64 << 20, 1).with(EFFECTIVE);
 

@@ -73,6 +73,7 @@ public final class ChangeLog {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicLong unitBytes = new AtomicLong(); // of large units that are being collected
+  private final AtomicLong slowWriteNanos = new AtomicLong();
   private final Map<Thread, Effects> units = Collections.synchronizedMap(new WeakHashMap<>());
 
   /**
@@ -111,6 +112,11 @@ public final class ChangeLog {
    */
   public boolean isOn() {
     return on;
+  }
+
+  /** The time that slow writes have taken since the last Raft snapshot, as their replay would. */
+  public AtomicLong slowWriteNanos() {
+    return slowWriteNanos;
   }
 
   /** Adds a follower. The caller has all shards locked. */
