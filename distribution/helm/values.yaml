@@ -106,7 +106,8 @@ metrics:
     enabled: false
     labels: {}
 
-# /ready needs a leader, the data and no alarm. A restart cures none of these, so the other probes use /live.
+# /ready needs a leader, the data, no alarm and, on a follower, its search indexes.
+# A restart cures none of these, so the other probes use /live.
 startupProbe: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 300 }
 livenessProbe: { periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 6 }
 readinessProbe: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 3 }

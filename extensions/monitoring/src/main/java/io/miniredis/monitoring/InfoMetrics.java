@@ -112,7 +112,7 @@ final class InfoMetrics {
       gauge cluster_max_clock_difference_seconds cluster_max_clock_difference_ms Largest difference between this node's clock and another node's.
       gauge cluster_migrations cluster_slot_migration_active_tasks Slot migrations in progress.
       gauge cluster_leader cluster_raft_leader 1 if this node is the Raft leader.
-      gauge cluster_caught_up cluster_raft_caught_up 0 until the node has contacted a leader and, after a loss of its data, caught up.
+      gauge cluster_caught_up cluster_raft_caught_up 0 until the node has caught up with a leader and, as a follower, rebuilt its search indexes.
       gauge cluster_term cluster_raft_term The Raft term.
       gauge cluster_applied_index cluster_raft_applied_index The last entry of the Raft log that this node has applied.
       counter cluster_leader_changes_total cluster_raft_leader_changes Leader changes seen by this node.

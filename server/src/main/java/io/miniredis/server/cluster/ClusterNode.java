@@ -68,6 +68,7 @@ public final class ClusterNode {
   final GroupMember member;
   private final ControlLoop loop;
   private final NodeTicks ticks;
+  private final StartupRebuild rebuild;
   private final PausedCommands pausedCommands;
   private final WriteRefusal writeRefusal;
 
@@ -123,6 +124,7 @@ public final class ClusterNode {
             new PartEvents(engine.serverControl()));
     member = parts.group.member;
     loop = parts.loop;
+    rebuild = new StartupRebuild(engine, member, loop);
     ticks = new NodeTicks(loop, this::tick, this::runMaintenance);
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));
     saveMetadata = loop.coalescing(parts.shared.metadataFile::save);
@@ -193,6 +195,17 @@ public final class ClusterNode {
    */
   public boolean hasReportedFiles() {
     return parts.shared.maintenance.hasReportedFiles();
+  }
+
+  /**
+   * Why a rolling restart must still wait for this node; null if it may go on. A leader never waits
+   * for its search indexes, because it would be cut off from the clients of all its other data.
+   */
+  public @Nullable String whyNotCurrent() {
+    if (!isCaughtUp() || !hasReportedFiles()) {
+      return "catching up";
+    }
+    return leads() || rebuild.hasEnded() ? null : "rebuilding search indexes";
   }
 
   /** Returns the version of the ACL users that this node enforces. */
@@ -394,7 +407,7 @@ public final class ClusterNode {
     parts.requests.consistency.addStatistics(fields);
     fields.putAll(parts.log.statistics());
     fields.computeIfPresent(
-        "cluster_raft_caught_up", (name, value) -> isCaughtUp() && hasReportedFiles() ? value : 0L);
+        "cluster_raft_caught_up", (name, value) -> whyNotCurrent() == null ? value : 0L);
     return fields;
   }
 
@@ -652,6 +665,9 @@ public final class ClusterNode {
     parts.health.diskLimits.tick();
     parts.health.alarmHandover.tick();
     parts.health.loadHandover.tick();
+    if (isCaughtUp()) {
+      rebuild.caughtUp();
+    }
 
     parts.peers.role.tick();
     writeRefusal.goodMembers(parts.peers.role.goodReplicas());

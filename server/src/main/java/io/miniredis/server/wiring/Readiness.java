@@ -76,6 +76,6 @@ final class Readiness {
     if (node.electedLeader() == null) {
       return "no master";
     }
-    return node.isCaughtUp() && node.hasReportedFiles() ? null : "catching up";
+    return node.whyNotCurrent();
   }
 }
