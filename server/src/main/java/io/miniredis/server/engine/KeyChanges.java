@@ -268,7 +268,9 @@ final class KeyChanges implements KeyspaceListener {
     if (cluster != null) {
       cluster.flushed();
     }
-    localWrites.emptying(database);
+    if (!conditions.has(ServerConditions.LOADING)) { // a load may bring the same keys back
+      localWrites.emptying(database);
+    }
     extensions.emptying(database);
   }
 

@@ -42,10 +42,10 @@ public final class SyncSnapshots {
 
   /** The steps around a load that belong to the replica. */
   public interface Replacement {
-    /** Removes the old data and begins the loading state; false if the load is not wanted. */
+    /** Begins the loading state, in which no client writes; false if the load is not wanted. */
     boolean begin();
 
-    /** Removes the part that a failed load has left. */
+    /** Removes all data: the old one, or the part that a failed load has left. */
     void discard();
 
     /** Ends the loading state with the new data, whose stream continues in the given database. */
@@ -101,20 +101,14 @@ public final class SyncSnapshots {
     if (!jobs.await(PersistenceJobs.Kind.SYNC, abort)) {
       throw new IOException("it was cancelled");
     }
-    try {
-      writeReserved(out, moment);
-    } finally {
-      jobs.release();
-    }
-  }
-
-  private void writeReserved(WritableByteChannel out, Moment moment) throws IOException {
     AtomicInteger database = new AtomicInteger();
     try (SnapshotFile snapshot =
         SnapshotFile.beginAsRead(engine, functions, () -> database.set(moment.reached()))) {
       jobs.cancelBy(snapshot::cancel);
       snapshot.streamDatabase(database.get());
       snapshot.write(new ChannelAppender(out));
+    } finally {
+      jobs.release();
     }
   }
 
@@ -160,9 +154,13 @@ public final class SyncSnapshots {
     }
     RdbLoader.Outcome loaded = null;
     try (SyncFile old = newFile()) {
+      long changes = engine.changes();
       keep(old);
       if (!replacement.begin()) {
         return false;
+      }
+      if (engine.changes() != changes) {
+        keepAgain(old, replacement);
       }
       loaded = replace(file, old, replacement);
     } finally {
@@ -190,8 +188,9 @@ public final class SyncSnapshots {
   }
 
   private void keep(SyncFile old) throws IOException {
-    try {
-      writeReserved(old.channel, () -> 0);
+    try (SnapshotFile snapshot = SnapshotFile.begin(engine, functions, false, () -> {})) {
+      jobs.cancelBy(snapshot::cancel);
+      snapshot.write(new ChannelAppender(old.channel.truncate(0)));
       jobs.cancelBy(() -> {}); // the job must not keep the snapshot in the heap
     } catch (SnapshotAbortedException e) {
       throw new DataException(
@@ -201,9 +200,22 @@ public final class SyncSnapshots {
     }
   }
 
+  /** Repeats the copy in the loading state, since clients have written during the first one. */
+  private void keepAgain(SyncFile old, Replacement replacement) throws IOException {
+    try {
+      keep(old);
+    } catch (IOException | RuntimeException | Error e) {
+      replacement.restored();
+      throw e;
+    }
+  }
+
   private RdbLoader.Outcome replace(SyncFile file, SyncFile old, Replacement replacement)
       throws IOException {
     try {
+      LOG.info("MASTER <-> REPLICA sync: Flushing old data");
+      replacement.discard();
+      LOG.info("MASTER <-> REPLICA sync: Loading DB in memory");
       RdbLoader.Outcome outcome = read(file, NAME, RdbLoader.Kind.MASTER);
       persistence.endAppending(); // only now, since the file is still valid for the old data
       persistence.loaded(outcome);

@@ -149,10 +149,8 @@ final class ReplicaData {
   }
 
   private void beginLoading() {
-    LOG.info("MASTER <-> REPLICA sync: Flushing old data");
     feeds.closeAll(); // the history stays, since the old data returns if the load fails
-    clear();
-    LOG.info("MASTER <-> REPLICA sync: Loading DB in memory");
+    engine.loading().begin(engine.clock().millis());
   }
 
   private void clear() {

@@ -149,6 +149,32 @@ class BadMasterTest extends ReplicationTestBase {
   }
 
   @Test
+  void aFailedLoadLeavesTheWritesOfClientsDuringTheCopyOfTheOldData() throws IOException {
+    MiniRedis replica = server("replica-read-only no", "rdb-key-save-delay 600000000");
+    run(replica, "MSET k old other old");
+    run(replica, "REPLICAOF 127.0.0.1 " + fakeMaster(FULL + bulk(DAMAGED), "").port());
+    awaitInfo(replica, "current_save_keys_total", "2");
+
+    assertThat(run(replica, "MSET k local added local")).isEqualTo("+OK");
+    run(replica, "CONFIG SET rdb-key-save-delay 0");
+
+    assertThat(awaitWarnings().get(0)).contains("a string of 63 bytes");
+    assertThat(readAfterLoad(replica, "MGET k other added")).isEqualTo("[local old local]");
+  }
+
+  @Test
+  void theKeysOfClientsStillExpireAfterAFailedLoad() throws IOException {
+    MiniRedis replica = replicaOf(server(), "replica-read-only no");
+    run(replica, "SET k local EX 900");
+
+    run(replica, "REPLICAOF 127.0.0.1 " + fakeMaster(FULL + bulk(DAMAGED), "").port());
+
+    assertThat(awaitWarnings().get(0)).contains("a string of 63 bytes");
+    replica.clock().advance(Duration.ofHours(1));
+    Await.until("the key is deleted", () -> run(replica, "DBSIZE").equals(":0"));
+  }
+
+  @Test
   void aFailedLoadDoesNotAdvanceTheClockOfQueues() throws IOException {
     MiniRedis ahead = server();
     MiniRedis replica = server();
