@@ -45,6 +45,7 @@ final class SentinelSubscriptions {
   // event would never stop if they were repeated.
   private final Set<Event> delivered = new HashSet<>();
   private final Set<String> downReplicas = new HashSet<>();
+  private Set<Announcement> replicas = Set.of();
   private @Nullable Announcement master;
   private boolean masterServes;
 
@@ -118,6 +119,10 @@ final class SentinelSubscriptions {
     if (now == null || count() == 0) {
       return;
     }
+    if (!now.replicas().keySet().containsAll(replicas)) {
+      delivered.clear(); // no event names a removed replica, but its clients must look for another
+    }
+    replicas = now.replicas().keySet();
     String name = sentinel.masterName();
     if (master != null && !master.endpoint().equals(now.master().endpoint())) {
       deliver("+switch-master", name + " " + words(master) + " " + words(now.master()));
