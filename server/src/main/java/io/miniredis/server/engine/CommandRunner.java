@@ -182,16 +182,22 @@ public final class CommandRunner {
   }
 
   private boolean mayReplaySlowly(CommandSpec spec) {
-    return conditions.has(ServerConditions.RAFT_LOG) && spec.writes && !spec.is(CommandFlag.FAST);
+    return conditions.has(ServerConditions.RAFT_LOG)
+        && spec.writes
+        && (!spec.is(CommandFlag.FAST) || conditions.has(ServerConditions.INDEXED));
   }
 
   /**
    * Reports the time of writes that are short in the Raft log but slow to replay, such as
-   * ZUNIONSTORE. Quick calls offset slow calls of the same command, so that a pause of the thread
-   * does not count.
+   * ZUNIONSTORE, or any change to a large document in a search index. Quick calls offset slow calls
+   * of the same command, so that a pause of the thread does not count.
    */
   private void countReplayTime(Call call, CommandTable.Row row, long took) {
-    if (!call.propagation().isPropagatedVerbatim()) {
+    boolean isRepeated =
+        conditions.has(ServerConditions.INDEXED)
+            ? !call.propagation().isEmpty() // its effects update the index too
+            : call.propagation().isPropagatedVerbatim();
+    if (!isRepeated) {
       return;
     }
     if (overrunNanos.length == 0) {
