@@ -132,20 +132,20 @@ public final class Lzf {
     int end = offset + length;
     int lastHashable = end - Integer.BYTES;
     int literals = offset; // start of pending literals
-    int distance = 0; // of the last match, tried first: records of one size repeat it
+    int distance = 1; // of the last match, tried first: records of one size repeat it
     int to = outOffset;
-    int at = offset;
+    int at = offset + 1;
     while (at <= lastHashable) {
       int next = (int) INT_LE.get(in, at);
-      if (distance == 0 || (int) INT_LE.get(in, at - distance) != next) {
+      if ((int) INT_LE.get(in, at - distance) != next) {
         int slot = slotOf(next);
-        int from = places[slot] - first + offset;
+        int candidate = reachableDistance(at - offset, places[slot] - first);
         places[slot] = at - offset + first;
-        if (from < offset || at - from > MAX_DISTANCE || (int) INT_LE.get(in, from) != next) {
+        if ((int) INT_LE.get(in, at - candidate) != next) {
           at += 1 + Math.min(at - literals >> SKIP_SHIFT, MAX_SKIP);
           continue;
         }
-        distance = at - from;
+        distance = candidate;
       }
       int n = matchLength(in, at - distance, at, end);
       to = writeLiterals(in, literals, at, out, to, outEnd);
@@ -169,6 +169,15 @@ public final class Lzf {
     int first = base;
     base += length;
     return first;
+  }
+
+  /**
+   * Returns the distance back to an earlier position. If that is in another block or too far away,
+   * it returns some valid distance instead: comparing the bytes there saves an unpredictable
+   * branch.
+   */
+  private static int reachableDistance(int position, int earlier) {
+    return (position - Math.max(0, earlier) - 1 & MAX_DISTANCE - 1) + 1;
   }
 
   private static int slotOf(int fourBytes) {
