@@ -3,7 +3,8 @@
 Times run from the start of the process, and CPU time includes JIT compilation, except in the rows called warm.
 - Restart: Redis writes the snapshot, and every server loads that same file. Redis has no jobs, so each build saves its own.
 - Full sync: a new server becomes the replica of the restarted one. The time runs from REPLICAOF until the link is up.
-- Warm: SAVE and DEBUG RELOAD NOSAVE of the long strings, which are JSON of 100 KB to 1 MB, after three ignored repetitions.
+- Warm: SAVE and DEBUG RELOAD NOSAVE of long strings, after three ignored repetitions. Long strings have 100 KB to 1 MB, and
+  are JSON unless they are called random.
 - Search: a restart until the index is complete. A document is a hash with 66 words of the project's guides, of which every
   twentieth is replaced by a rare one. The peer is a JVM in which plain Lucene indexes the same words and their stems.
 - Group: one client writes to 10,000 keys, so that each write is an entry of the Raft log. The default is the longest such log
@@ -50,10 +51,15 @@ def sorted_sets(members):
             for first in range(0, members, 100))
 
 
-def long_strings(megabytes):
-    dice, left = random.Random(1), megabytes * 1_000_000
-    text = json.dumps([{"id": dice.randrange(10 ** 9), "name": random_word(dice), "price": dice.randrange(10_000) / 100,
+def products(dice):
+    return json.dumps([{"id": dice.randrange(10 ** 9), "name": random_word(dice), "price": dice.randrange(10_000) / 100,
                         "tags": dice.sample(("new", "sale", "gift", "local", "large"), 2)} for _ in range(30_000)])
+
+
+def long_strings(megabytes, content=products):
+    """The content has at least 2 MB, of which each string is a part."""
+    dice, left = random.Random(1), megabytes * 1_000_000
+    text = content(dice)
     while left > 0:
         start, length = dice.randrange(1_000_000), dice.randint(100_000, 1_000_000)
         yield command("SET", f"page:{left}", text[start:start + length])
@@ -131,15 +137,16 @@ def measure_snapshots(options, figures):
 
 
 def measure_warm(options, figures):
-    for name, program in programs(options).items():
+    megabytes, contents = max(1, int(200 * options.size)), {"long": products, "long, random": lambda dice: dice.randbytes(2_000_000)}
+    for (kind, content), (name, program) in itertools.product(contents.items(), programs(options).items()):
         with Server(name, program, "--enable-debug-command", "yes") as server:
-            server.client.load(long_strings(max(1, int(200 * options.size))))
+            server.client.load(long_strings(megabytes, content))
             for number in range(-WARM_UP, 2 * options.rounds - 1):
                 for row, words in ("save", ["SAVE"]), ("load", ["DEBUG", "RELOAD", "NOSAVE"]):
                     cpu = server.warm_cpu()
                     server.client.call(*words)
                     if number >= 0:
-                        figures.add(f"a warm {row} of the long strings, s of CPU", name, server.warm_cpu() - cpu)
+                        figures.add(f"a warm {row} of {megabytes} MB of {kind} strings, s of CPU", name, server.warm_cpu() - cpu)
 
 
 def is_indexed(server, documents):
