@@ -3,7 +3,7 @@
 All of them take about 90 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
 Nothing is published from a busy machine, or from a clone with uncommitted changes of its code.
-The build of --before runs in cpu-per-op and embedded-startup, and a server with --before-settings in all
+The build of --before runs in cpu-per-op, embedded-startup and startup, and a server with --before-settings in all
 benchmarks that have a server process. Their figures are printed, but never published.
 """
 import importlib.util, json, os, re, shlex, signal, time, traceback
@@ -14,7 +14,7 @@ from .figures import Figures
 # The most important ones come first, in case the time runs out.
 PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "embedded-startup", "memory", "steady-state", "growth", "queue", "queue-durable",
              "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values")
-BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
+BESIDE_BEFORE = ("cpu-per-op", "embedded-startup", "startup")
 IDLE_SECONDS = 3
 PAGES, CHARTS = "docs/*/*.md", ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)
