@@ -162,10 +162,13 @@ abstract class Link extends ByteToMessageDecoder {
 
   /**
    * Whether the error means that the peer has closed the connection, as when it exits during the
-   * handshake. With TLS, it sends the alert user_canceled.
+   * handshake. With TLS, it sends the alert user_canceled or close_notify.
    */
   private static boolean hasPeerLeft(Throwable error) {
-    return error instanceof SocketException || TcpBus.reason(error).endsWith("user_canceled");
+    String reason = TcpBus.reason(error);
+    return error instanceof SocketException
+        || reason.contains("user_canceled")
+        || reason.contains("close_notify");
   }
 
   @Override

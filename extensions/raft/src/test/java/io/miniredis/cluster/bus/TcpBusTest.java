@@ -20,6 +20,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -267,6 +269,29 @@ class TcpBusTest {
       assertThat(stranger.getInputStream().read()).isEqualTo(-1);
     }
     assertThat(bus.refusedConnections()).isEqualTo(1);
+  }
+
+  /** The alerts are close_notify and user_canceled. */
+  @ParameterizedTest
+  @ValueSource(bytes = {0, 90})
+  void aPeerThatLeavesDuringTheTlsHandshakeWasNotRefused(byte alert) throws Exception {
+    X509Bundle ours = authority("ours");
+    TcpBus bus = echo(address, tls(ours, ours));
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), hello);
+
+    try (Socket peer = new Socket(address.host(), address.busPort())) {
+      peer.getOutputStream().write(hello.array(), 0, hello.position());
+      assertThat(peer.getInputStream().read()).isPositive();
+      peer.getOutputStream().write(new byte[] {21, 3, 3, 0, 2, 1, alert});
+      peer.shutdownOutput();
+      peer.getInputStream().readAllBytes();
+    }
+
+    assertThat(ask(tls(ours, ours), MESSAGE)).isEqualTo(MESSAGE);
+    assertThat(bus.refusedConnections()).isZero();
   }
 
   @Test
