@@ -30,10 +30,7 @@ interface ClusterSettings {
   Setting<String> CLUSTER_JOIN =
       CLUSTER.text("cluster-join", "").with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /**
-   * Minimum growth of the Raft log between two snapshots. From 65,536 entries on, one entry per KiB
-   * of this size also suffices.
-   */
+  /** Growth of the Raft log between two snapshots. Many small entries count as 1 KiB each. */
   Setting<Long> CLUSTER_SNAPSHOT_LOG_SIZE =
       CLUSTER.memory("cluster-snapshot-log-size", 64 << 20, 1).with(EFFECTIVE);
 
