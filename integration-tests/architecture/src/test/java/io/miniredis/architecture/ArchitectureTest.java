@@ -478,6 +478,7 @@ class ArchitectureTest {
               "MetricsEndpoint",
               "ProcessSampler",
               // slices of work
+              "LibraryLoader",
               "ScriptWatchdog",
               "Snapshot",
               // a caller's wait for the operating system or for other threads
