@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -240,6 +241,7 @@ class OutboxTest extends OutboxContract {
     try (TcpProxy network = new TcpProxy(server.port());
         Shop shop = poolOfOne(true).with("spring.data.redis.url=" + network.uri())) {
       shop.with(isLazy ? new LazyConnectionDataSourceProxy(shop.pool) : shop.pool).start();
+      HikariPoolMXBean pool = shop.pool.getHikariPoolMXBean();
       List<Long> backlogs = new ArrayList<>();
       // No reply arrives during a loan of the relay, and 500 rows are committed between two loans.
       Runnable request =
@@ -248,17 +250,16 @@ class OutboxTest extends OutboxContract {
             network.resume();
             backlogs.add(500L * backlogs.size() - shop.jobs.queue("q", String.class).size());
             IntStream.range(0, 500).forEach(i -> shop.jobs.put("q", "a"));
-            Await.until(
-                "the relay waits for the pool",
-                () -> shop.pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+            Await.until("the relay waits", () -> pool.getThreadsAwaitingConnection() == 1);
             network.hold();
           };
 
       while (backlogs.lastIndexOf(0L) < 1 && backlogs.size() < 20) {
         shop.commit(request);
+        // HikariCP is not fair: the next request could take the connection before the relay wakes.
+        Await.until("the relay is served", () -> pool.getThreadsAwaitingConnection() == 0);
       }
       network.resume();
-
       assertThat(backlogs).endsWith(0L);
     }
   }
