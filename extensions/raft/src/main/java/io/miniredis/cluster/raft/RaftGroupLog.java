@@ -559,6 +559,8 @@ public final class RaftGroupLog implements GroupLog {
 
   private synchronized void stop() {
     closed = true;
+    CompletableFuture<?> probed =
+        probe == null ? CompletableFuture.completedFuture(null) : probe.stop();
     probe = null;
     RaftMember running = member;
     member = null;
@@ -568,6 +570,7 @@ public final class RaftGroupLog implements GroupLog {
       if (running != null) {
         running.stop();
       }
+      probed.join(); // it creates files in the directory
     } catch (IOException e) {
       LOG.warn("Cannot unlock {}: {}", directory, e.getMessage());
     }

@@ -6,6 +6,7 @@ import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,7 +29,8 @@ public final class DiskProbe {
   private final RaftLogStorage log;
   private final RaftSnapshotStorage snapshots;
   private final Executor workers;
-  private volatile boolean running;
+  private CompletableFuture<?> probing = CompletableFuture.completedFuture(null);
+  private boolean stopped;
   private volatile long measuredNanos = System.nanoTime();
   private volatile long writtenNanos = System.nanoTime();
   private volatile DiskSpace measured = DiskSpace.UNLIMITED;
@@ -50,11 +52,11 @@ public final class DiskProbe {
 
   /**
    * Starts measuring the disk space in the background, with or without a test write, if either is
-   * due. Only one thread may call it.
+   * due.
    *
    * @param writeMillis the time between two test writes
    */
-  public void tick(long writeMillis) {
+  public synchronized void tick(long writeMillis) {
     boolean writes = millisSince(writtenNanos) >= writeMillis;
     DiskSpace last = measured;
     boolean isStale =
@@ -62,10 +64,18 @@ public final class DiskProbe {
             || (space().hasAmpleSpace()
                 ? log.bytes() < last.log() || millisSince(measuredNanos) >= AMPLE_MILLIS
                 : last.log() != log.bytes() || millisSince(measuredNanos) >= IDLE_MILLIS);
-    if (!running && (writes || isStale)) {
-      running = true;
-      workers.execute(() -> probe(writes));
+    if (!stopped && probing.isDone() && (writes || isStale)) {
+      probing = CompletableFuture.runAsync(() -> probe(writes), workers);
     }
+  }
+
+  /**
+   * Starts no further probe. The result completes when the current one has ended, or after five
+   * seconds if the disk hangs.
+   */
+  public synchronized CompletableFuture<?> stop() {
+    stopped = true;
+    return probing.handle((done, error) -> true).completeOnTimeout(false, 5, TimeUnit.SECONDS);
   }
 
   private static long millisSince(long nanos) {
@@ -106,7 +116,7 @@ public final class DiskProbe {
         write();
         failing = false;
       }
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       if (!failing) {
         LOG.warn(
             "A test of the disk has failed: {}. Repair the disk, since this node exits after an"
@@ -117,7 +127,6 @@ public final class DiskProbe {
     } finally {
       measuredNanos = System.nanoTime();
       writtenNanos = writes ? measuredNanos : writtenNanos;
-      running = false;
     }
   }
 

@@ -5,6 +5,7 @@ import static io.miniredis.testkit.Await.until;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -43,6 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Real members in one JVM. A busy machine may cause an election at any time, so all steps retry.
@@ -371,6 +376,41 @@ class RaftGroupLogTest {
     a.start(group);
     commit(group, "two");
     assertThat(a.words).containsExactly("snapshot1", "endless snapshot", "two");
+  }
+
+  /** The caller may delete the directory after a stop, or start another member in it. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DiskProbe.measure",
+        "DiskProbe.write",
+        "SegmentedLog.append",
+        "RaftSnapshotStorage.publish"
+      })
+  @Tag("slow")
+  void aStopWaitsForAFileOperationInProgress(String writer) throws IOException {
+    group = List.of(a);
+    startGroup();
+    CountDownLatch stopped = new CountDownLatch(1);
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    CompletableFuture<Boolean> outlastsTheStop = new CompletableFuture<>();
+    a.disk.beforeEachOperation(
+        () ->
+            Arrays.toString(new Throwable().getStackTrace()).contains("." + writer + "(")
+                && !hasBegun.getAndSet(true)
+                && outlastsTheStop.complete(stopped.await(300, MILLISECONDS)));
+    patiently(
+        "the operation has begun",
+        () -> {
+          a.log.checkDisk(0);
+          propose("snapshot" + a.words.size());
+          return hasBegun.get();
+        });
+
+    a.stop();
+    stopped.countDown();
+
+    assertThat(outlastsTheStop.join()).isFalse();
   }
 
   @Test
