@@ -1,9 +1,11 @@
 """The program of test_bad_handlers.py: a worker with one slot, whose jobs name a misbehavior."""
 
 import asyncio
+import faulthandler
 import multiprocessing
 import os
 import resource
+import signal
 import socket
 import sys
 import threading
@@ -52,11 +54,19 @@ def raises_the_unprintable():
     raise type("Unprintable", (BaseException,), {"__str__": None})
 
 
+def sleep_in_pool(started):
+    started.wait()
+    time.sleep(60)
+
+
 def uses_pools():
+    forking = multiprocessing.get_context("fork")
     for _ in range(10):
-        with multiprocessing.get_context("fork").Pool(2) as pool:
-            pool.map_async(time.sleep, [60, 60])
-        child = multiprocessing.get_context("fork").Process(target=time.sleep, args=[60])
+        started = forking.Barrier(3)
+        # CPython can deadlock if it terminates a pool whose workers are still starting.
+        with forking.Pool(2, sleep_in_pool, [started]):
+            started.wait()
+        child = forking.Process(target=time.sleep, args=[60])
         child.start()
         child.terminate()
         child.join()
@@ -108,4 +118,5 @@ async def main():
     await worker.stop_on_signals().run()
 
 
+faulthandler.register(signal.SIGUSR1, chain=True)
 asyncio.run(main())

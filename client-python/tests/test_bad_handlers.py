@@ -1,5 +1,6 @@
 """After a bad handler, good jobs run, or the worker reports, or its process has exited."""
 
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -31,7 +32,7 @@ def program(server, tmp_path):
     program = Program(server, tmp_path / "log")
     yield program
     with program.process:
-        program.process.kill()
+        program.process.send_signal(signal.SIGUSR1)  # it logs its stacks, and dies
     print(program.log.read_text())
 
 

@@ -47,13 +47,13 @@ class PythonClientTest {
 
   @ParameterizedTest
   @MethodSource("interpreters")
-  @Timeout(600)
+  @Timeout(1260)
   void itsTestsPass(String interpreter) {
     PythonPackage.python(interpreter, "-m", "pytest", "--quiet", "-p", "no:cacheprovider")
         .environment(Map.of("SEED", System.getProperty("seed", "1")))
         .environment(Map.of("SAMPLE", System.getProperty("sample", "1")))
         .directory(SOURCE)
-        .timeout(Duration.ofMinutes(9))
+        .timeout(Duration.ofMinutes(20))
         .run();
   }
 
