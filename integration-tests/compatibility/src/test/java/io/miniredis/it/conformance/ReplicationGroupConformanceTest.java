@@ -49,6 +49,7 @@ class ReplicationGroupConformanceTest {
               "generic/waitaof: WAITAOF where there are neither an append-only file nor replicas",
               HAS_REPLICAS),
           Map.entry("generic/waitaof: WAITAOF for ever", HAS_REPLICAS),
+          Map.entry("hash/himport: an imported hash survives a reload", "a group refuses RELOAD"),
           Map.entry("hyperloglog/pfadd: turns dense beyond hll-sparse-max-bytes", OWN_ENCODING),
           Map.entry("hyperloglog/pfadd: hll-sparse-max-bytes of 0", OWN_ENCODING),
           Map.entry(
