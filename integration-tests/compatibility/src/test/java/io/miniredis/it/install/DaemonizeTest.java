@@ -68,8 +68,9 @@ class DaemonizeTest {
 
     ProcessHandle.of(pid()).orElseThrow().destroy();
 
-    Await.patiently("the pid file is deleted", () -> !Files.exists(pidFile()));
-    assertThat(directory.resolve("server.log")).content().contains("Ready to accept", "bye bye");
+    Await.patiently("the server has ended", () -> log().contains("bye bye"));
+    assertThat(log()).contains("Ready to accept");
+    assertThat(pidFile()).doesNotExist();
   }
 
   @Test
