@@ -15,6 +15,8 @@ defaults:
 jobs:
   test:
     uses: ./.github/workflows/ci.yml
+    with:
+      complete: true
 
   scan:
     uses: ./.github/workflows/scan.yml
