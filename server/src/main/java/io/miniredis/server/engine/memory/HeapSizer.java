@@ -213,6 +213,7 @@ public final class HeapSizer {
     private static final String TIMER_MILLIS = "100";
     private static final long LINGER_NANOS = 150_000_000; // longer than from one update to the next
     private static final long POLL_NANOS = 10_000_000;
+    private static final int FILLER_BYTES = 64 << 10;
 
     private volatile int minPercent;
     private volatile int maxPercent = ALL;
@@ -220,6 +221,9 @@ public final class HeapSizer {
     private volatile boolean isUnsupported;
     private final AtomicLong finishedCycles = new AtomicLong();
     private @Nullable String configuredTimer; // while the timer is ours; guarded by this
+
+    @SuppressWarnings("UnusedVariable") // the JIT compiler would remove an unused allocation
+    private volatile byte @Nullable [] filler;
 
     @Override
     public long occupied() {
@@ -319,12 +323,26 @@ public final class HeapSizer {
     private void awaitCompaction() {
       long least = Long.MAX_VALUE;
       for (int fruitless = 0; fruitless < FRUITLESS_COLLECTIONS; ) {
-        for (long before = collections(); collections() == before; ) {
-          LockSupport.parkNanos(POLL_NANOS);
-        }
+        awaitCollection();
         long now = occupied();
         fruitless = now < least - PROGRESS_BYTES ? 0 : fruitless + 1;
         least = Math.min(least, now);
+      }
+    }
+
+    /**
+     * Waits for the next young or mixed collection. G1 may take a second to notice its timer, and
+     * until that collection, new chunks of arenas only grow the heap. So once they add up to the
+     * size of the young generation, this method fills that generation, which causes a collection.
+     */
+    private void awaitCollection() {
+      long limit = occupied() + young(committed());
+      for (long before = collections(); collections() == before; ) {
+        if (occupied() < limit) {
+          LockSupport.parkNanos(POLL_NANOS);
+        } else {
+          filler = new byte[FILLER_BYTES];
+        }
       }
     }
 
