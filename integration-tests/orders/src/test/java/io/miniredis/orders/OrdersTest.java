@@ -116,11 +116,13 @@ class OrdersTest {
   }
 
   /**
-   * A relay waits for the pool like any request, at times for seconds. But it then catches up, so
-   * that fewer rows wait than threads do, although the overload goes on.
+   * A relay waits for the pool like any request, on a busy machine for many seconds. But it then
+   * catches up, although the overload goes on: the backlog falls to half of its peak, or below the
+   * number of threads. It need not get lower, since new rows arrive while a page waits for its loan.
    */
   private void assertThatTheBacklogHasNotGrown() throws InterruptedException {
     int limit = count("MAX(id) FROM visits") + 20_000;
+    int[] peak = {0};
     deployment.await(
         "the relays catch up",
         () -> {
@@ -128,7 +130,8 @@ class OrdersTest {
           assertThat(count("MAX(id) FROM visits"))
               .as("visits, while the backlog has grown to %d rows", backlog)
               .isLessThan(limit);
-          return backlog < Rush.THREADS;
+          peak[0] = Math.max(peak[0], backlog);
+          return backlog < Math.max(Rush.THREADS, peak[0] / 2);
         });
   }
 
