@@ -118,7 +118,8 @@ class OrdersTest {
   /**
    * A relay waits for the pool like any request, on a busy machine for many seconds. But it then
    * catches up, although the overload goes on: the backlog falls to half of its peak, or below the
-   * number of threads. It need not get lower, since new rows arrive while a page waits for its loan.
+   * number of threads. It need not get lower, since new rows arrive while a page waits for its
+   * loan.
    */
   private void assertThatTheBacklogHasNotGrown() throws InterruptedException {
     int limit = count("MAX(id) FROM visits") + 20_000;
