@@ -69,8 +69,8 @@ class DaemonizeTest {
     ProcessHandle.of(pid()).orElseThrow().destroy();
 
     Await.patiently("the server has ended", () -> log().contains("bye bye"));
+    Await.patiently("the pid file is deleted", () -> !Files.exists(pidFile()));
     assertThat(log()).contains("Ready to accept");
-    assertThat(pidFile()).doesNotExist();
   }
 
   @Test
