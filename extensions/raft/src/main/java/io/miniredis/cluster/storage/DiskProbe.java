@@ -29,8 +29,8 @@ public final class DiskProbe {
   private final RaftLogStorage log;
   private final RaftSnapshotStorage snapshots;
   private final Executor workers;
-  private CompletableFuture<?> probing = CompletableFuture.completedFuture(null);
-  private boolean stopped;
+  private CompletableFuture<Boolean> probing = CompletableFuture.completedFuture(true);
+  private volatile boolean stopped;
   private volatile long measuredNanos = System.nanoTime();
   private volatile long writtenNanos = System.nanoTime();
   private volatile DiskSpace measured = DiskSpace.UNLIMITED;
@@ -65,7 +65,9 @@ public final class DiskProbe {
                 ? log.bytes() < last.log() || millisSince(measuredNanos) >= AMPLE_MILLIS
                 : last.log() != log.bytes() || millisSince(measuredNanos) >= IDLE_MILLIS);
     if (!stopped && probing.isDone() && (writes || isStale)) {
-      probing = CompletableFuture.runAsync(() -> probe(writes), workers);
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      probing = ended;
+      workers.execute(() -> probe(writes, ended)); // runAsync would hide an Error
     }
   }
 
@@ -75,7 +77,7 @@ public final class DiskProbe {
    */
   public synchronized CompletableFuture<?> stop() {
     stopped = true;
-    return probing.handle((done, error) -> true).completeOnTimeout(false, 5, TimeUnit.SECONDS);
+    return probing.copy().completeOnTimeout(false, 5, TimeUnit.SECONDS);
   }
 
   private static long millisSince(long nanos) {
@@ -109,14 +111,14 @@ public final class DiskProbe {
     return keptFree > 0 ? now.free() >= keptFree : bytes < now.spare() + DiskReserve.LAST_BYTES / 2;
   }
 
-  private void probe(boolean writes) {
+  private void probe(boolean writes, CompletableFuture<Boolean> ended) {
     try {
       disk.watch("measurement", directory, this::measure);
-      if (writes) {
+      if (writes && !stopped) {
         write();
         failing = false;
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException e) {
       if (!failing) {
         LOG.warn(
             "A test of the disk has failed: {}. Repair the disk, since this node exits after an"
@@ -127,6 +129,7 @@ public final class DiskProbe {
     } finally {
       measuredNanos = System.nanoTime();
       writtenNanos = writes ? measuredNanos : writtenNanos;
+      ended.complete(true);
     }
   }
 
