@@ -332,8 +332,8 @@ public final class HeapSizer {
 
     /**
      * Waits for the next young or mixed collection. G1 may take a second to notice its timer, and
-     * until that collection, new chunks of arenas only grow the heap. So once they add up to the
-     * size of the young generation, this method fills that generation, which causes a collection.
+     * until that collection, new chunks of arenas only grow the heap. So once they add up to {@link
+     * #young} bytes, this method allocates garbage, which causes a collection.
      */
     private void awaitCollection() {
       long limit = occupied() + young(committed());
