@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -389,6 +390,17 @@ class RaftGroupLogTest {
       })
   @Tag("slow")
   void aStopWaitsForAFileOperationInProgress(String writer) throws IOException {
+    assertThat(outlastsAStop(writer, Duration.ofMillis(300))).isFalse();
+  }
+
+  @Test
+  @Tag("slow")
+  void aStopEndsAlthoughATestOfTheDiskHangs() throws IOException {
+    assertThat(outlastsAStop("DiskProbe.measure", Duration.ofSeconds(30))).isTrue();
+  }
+
+  /** Stops a member while the disk delays an operation of the method {@code writer}. */
+  private boolean outlastsAStop(String writer, Duration delay) throws IOException {
     group = List.of(a);
     startGroup();
     CountDownLatch stopped = new CountDownLatch(1);
@@ -398,7 +410,7 @@ class RaftGroupLogTest {
         () ->
             Arrays.toString(new Throwable().getStackTrace()).contains("." + writer + "(")
                 && !hasBegun.getAndSet(true)
-                && outlastsTheStop.complete(stopped.await(300, MILLISECONDS)));
+                && outlastsTheStop.complete(stopped.await(delay.toMillis(), MILLISECONDS)));
     patiently(
         "the operation has begun",
         () -> {
@@ -409,8 +421,7 @@ class RaftGroupLogTest {
 
     a.stop();
     stopped.countDown();
-
-    assertThat(outlastsTheStop.join()).isFalse();
+    return outlastsTheStop.join();
   }
 
   @Test
