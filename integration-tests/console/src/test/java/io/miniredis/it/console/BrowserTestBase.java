@@ -40,6 +40,13 @@ abstract class BrowserTestBase {
     browser.open(server.consoleUri() + "#/" + view);
   }
 
+  /** Opens another view while the first request of the next click is on its way. */
+  void openAfterNextClick(String view) {
+    browser.script(
+        "addEventListener('click', () => setTimeout(() => (location.hash = arguments[0])), { once: true })",
+        "#/" + view);
+  }
+
   /** Runs commands whose words have no blanks. */
   void given(String... commands) {
     Stream.of(commands).forEach(command -> server.execute(command.split(" ")));

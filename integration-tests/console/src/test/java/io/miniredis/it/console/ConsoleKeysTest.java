@@ -164,6 +164,17 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
+  void aDownloadStaysInTheDatabaseInWhichItBegan() {
+    server.execute("EVAL", "for i = 1, 3000 do redis.call('HSET', 'big', i, 'x') end", "0");
+    open("keys?key=big");
+    browser.sees("Download");
+
+    openAfterNextClick("keys?db=1");
+
+    assertThat(browser.download("Download")).hasLineCount(3000 + 2);
+  }
+
+  @Test
   void aBranchIsDeletedAfterItsCountWasShown() {
     given("MSET a*:1 x a*:2 x a*:3:4 x ab:1 x a* x");
     open("keys?prefix=a*:");

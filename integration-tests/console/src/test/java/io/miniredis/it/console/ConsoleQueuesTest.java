@@ -253,6 +253,21 @@ class ConsoleQueuesTest extends BrowserTestBase {
   }
 
   @Test
+  void anEditOfAJobStaysInTheDatabaseInWhichItBegan() {
+    given("Q.PUT mail hello");
+    open("queues?queue=mail&job=1");
+    browser.click("Edit the payload");
+    browser.type("Payload", "edited");
+
+    openAfterNextClick("queues?db=1");
+    browser.click("Save");
+
+    browser.until(
+        "the job is changed",
+        () -> server.execute("Q.JOB", "mail", "1").toString().contains("edited"));
+  }
+
+  @Test
   void aParentShowsItsStepsAndLeadsToTheChildThatFailed() {
     given("Q.PUT reports march");
     long delivery = server.execute("Q.GET", "reports").list().get(0).list().get(4).number();

@@ -1,6 +1,6 @@
 // The requests to the server, and the session that they belong to.
 import { show } from './bytes.js';
-import { route } from './router.js';
+import { currentDatabase } from './router.js';
 import { createStore } from './store.js';
 import { hearTabs, tellTabs } from './tabs.js';
 
@@ -120,15 +120,15 @@ async function post(name, parameters, signal) {
 }
 
 /**
- * Posts for the database in the URL. A request whose token has ended did not run, so it is
- * repeated.
+ * Posts, by default for the database in the URL. A request whose token has ended did not run, so it
+ * is repeated.
  *
  * @param {string} name
  * @param {object} parameters
  * @param {AbortSignal} [signal]
  */
 async function request(name, parameters, signal) {
-  const complete = { database: Number(route.value.params.db) || 0, ...parameters };
+  const complete = { database: currentDatabase(), ...parameters };
   const { token } = session.value;
   try {
     return await post(name, complete, signal);
@@ -261,12 +261,19 @@ export async function stream(name, parameters, signal, onEvent) {
  * Runs commands. Each reply may be an error.
  *
  * @template {readonly Command[]} const L
+ * @param {number} database
  * @param {L} commands
  */
-export async function tryAll(...commands) {
-  const replies = commands.length ? await call('run', { commands }) : [];
+export async function tryAllIn(database, ...commands) {
+  const replies = commands.length ? await call('run', { database, commands }) : [];
   return /** @type {RepliesTo<L, ErrorReply>} */ (replies);
 }
+
+/**
+ * @template {readonly Command[]} const L
+ * @param {L} commands
+ */
+export const tryAll = (...commands) => tryAllIn(currentDatabase(), ...commands);
 
 /**
  * @param {unknown} reply
@@ -296,6 +303,14 @@ export const runAll = async (...commands) =>
 
 /**
  * @template {Command} const C
+ * @param {number} database
  * @param {C} command
  */
-export const run = async (...command) => (await runAll(command))[0];
+export const runIn = async (database, ...command) =>
+  /** @type {RepliesTo<[C]>} */ ((await tryAllIn(database, command)).map(orThrow))[0];
+
+/**
+ * @template {Command} const C
+ * @param {C} command
+ */
+export const run = (...command) => runIn(currentDatabase(), ...command);

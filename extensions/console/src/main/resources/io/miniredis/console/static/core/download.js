@@ -7,13 +7,15 @@ const KEEP_FILE_MILLIS = 60_000;
 /**
  * Runs a command, and returns every scalar of its reply, uncut and without the nesting.
  *
+ * @param {number} database
  * @param {Command} command
  * @returns {Promise<(Bytes | null)[]>}
  */
-export async function runWhole(...command) {
+export async function runWhole(database, ...command) {
   /** @type {(Bytes | null)[]} */
   const scalars = [];
-  await stream('download', { command }, new AbortController().signal, ({ rest, next = [] }) => {
+  const { signal } = new AbortController();
+  await stream('download', { database, command }, signal, ({ rest, next = [] }) => {
     if (rest) scalars[scalars.length - 1] += rest;
     for (const scalar of next) scalars.push(scalar);
   });

@@ -33,6 +33,9 @@ function splitAt(separator, text) {
 export const route = createStore(parse());
 addEventListener('hashchange', () => route.update(parse()));
 
+/** The database in the URL. It can change between two requests, so an action reads it once. */
+export const currentDatabase = () => Number(route.value.params.db) || 0;
+
 /**
  * The link to a view.
  *

@@ -1,7 +1,8 @@
 // A key's way into a file, or into another key.
-import { isError, orThrow, run, tryAll } from '../core/api.js';
+import { isError, orThrow, runIn, tryAllIn } from '../core/api.js';
 import { toBytes, toText } from '../core/bytes.js';
 import { runWhole, saveFile } from '../core/download.js';
+import { currentDatabase } from '../core/router.js';
 
 const STEP = 1000;
 const GONE = 'The key no longer exists.';
@@ -25,12 +26,12 @@ const SCANNED = {
  */
 const toJson = (bytes) => toText(bytes ?? '') ?? { base64: btoa(bytes ?? '') };
 
-/** @type {(key: Bytes, kind: { scan: string, width: number }) => Promise<unknown[]>} */
-async function scanned(key, { scan, width }) {
+/** @type {(database: number, key: Bytes, kind: { scan: string, width: number }) => Promise<unknown[]>} */
+async function scanned(database, key, { scan, width }) {
   const elements = new Map(); // a scan may repeat one
   let cursor = '0';
   do {
-    const [next, ...items] = await runWhole(scan, key, cursor, 'COUNT', STEP);
+    const [next, ...items] = await runWhole(database, scan, key, cursor, 'COUNT', STEP);
     for (let i = 0; i < items.length; i += width)
       elements.set(
         items[i],
@@ -41,10 +42,10 @@ async function scanned(key, { scan, width }) {
   return [...elements.values()];
 }
 
-/** @param {Bytes} key */
-async function elementsOf(key) {
+/** @type {(database: number, key: Bytes) => Promise<unknown[]>} */
+async function elementsOf(database, key) {
   // Indexes shift while a list changes, so steps could lose elements.
-  return (await runWhole('LRANGE', key, 0, -1)).map(toJson);
+  return (await runWhole(database, 'LRANGE', key, 0, -1)).map(toJson);
 }
 
 /**
@@ -66,15 +67,16 @@ export function readCommand(key, type) {
  * @param {string} type
  */
 export async function download(key, type) {
+  const database = currentDatabase();
   const kind = SCANNED[type];
   if (kind || type === 'list') {
-    const elements = await (kind ? scanned(key, kind) : elementsOf(key));
+    const elements = await (kind ? scanned(database, key, kind) : elementsOf(database, key));
     if (elements.length === 0) throw new Error(GONE);
     const lines = elements.map((each, i) => toBytes(`${i ? ',' : '['}\n${JSON.stringify(each)}`));
     return saveFile(key, 'json', [...lines, '\n]\n']);
   }
   const command = readCommand(key, type);
-  const [value] = await runWhole(...command);
+  const [value] = await runWhole(database, ...command);
   if (value === null) throw new Error(GONE);
   const extension = { GET: toText(value) === null ? 'bin' : 'txt', DUMP: 'dump' }[command[0]];
   saveFile(key, extension ?? 'json', [value]);
@@ -87,15 +89,18 @@ export async function download(key, type) {
  * @param {Bytes} target
  */
 export async function copy(key, target) {
-  const [copied] = await tryAll(['COPY', key, target]);
+  const database = currentDatabase();
+  const [copied] = await tryAllIn(database, ['COPY', key, target]);
   if (!isError(copied) || !copied.$error.startsWith('CROSSSLOT')) {
-    if (orThrow(copied) === 0 && (await run('EXISTS', key)) === 0) throw new Error(GONE);
+    if (orThrow(copied) === 0 && (await runIn(database, 'EXISTS', key)) === 0)
+      throw new Error(GONE);
     return copied === 1;
   }
-  const [dump] = await runWhole('DUMP', key);
-  const ttl = await run('PTTL', key);
+  const [dump] = await runWhole(database, 'DUMP', key);
+  const ttl = await runIn(database, 'PTTL', key);
   if (dump === null || ttl === -2) throw new Error(GONE);
-  const [restored] = await tryAll(['RESTORE', target, ttl < 0 ? 0 : Math.max(1, ttl), dump]);
+  const expiry = ttl < 0 ? 0 : Math.max(1, ttl);
+  const [restored] = await tryAllIn(database, ['RESTORE', target, expiry, dump]);
   if (isError(restored) && restored.$error.startsWith('BUSYKEY')) return false;
   orThrow(restored);
   return true;

@@ -1,11 +1,11 @@
 // One job, with its attempts and the actions for its state.
-import { run } from '../core/api.js';
+import { run, runIn } from '../core/api.js';
 import { isCut, show, startOf, toText, withoutCutCharacter } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { runWhole, saveFile } from '../core/download.js';
 import { dateTime, duration, moment } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
-import { go } from '../core/router.js';
+import { currentDatabase, go } from '../core/router.js';
 import { BytesField, readBytes } from '../keys/edit.js';
 import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
 import { Empty, Facts, Loaded, mono, Problem } from '../ui/parts.js';
@@ -189,7 +189,7 @@ export function Job({ name, id, info, onChange }) {
   });
   const [dialog, open] = useDialog();
   const save = useAction(async () => {
-    const scalars = await runWhole('Q.JOB', name, id);
+    const scalars = await runWhole(currentDatabase(), 'Q.JOB', name, id);
     const payload = scalars[scalars.indexOf('payload', 2) + 1] ?? null;
     if (payload === null) throw new Error('The job has left the queue, and so has its payload.');
     saveFile(`${name}-${id}`, toText(payload) === null ? 'bin' : 'txt', [payload]);
@@ -283,11 +283,12 @@ export function Job({ name, id, info, onChange }) {
 function EditPayload({ name, id, payload, retries, onDone, onClose }) {
   /** @param {Fields} fields */
   async function action(fields) {
-    const current = await run('Q.JOB', name, id);
+    const database = currentDatabase();
+    const current = await runIn(database, 'Q.JOB', name, id);
     const edited = readBytes(fields, 'payload', payload);
     const changed =
       current?.payload === payload &&
-      (await run(retries ? 'Q.RETRY' : 'Q.UPDATE', name, id, 'PAYLOAD', edited)) === 1;
+      (await runIn(database, retries ? 'Q.RETRY' : 'Q.UPDATE', name, id, 'PAYLOAD', edited)) === 1;
     onDone();
     if (!changed)
       throw new Error(

@@ -3,7 +3,7 @@ import { stream } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
-import { route } from '../core/router.js';
+import { currentDatabase } from '../core/router.js';
 import { FormDialog } from './dialog.js';
 import { Facts, MissingShards, mono, Problem } from './parts.js';
 
@@ -94,7 +94,7 @@ export function BulkDialog({
       verb: counted ? `${verb} ${plural(total, noun)}` : 'Counting…',
     },
     p(description),
-    h(Facts, { facts: { Database: route.value.params.db ?? 0, ...facts } }),
+    h(Facts, { facts: { Database: currentDatabase(), ...facts } }),
     p(
       { class: 'figure', role: 'status' },
       progress ? `${count(progress.changed)} of ${count(total)}` : plural(total, noun),
