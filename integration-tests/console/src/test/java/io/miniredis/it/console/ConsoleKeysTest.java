@@ -130,7 +130,21 @@ class ConsoleKeysTest extends BrowserTestBase {
     browser.sees("second");
   }
 
-  /** The "d" of "db3" already selects db1, and a new picker would not know that it was typed. */
+  @Test
+  void typingChoosesTheDatabaseWithExactlyThatNumber() {
+    given("MSET first x fifth x twelfth x", "MOVE first 1", "MOVE fifth 5", "MOVE twelfth 12");
+    open("keys?db=5");
+    browser.sees("fifth", "db12 · 1 key");
+    browser.script("document.querySelector('.database select').focus()");
+
+    browser.press("db1");
+    browser.sees("first");
+    browser.press("db12");
+
+    browser.sees("twelfth");
+  }
+
+  /** Typing "db12" passes through db1, and a new picker would not know what has been typed. */
   @ParameterizedTest
   @ValueSource(strings = {"keys", "queues"})
   void thePickerOutlivesAChangeOfTheDatabaseAndTheContentDoesNot(String view) {
@@ -139,7 +153,7 @@ class ConsoleKeysTest extends BrowserTestBase {
     browser.sees("alpha", "db1 · 1 key");
     browser.script("(window.picker = document.querySelector('.database select')).focus()");
 
-    browser.press("d");
+    browser.press("db1");
 
     browser.sees("omega");
     browser.seesNo("alpha");
