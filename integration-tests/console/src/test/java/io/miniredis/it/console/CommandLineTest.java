@@ -96,6 +96,30 @@ class CommandLineTest extends BrowserTestBase {
   }
 
   @Test
+  void aNewConnectionReturnsToTheSelectedDatabase() {
+    given("SET place five", "MOVE place 5");
+    open("terminal?db=3");
+    awaitConnection();
+    browser.press("select 5", Keys.ENTER, "SELECT 99", Keys.ENTER);
+    browser.sees("out of range");
+
+    browser.click("New connection");
+    browser.sees("A new connection to db5 was opened");
+    awaitConnection();
+    browser.type("Command", "GET place", Keys.ENTER);
+
+    browser.sees("\"five\"");
+  }
+
+  @Test
+  void aDatabaseThatCannotBeSelectedIsReportedWithTheOneInUse() {
+    expectFailedRequests("422");
+    open("terminal?db=99");
+
+    browser.sees("out of range", "Cannot select db99, so commands run in db0");
+  }
+
+  @Test
   @Tag("slow")
   void tenTabsWorkWithOneSignInAndSignOutTogether() {
     expectFailedRequests("401");

@@ -4,6 +4,7 @@ import { call, stream } from '../core/api.js';
 import { toBytes } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { useLoad } from '../core/hooks.js';
+import { currentDatabase } from '../core/router.js';
 import { useStreamSlot } from '../core/tabs.js';
 import { PageHead } from '../ui/parts.js';
 import { formatReply, splitLine, withoutSecrets } from './cli.js';
@@ -22,12 +23,12 @@ const MAX_ENTRIES = 500;
  * @property {Promise<unknown>} sending
  */
 
-/** @param {{ params: Params }} props */
-export function Terminal({ params }) {
+export function Terminal() {
   const [entries, setEntries] = useState(/** @type {Entry[]} */ ([]));
   const [waits, setWaits] = useState(false);
   const [isConnected, setConnected] = useState(false);
   const printed = useRef(0);
+  const database = useRef(currentDatabase()); // which a new connection selects, as in redis-cli
   const link = useRef(/** @type {Link | null} */ (null));
   /** @type {preact.RefObject<HTMLDivElement>} */
   const output = useRef(null);
@@ -75,7 +76,7 @@ export function Terminal({ params }) {
   function onEvent({ id, reply }) {
     if (!reply) {
       link.current = { id, unanswered: [], sending: Promise.resolve() };
-      if (params.db && Number(params.db)) send(link.current, ['SELECT', params.db]);
+      if (database.current) send(link.current, ['SELECT', String(database.current)]);
       setConnected(true);
       return setWaits(false);
     }
@@ -84,7 +85,19 @@ export function Terminal({ params }) {
     const isError = reply[0] === '-';
     if (entry || isError || command.length === 0)
       print(isError ? 'error' : 'reply', formatReply(reply, command), entry);
+    followDatabase(command, reply, entry !== undefined);
     setWaits(link.current.unanswered.length > 0);
+  }
+
+  /** @type {(command: Bytes[], reply: TypedReply, isTyped: boolean) => void} */
+  function followDatabase([name = '', argument], [type, content], isTyped) {
+    if (/^reset$/i.test(name) && type === '+') database.current = 0;
+    if (!/^select$/i.test(name)) return;
+    if (content === 'OK') database.current = Number(argument);
+    else if (!isTyped) {
+      database.current = 0;
+      print('note', `Cannot select db${argument}, so commands run in db0.`);
+    }
   }
 
   const hasSlot = useStreamSlot();
@@ -93,7 +106,7 @@ export function Terminal({ params }) {
     disconnected();
     print(
       'note',
-      'The connection was closed for newer tabs. The next one opens when you return, without its transaction and subscriptions.',
+      `The connection was closed for newer tabs. The next one opens in db${database.current} when you return, without its transaction and subscriptions.`,
     );
   }, [hasSlot]);
 
@@ -105,7 +118,7 @@ export function Terminal({ params }) {
           disconnected();
           print(
             'note',
-            'The connection was closed. The next one starts without its transaction and subscriptions.',
+            `The connection was closed. The next one starts in db${database.current}, without its transaction and subscriptions.`,
           );
         }
         throw error;
@@ -130,7 +143,7 @@ export function Terminal({ params }) {
   function reconnect() {
     disconnected();
     connection.reload();
-    print('note', 'A new connection was opened.');
+    print('note', `A new connection to db${database.current} was opened.`);
   }
 
   useEffect(() => {
