@@ -321,7 +321,7 @@ class WorkerStopTest {
           LockSupport.parkNanos(random.nextInt(1_500_000)); // varies the moment of the close
         }
       }
-      assertThat(logs.text()).doesNotContain("RejectedExecutionException");
+      assertThat(logs.text()).doesNotContain("RejectedExecutionException", "retrying");
     }
   }
 }

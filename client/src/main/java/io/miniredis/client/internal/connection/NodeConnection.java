@@ -320,7 +320,7 @@ final class NodeConnection implements Request.Sender {
       epoch++;
       connectFailure = problem;
       failures++;
-      if (!warned && !closed && !waiting.isEmpty()) {
+      if (!warned && !connector.isClosing() && !waiting.isEmpty()) {
         warned = true;
         LOG.warn("cannot connect to {}, retrying: {}", node, Connector.describe(problem));
       }
