@@ -293,7 +293,8 @@ final class Connector implements AutoCloseable {
    */
   static String describe(Throwable problem) {
     Throwable root = rootOf(problem);
-    return problem.getMessage() + (root == problem ? "" : ": " + root.getMessage());
+    String reason = root.getMessage() == null ? root.toString() : root.getMessage();
+    return root == problem ? reason : problem.getMessage() + ": " + reason;
   }
 
   static QueueConnectionException cannotConnect(Throwable problem) {
