@@ -14,8 +14,8 @@ import threading
 import time
 import traceback
 import weakref
-from collections.abc import Callable, Iterator
-from typing import Any
+from collections.abc import Callable
+from typing import Any, NoReturn
 
 _MAX_FRAMES = 40
 
@@ -116,30 +116,49 @@ def _call(function: Callable[..., Any], args: tuple[Any, ...]) -> Any:
         raise RuntimeError("the function has raised StopIteration") from error
 
 
-@contextlib.contextmanager
-def user_code() -> Iterator[None]:
+class user_code:
     """Surrounds a handler or the work of a step. A child that it has forked exits at the end.
 
     Otherwise that child would go on as a second worker, on the connections of its parent.
     """
-    pid, status = os.getpid(), 0
+
+    def __enter__(self) -> None:
+        self._pid = os.getpid()
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        if isinstance(error, MemoryError):  # first, since anything else needs memory
+            _clear_frames(error)
+        if os.getpid() != self._pid:
+            _exit_child(error)
+
+
+def _clear_frames(error: BaseException | None) -> None:
+    """Frees the local variables that a MemoryError keeps alive, and needs no memory for that.
+
+    Without memory for a traceback, Python raises a new MemoryError in each frame, so the one that
+    has filled the memory may be in the traceback of an earlier error.
+    """
+    while isinstance(error, MemoryError):
+        entry = error.__traceback__
+        while entry is not None:
+            try:
+                entry.tb_frame.clear()
+            except Exception:  # the frame is still running
+                pass
+            entry = entry.tb_next
+        error = error.__context__
+
+
+def _exit_child(error: BaseException | None) -> NoReturn:
+    status = int(error is not None)
     try:
-        yield
-    except SystemExit as exit:
-        status = exit.code if isinstance(exit.code, int) else int(exit.code is not None)
-        raise
-    except BaseException as error:
-        status = 1
-        if isinstance(error, MemoryError):  # its traceback keeps alive what has filled the memory
-            traceback.clear_frames(error.__traceback__)
-        if os.getpid() != pid:
-            traceback.print_exc()
-        raise
+        if isinstance(error, SystemExit):
+            status = error.code if isinstance(error.code, int) else int(error.code is not None)
+        elif error is not None:
+            traceback.print_exception(error)
+        sys.stdout.flush()
     finally:
-        if os.getpid() != pid:
-            with contextlib.suppress(Exception):
-                sys.stdout.flush()
-            os._exit(status)
+        os._exit(status)
 
 
 def fail_if_dead(work: asyncio.Future[Any]) -> None:
