@@ -1,7 +1,11 @@
 package io.miniredis.client.internal.connection;
 
+import static java.util.Objects.requireNonNull;
+
 import io.lettuce.core.RedisConnectionException;
+import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.StaticCredentialsProvider;
 import io.lettuce.core.resource.SocketAddressResolver;
 import io.miniredis.client.internal.Threads;
 import java.net.InetAddress;
@@ -38,13 +42,27 @@ final class Addresses extends SocketAddressResolver {
       return CompletableFuture.supplyAsync(
           () -> {
             List<RedisURI> all = uri.getSocket() != null ? List.of(uri) : lookUp(uri);
-            RedisURI login = seeds.loginFor(uri);
-            all.forEach(address -> address.applyAuthentication(login));
+            setCredentials(all, seeds.loginFor(uri));
             return all;
           },
           lookups);
     } catch (RejectedExecutionException closed) {
       return CompletableFuture.failedFuture(new RedisConnectionException("the client is closed"));
+    }
+  }
+
+  /**
+   * Lettuce sends the handshake from the connection's event loop only if its provider has the
+   * credentials at hand. With any other, also the one of a URI with a password, it continues in the
+   * common {@code ForkJoinPool}. That may be busy, and may report the connection before it accepts
+   * commands.
+   */
+  @SuppressWarnings("deprecation") // Lettuce 6 lacks the successors of these methods
+  private static void setCredentials(List<RedisURI> addresses, RedisURI login) {
+    RedisCredentials credentials =
+        requireNonNull(login.getCredentialsProvider().resolveCredentials().block());
+    for (RedisURI address : addresses) {
+      address.setCredentialsProvider(new StaticCredentialsProvider(credentials));
     }
   }
 
