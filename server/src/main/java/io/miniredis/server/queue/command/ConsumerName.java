@@ -47,11 +47,10 @@ final class ConsumerName {
     return given == null ? new ConsumerName().of(waiter.session) : given;
   }
 
-  /** Validates the value of the CONSUMER option, and returns it. */
-  static Slice given(Call call, int arg) {
+  /** Checks the length of the value of the CONSUMER option. */
+  static void checkLength(Call call, int arg) {
     if (call.length(arg) == 0 || call.length(arg) > MAX_LENGTH) {
       throw CommandError.of("ERR CONSUMER must have from 1 to " + MAX_LENGTH + " bytes");
     }
-    return QueueArguments.text(call.arg(arg));
   }
 }

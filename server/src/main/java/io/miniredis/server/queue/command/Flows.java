@@ -468,8 +468,9 @@ final class Flows {
    * size} bytes. The step's name is the command's argument at index 3.
    */
   static void checkStep(Call call, QueueJob job, JobStep.Type type, long size) {
+    NewNames.checkStep(job.flow(), call.arg(3));
     try {
-      job.flow().check(QueueArguments.text(call.arg(3)), type, size);
+      job.flow().check(call.arg(3), type, size);
     } catch (IllegalArgumentException e) {
       throw CommandError.of("ERR " + e.getMessage());
     }

@@ -24,8 +24,8 @@ import io.miniredis.server.value.bytes.Slice;
  * again, and suffices also after the end of the lease.
  *
  * <p>Checked in this order: the options in their order, that the queue exists (NOQUEUE) and is one,
- * that the job is leased (NOTLEASED), that the user may write the dead-letter queue of a job that
- * dies (NOPERM).
+ * that the job is leased (NOTLEASED), that a new step's name is UTF-8, that the user may write the
+ * dead-letter queue of a job that dies (NOPERM).
  */
 final class QFail implements Command {
   static final CommandSpec Q_FAIL =
@@ -50,6 +50,9 @@ final class QFail implements Command {
     if (options.release) {
       release(call, queue, job, options.delay);
       return;
+    }
+    if (options.step > 0) {
+      NewNames.checkStep(job.flow(), call.arg(options.step));
     }
     Slice error =
         options.error > 0 ? History.affordableError(call, call.arg(options.error)) : new Slice();

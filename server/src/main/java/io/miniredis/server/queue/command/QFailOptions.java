@@ -38,7 +38,6 @@ final class QFailOptions {
         o.error = options.value();
       } else if (options.option("STEP")) {
         o.step = options.value();
-        QueueArguments.text(call.arg(o.step));
         if (call.length(o.step) == 0 || call.length(o.step) > JobStep.MAX_NAME_LENGTH) {
           throw CommandError.of(
               "ERR the name of a step must have from 1 to " + JobStep.MAX_NAME_LENGTH + " bytes");

@@ -258,6 +258,9 @@ final class QGather implements Command {
 
     private void check(Section section) {
       QueueValue target = call.find(section.key(), QueueValue.TYPE);
+      if (section.group() > 0 && queue.group(call.arg(section.group())) == null) {
+        NewNames.checkGroup(target, call.arg(section.group()));
+      }
       if (target != null && target.isShutDown()) {
         throw QueueErrors.SHUT_DOWN;
       }

@@ -92,7 +92,9 @@ final class QGet implements Command {
     if (call.block().isValueLost()) {
       throw QueueErrors.GONE;
     }
-    if (!options.namesConsumer()) {
+    if (options.namesConsumer()) {
+      NewNames.checkConsumer(call, options.keys, options.consumer);
+    } else {
       checkLastKey(call, options.keys);
     }
     if (call.block().isServed()) {

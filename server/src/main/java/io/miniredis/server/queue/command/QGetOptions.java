@@ -40,7 +40,7 @@ final class QGetOptions {
   boolean noWait;
   boolean full;
   private boolean hasTimeout;
-  private int consumer; // its index, or 0
+  int consumer; // its index, or 0
   private final ConsumerName ofSession = new ConsumerName();
 
   private QGetOptions() {}
@@ -83,7 +83,7 @@ final class QGetOptions {
       full = true;
     } else if (options.option("CONSUMER")) {
       consumer = options.value();
-      ConsumerName.given(call, consumer);
+      ConsumerName.checkLength(call, consumer);
     } else if (options.option("COUNT")) {
       count = call.longArg(options.value(), 0, Long.MAX_VALUE, QueueErrors.COUNT);
     } else if (options.option("PREFETCH")) {

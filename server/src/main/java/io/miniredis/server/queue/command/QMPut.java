@@ -22,8 +22,8 @@ import java.nio.ByteBuffer;
  *
  * <p>Checked in this order: the right to put jobs (NOPERM), the options in their order, the number
  * of payloads, whether the queue was deleted while the client waited (NOQUEUE), the key's type, the
- * token, the ids, that it is not shut down (QUEUESHUTDOWN), that it has priorities if one is given,
- * that the batch is not larger than MAXSIZE, that there is room.
+ * token, the ids, that new names are UTF-8, that it is not shut down (QUEUESHUTDOWN), that it has
+ * priorities if one is given, that the batch is not larger than MAXSIZE, that there is room.
  */
 final class QMPut implements Command {
   static final CommandError COUNT =
@@ -80,7 +80,7 @@ final class QMPut implements Command {
         return;
       }
     }
-    options.checkAccepts(queue);
+    options.checkAccepts(call, queue, now);
     long maxSize = queue == null || options.force ? 0 : queue.options().maxSize();
     if (maxSize > 0 && n > maxSize) {
       throw QueueErrors.BATCH_TOO_LARGE;

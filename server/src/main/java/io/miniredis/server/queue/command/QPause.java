@@ -50,6 +50,7 @@ final class QPause {
     long until = millis == 0 ? 0 : call.monotonicMillis().after(millis);
     if (group != null) {
       if (queue.group(group) == null) {
+        NewNames.checkGroup(queue, group);
         call.memory().admitGrowth(group.length());
       }
       QueueOperations.PAUSEGROUP.apply(call, 1, queue, group, until);

@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  * is OK if the put would succeed with NOWAIT, and otherwise what that put would get.
  *
  * <p>Checked in this order: the options in their order, whether the queue was deleted while the
- * client waited (NOQUEUE), the key's type, the token, the id, that the queue is not shut down
- * (QUEUESHUTDOWN), that it has priorities if one is given, that there is room.
+ * client waited (NOQUEUE), the key's type, the token, the id, that new names are UTF-8, that the
+ * queue is not shut down (QUEUESHUTDOWN), that it has priorities if one is given, that there is
+ * room.
  */
 final class QPut implements Command {
   private final PersistenceWarning warning;
@@ -99,7 +100,7 @@ final class QPut implements Command {
     }
 
     // A new job needs room. If the client blocks for it, this method runs again later.
-    options.checkAccepts(queue);
+    options.checkAccepts(call, queue, now);
     QueueJob replaced =
         id != null && queue != null && queue.isUnfinished(id) ? queue.find(id) : null;
     if (replaced != null) {

@@ -241,7 +241,6 @@ final class QPutOptions {
   }
 
   private static void checkPrefix(Slice prefix) {
-    QueueArguments.text(prefix);
     if (prefix.length() > MAX_PREFIX_LENGTH || Slice.of(prefix + "1").isLong()) {
       throw PREFIX;
     }
@@ -252,14 +251,30 @@ final class QPutOptions {
     return Slice.of((call.arg(id).toString() + index).getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** Checks that the queue accepts jobs. */
-  void checkAccepts(@Nullable QueueValue queue) {
+  /** Checks that the queue accepts jobs with these options. */
+  void checkAccepts(Call call, @Nullable QueueValue queue, long now) {
+    if (id > 0) {
+      checkNewIds(call, queue, now);
+    }
+    if (group > 0) {
+      NewNames.checkGroup(queue, call.arg(group));
+    }
     if (queue != null && queue.isShutDown()) {
       throw QueueErrors.SHUT_DOWN;
     }
     QueueOrder order = queue == null ? QueueOrder.FIFO : queue.options().order();
     if (hasPriority && order != QueueOrder.PRIORITY) {
       throw QueueErrors.NO_PRIORITIES;
+    }
+  }
+
+  private void checkNewIds(Call call, @Nullable QueueValue queue, long now) {
+    if (values == 0) {
+      NewNames.checkId(queue, call.arg(id), now);
+    } else if (!call.arg(id).isUtf8()) {
+      for (int i = 0; values + 1 + i < call.argc(); i++) {
+        NewNames.checkId(queue, idInBatch(call, i), now);
+      }
     }
   }
 

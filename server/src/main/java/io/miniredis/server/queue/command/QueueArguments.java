@@ -166,24 +166,16 @@ final class QueueArguments {
     }
   }
 
-  /** Validates the argument at index {@code arg} as the name of a job, a group or a schedule. */
+  /**
+   * Checks the length of the argument at index {@code arg}, the name of a job, a group or a
+   * schedule. A command that stores it also checks it with {@link NewNames}.
+   */
   static Slice id(Call call, int arg) {
     Slice id = call.arg(arg);
     if (id.isEmpty() || id.length() > MAX_ID_LENGTH) {
       throw QueueErrors.ID_LENGTH;
     }
-    return text(id);
-  }
-
-  /**
-   * Checks that a name is UTF-8, and returns it. Clients decode names and send them back, so other
-   * bytes would come back as another name.
-   */
-  static Slice text(Slice name) {
-    if (!name.isUtf8()) {
-      throw QueueErrors.NOT_TEXT;
-    }
-    return name;
+    return id;
   }
 
   /**

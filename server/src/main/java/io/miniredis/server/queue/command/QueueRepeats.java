@@ -48,8 +48,8 @@ final class QueueRepeats {
    * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
    *
    * <p>Checked in this order: the right to put jobs (NOPERM), the name, the options in their order,
-   * the key's type, that the queue is not shut down (QUEUESHUTDOWN), that it has priorities if one
-   * is given.
+   * the key's type, that new names are UTF-8, that the queue is not shut down (QUEUESHUTDOWN), that
+   * it has priorities if one is given.
    */
   static void repeat(Call call) {
     call.permissions().require(Right.PUT_JOBS, call.arg(1));
@@ -57,6 +57,9 @@ final class QueueRepeats {
     int end = call.argc() - 1;
     boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
     RepeatSchedule schedule = schedule(call, ifMissing ? end - 1 : end);
+    QueueValue present = call.find(1, QueueValue.TYPE);
+    NewNames.checkSchedule(present, call.arg(2));
+    NewNames.checkGroup(present, schedule.groupName());
     QueueValue queue = call.findOrCreate(1, QueueValue.TYPE);
     Slice name = call.arg(2);
     RepeatingJob old = queue.repeats().find(name);

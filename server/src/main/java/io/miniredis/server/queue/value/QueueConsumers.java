@@ -21,6 +21,10 @@ final class QueueConsumers {
     return bytes + byName.heapBytes();
   }
 
+  boolean has(Slice name) {
+    return byName.find(name) != null;
+  }
+
   /** Finds or creates a consumer, and records {@code now} as the time of its last delivery. */
   QueueConsumer named(Slice name, long now) {
     QueueConsumer consumer = (QueueConsumer) byName.find(name);

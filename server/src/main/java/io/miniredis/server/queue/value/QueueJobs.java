@@ -831,6 +831,10 @@ final class QueueJobs {
     }
   }
 
+  boolean hasConsumer(Slice name) {
+    return consumers != null && consumers.has(name);
+  }
+
   QueueConsumers consumers() {
     if (consumers == null) {
       consumers = new QueueConsumers();

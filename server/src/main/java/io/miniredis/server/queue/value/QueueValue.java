@@ -321,6 +321,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return jobs.consumers().named(name, now);
   }
 
+  public boolean hasConsumer(Slice name) {
+    return jobs.hasConsumer(name);
+  }
+
   /** Visits the consumers that hold a lease, and the last ones that have held one. */
   public void forEachConsumer(Consumer<QueueConsumer> visitor) {
     jobs.forEachConsumer(visitor);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A name that clients decode and send back must be UTF-8. Everything else is binary. */
+/** A new name, which clients decode and send back, must be UTF-8. Everything else is binary. */
 class QueueNamesTest extends QueueTestBase {
   private static final String LATIN_1 = "M\u00fcller";
 
