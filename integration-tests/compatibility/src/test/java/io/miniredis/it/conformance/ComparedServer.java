@@ -45,6 +45,7 @@ final class ComparedServer implements AutoCloseable {
 
   private final Optional<ServerClock> clock;
   private final int port;
+  private final int timeoutMillis;
   private final Map<String, RawConnection> connections = new HashMap<>();
   private final Map<String, String> variables = new HashMap<>();
   private final Map<String, String> settingsBefore = new HashMap<>();
@@ -56,7 +57,8 @@ final class ComparedServer implements AutoCloseable {
   ComparedServer(TestServer server) throws IOException {
     clock = server.clock();
     port = server.port();
-    admin = new RawConnection(port);
+    timeoutMillis = server.timeoutMillis();
+    admin = new RawConnection(port, timeoutMillis);
   }
 
   /** Sends some steps to a replica of this server, once that has all earlier writes. */
@@ -192,7 +194,7 @@ final class ComparedServer implements AutoCloseable {
   /** Replaces the administration connection after an error. */
   private void reconnect() throws IOException {
     admin.close();
-    admin = new RawConnection(port);
+    admin = new RawConnection(port, timeoutMillis);
   }
 
   /** Runs a step; returns its replies, or an empty list if it reads none. */
@@ -369,7 +371,7 @@ final class ComparedServer implements AutoCloseable {
   private RawConnection connection(String conn) throws IOException {
     RawConnection rawConnection = connections.get(conn);
     if (rawConnection == null) {
-      rawConnection = new RawConnection(port);
+      rawConnection = new RawConnection(port, timeoutMillis);
       connections.put(conn, rawConnection);
       if (protocol == 3) {
         rawConnection.call("HELLO", "3");

@@ -5,21 +5,16 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.digest.DataDigest;
-import io.miniredis.server.wiring.AllCommands;
-import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,9 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Replaying the log of any write gives the same data. The writes are those of the conformance cases
- * and of {@code writes.case}; their replies do not matter here. After each, the {@link DataDigest}
- * of a master is compared with that of its replica.
+ * Replaying the log of any write gives the same data. The writes are the {@link WriteCases}. After
+ * each, the {@link DataDigest} of a master is compared with that of its replica.
  */
 @Tag("slow")
 class EveryWriteReplaysTest {
@@ -47,23 +41,8 @@ class EveryWriteReplaysTest {
           "XIDMPRECORD", "the digest leaves out idempotent ids and their settings",
           "TRIMSLOTS", "needs a cluster");
 
-  /** Commands that change no data, but on which later writes depend. */
-  private static final Set<String> SETUP = Set.of("SELECT", "HIMPORT PREPARE", "SCRIPT LOAD");
-
-  private static final Set<String> WITH_LUA_CODE = Set.of("EVAL", "FUNCTION LOAD");
-
   /** The settings of a case that apply. The replica keeps its defaults, and so other encodings. */
   private static final Pattern ENCODING = Pattern.compile("listpack|intset|sparse|^stream-");
-
-  private static final Map<String, CommandSpec> SPECS =
-      AllCommands.table().allRows().stream()
-          .map(CommandTable.Row::spec)
-          .collect(toMap(CommandSpec::name, spec -> spec));
-
-  private static final List<Case> OWN_CASES =
-      CaseFile.parse("writes", CommandCatalogue.rows("/writes.case"));
-  private static final List<Case> ALL_CASES =
-      Stream.concat(OWN_CASES.stream(), conformanceCases()).toList();
 
   private final List<String> differences = new ArrayList<>();
   private final Set<String> changedData = new HashSet<>();
@@ -90,13 +69,13 @@ class EveryWriteReplaysTest {
 
   @Test
   void everyWriteHasACaseThatChangesDataAndIsReplayed() throws IOException {
-    for (Case test : ALL_CASES) {
+    for (Case test : WriteCases.ALL) {
       run(test, KeyState.PROTECTED, false);
     }
 
     assertThat(differences).isEmpty();
-    assertThat(SPECS.values())
-        .filteredOn(spec -> isWrite(spec) && !changedData.contains(spec.name()))
+    assertThat(WriteCases.commands())
+        .filteredOn(spec -> !changedData.contains(spec.name()))
         .extracting(CommandSpec::name)
         .as("writes that change no data in any case: add one to writes.case")
         .containsExactlyInAnyOrderElementsOf(EXCEPTIONS.keySet());
@@ -113,8 +92,8 @@ class EveryWriteReplaysTest {
             .collect(toCollection(HashSet::new));
     assertThat(remaining).contains("HDEL", "LMOVEM", "SPOP", "BZMOVE");
 
-    for (Case test : ALL_CASES) {
-      if (writes(test).anyMatch(write -> remaining.contains(write.words().getFirst()))) {
+    for (Case test : WriteCases.ALL) {
+      if (WriteCases.writes(test).anyMatch(write -> remaining.contains(write.words().getFirst()))) {
         run(test, KeyState.ONLY_NAMED_ELEMENTS, false);
         remaining.removeAll(emptiedItsKey);
       }
@@ -127,7 +106,7 @@ class EveryWriteReplaysTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "PROTECTED")
   void writesAreReplayedInOtherStatesOfTheirKeys(KeyState state) throws IOException {
-    for (Case test : sample()) {
+    for (Case test : WriteCases.sample()) {
       run(test, state, false);
     }
 
@@ -138,7 +117,7 @@ class EveryWriteReplaysTest {
   @ParameterizedTest
   @EnumSource
   void writesAreReplayedWithOneKeyForAllTheirKeys(KeyState state) throws IOException {
-    for (Case test : sample()) {
+    for (Case test : WriteCases.sample()) {
       if (hasSeveralKeys(test)) {
         run(test, state, true);
       }
@@ -148,39 +127,13 @@ class EveryWriteReplaysTest {
     assertThat(changedData).isNotEmpty();
   }
 
-  /** Leaves out cases that send without reading or need a running clock: some never end here. */
-  private static Stream<Case> conformanceCases() {
-    return CaseFiles.all().values().stream()
-        .flatMap(List::stream)
-        .filter(test -> test.steps().stream().noneMatch(step -> step instanceof Step.Send))
-        .filter(test -> !test.needsRunningClock() && writes(test).findAny().isPresent());
-  }
-
-  private static List<Case> sample() {
-    return Stream.concat(OWN_CASES.stream(), Sample.of(conformanceCases())).toList();
-  }
-
   private boolean hasSeveralKeys(Case test) throws IOException {
-    for (Step.Command write : writes(test).toList()) {
+    for (Step.Command write : WriteCases.writes(test).toList()) {
       if (server.keys(write.words()).size() > 1) {
         return true;
       }
     }
     return false;
-  }
-
-  private static Stream<Step.Command> writes(Case test) {
-    return test.steps().stream()
-        .flatMap(step -> step instanceof Step.Command command ? Stream.of(command) : Stream.empty())
-        .filter(EveryWriteReplaysTest::mayWrite);
-  }
-
-  /** Lua code that does not use the API cannot write. Many cases have such code, some endless. */
-  private static boolean mayWrite(Step.Command command) {
-    CommandSpec spec = spec(command.words());
-    return spec != null
-        && isWrite(spec)
-        && (!WITH_LUA_CODE.contains(spec.name()) || command.text().contains("redis."));
   }
 
   /** Runs the writes of a case, up to the first one after which the replica differs. */
@@ -210,11 +163,11 @@ class EveryWriteReplaysTest {
     } else if (step instanceof Step.Waits waits && state == KeyState.PROTECTED && !oneKey) {
       block(waits);
     } else if (step instanceof Step.Command command) {
-      CommandSpec spec = spec(command.words());
-      if (spec != null && mayWrite(command)) {
+      CommandSpec spec = WriteCases.spec(command.words());
+      if (spec != null && WriteCases.mayWrite(command)) {
         return write(spec, command, state, oneKey);
       }
-      if (spec != null && (SETUP.contains(spec.name()) || command.modifiers().save() != null)) {
+      if (WriteCases.prepares(command)) {
         send(command, command.modifiers(), command.words());
       }
     }
@@ -223,8 +176,8 @@ class EveryWriteReplaysTest {
 
   /** Blocks a client for a later write to serve. It may stay blocked, so it is a new one. */
   private void block(Step.Waits waits) {
-    CommandSpec spec = spec(waits.words());
-    if (spec != null && spec.is(CommandFlag.BLOCKING) && isWrite(spec)) {
+    CommandSpec spec = WriteCases.spec(waits.words());
+    if (spec != null && spec.is(CommandFlag.BLOCKING) && WriteCases.isWrite(spec)) {
       Step own = new Step.Waits("waiter" + waiters++, waits.text(), waits.words());
       assertThat(clients.outcome(own).failure()).as(waits.text()).isNull();
     }
@@ -310,15 +263,5 @@ class EveryWriteReplaysTest {
             new Step.Command(step.conn(), step.text(), modifiers, words, Step.Expected.NOTHING));
     assertThat(outcome.failure()).as(step.text()).isNull();
     return outcome.replies().getLast();
-  }
-
-  private static @Nullable CommandSpec spec(List<String> words) {
-    String name = words.getFirst().toUpperCase(Locale.ROOT);
-    String second = words.size() > 1 ? words.get(1).toUpperCase(Locale.ROOT) : "";
-    return SPECS.getOrDefault(name + " " + second, SPECS.get(name));
-  }
-
-  private static boolean isWrite(CommandSpec spec) {
-    return spec.is(CommandFlag.WRITE) || spec.is(CommandFlag.MAY_REPLICATE);
   }
 }

@@ -13,24 +13,31 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A connection on a plain socket that keeps the bytes of each reply. Independent of the tested code
  * on purpose. Strings contain bytes: every character is below 256.
  */
 final class RawConnection implements AutoCloseable {
-  private static final int REPLY_TIMEOUT_MS = 10_000;
+  static final int REPLY_TIMEOUT_MS = 10_000;
   private static final int SILENCE_MS = 60;
   private static final Pattern LENGTH = Pattern.compile("0|[1-9]\\d{0,8}");
 
   private final Socket socket = new Socket();
+  private final int timeoutMillis;
   private final InputStream in;
   private final ByteArrayOutputStream raw = new ByteArrayOutputStream();
 
   RawConnection(int port) throws IOException {
-    socket.connect(new InetSocketAddress("127.0.0.1", port), REPLY_TIMEOUT_MS);
+    this(port, REPLY_TIMEOUT_MS);
+  }
+
+  RawConnection(int port, int timeoutMillis) throws IOException {
+    this.timeoutMillis = timeoutMillis;
+    socket.connect(new InetSocketAddress("127.0.0.1", port), timeoutMillis);
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(REPLY_TIMEOUT_MS);
+    socket.setSoTimeout(timeoutMillis);
     in = new BufferedInputStream(socket.getInputStream());
   }
 
@@ -49,6 +56,15 @@ final class RawConnection implements AutoCloseable {
 
   Answer call(String... words) throws IOException {
     return call(List.of(words));
+  }
+
+  /** The keys among the words of a command, each once; none if the command is malformed. */
+  List<String> keys(List<String> words) throws IOException {
+    Reply keys =
+        call(Stream.concat(Stream.of("COMMAND", "GETKEYS"), words.stream()).toList()).reply();
+    return keys.items() == null
+        ? List.of()
+        : keys.list().stream().map(Reply::string).distinct().toList();
   }
 
   /** Sends requests in one write, and reads a reply for each. */
@@ -126,7 +142,7 @@ final class RawConnection implements AutoCloseable {
     } catch (SocketTimeoutException nothing) {
       return true;
     } finally {
-      socket.setSoTimeout(REPLY_TIMEOUT_MS);
+      socket.setSoTimeout(timeoutMillis);
     }
   }
 

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A master with a stopped clock, and a replica that replays its log a year later by its own clock.
@@ -53,11 +52,7 @@ final class ReplayedServer implements TestServer {
 
   /** The keys among the words of a command, each once; none if the command is malformed. */
   List<String> keys(List<String> words) throws IOException {
-    Reply keys =
-        admin.call(Stream.concat(Stream.of("COMMAND", "GETKEYS"), words.stream()).toList()).reply();
-    return keys.items() == null
-        ? List.of()
-        : keys.list().stream().map(Reply::string).distinct().toList();
+    return admin.keys(words);
   }
 
   /** The digest of the master's data, as CLUSTER VERIFY computes it. */

@@ -18,6 +18,11 @@ interface TestServer extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** How long to wait for a reply. */
+  default int timeoutMillis() {
+    return RawConnection.REPLY_TIMEOUT_MS;
+  }
+
   /** The Redis version from INFO, {@code 7.0.15}. */
   default String version() throws IOException {
     try (RawConnection rawConnection = new RawConnection(port())) {
