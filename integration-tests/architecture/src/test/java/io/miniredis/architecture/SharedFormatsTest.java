@@ -31,11 +31,14 @@ import org.junit.jupiter.api.Test;
 /**
  * Compares what a node writes for other nodes with a record, so that no change of it goes without a
  * thought about older members. {@code -Dformats=write} records the present state.
+ *
+ * <p>{@code MixedGroupTest} runs real older members, but only as one replication group. This test
+ * also sees what that never sends, such as gossip between shards and the migration of slots.
  */
 @Tag("slow")
 class SharedFormatsTest {
-  /** The newest feature version of the last release. Nothing can be added to it. */
-  private static final int RELEASED = 0;
+  /** The newest feature version of the released commit. Nothing can be added to it. */
+  private static final int RELEASED = 1;
 
   private static final Path RECORD =
       Repository.ROOT.resolve(
