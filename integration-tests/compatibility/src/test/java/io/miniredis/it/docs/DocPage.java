@@ -39,7 +39,7 @@ public final class DocPage {
     }
   }
 
-  /** Reads a page, such as {@code guides/members.md}. */
+  /** Reads a page, such as {@code guides/members.md}, or the one with an absolute path. */
   public static DocPage of(String name) {
     try {
       return new DocPage(name, Files.readAllLines(ROOT.resolve("docs").resolve(name)));

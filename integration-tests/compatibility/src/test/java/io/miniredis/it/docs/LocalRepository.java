@@ -34,8 +34,12 @@ final class LocalRepository {
 
   /** The version of this build. */
   static String version() throws IOException {
+    return version(DocPage.ROOT);
+  }
+
+  static String version(Path checkout) throws IOException {
     return Pattern.compile("<version>(.+?)</version>")
-        .matcher(Files.readString(DocPage.ROOT.resolve("pom.xml")))
+        .matcher(Files.readString(checkout.resolve("pom.xml")))
         .results()
         .findFirst()
         .orElseThrow()
@@ -43,20 +47,26 @@ final class LocalRepository {
   }
 
   static void create(Path repository) throws IOException {
+    create(repository, DocPage.ROOT, MODULES);
+  }
+
+  /** Creates one with some modules of another checkout. */
+  static void create(Path repository, Path checkout, List<String> modules) throws IOException {
+    String version = version(checkout);
     Path user =
         Path.of(
             System.getProperty(
                 "localRepository", System.getProperty("user.home") + "/.m2/repository"));
     link(user, repository, "io");
     link(user.resolve("io"), repository.resolve("io"), "miniredis");
-    install(DocPage.ROOT.resolve("pom.xml"), "mini-redis-parent", ".pom", repository);
-    for (String name : MODULES) {
-      Path module = DocPage.ROOT.resolve(name);
+    install(checkout.resolve("pom.xml"), "mini-redis-parent", version, ".pom", repository);
+    for (String name : modules) {
+      Path module = checkout.resolve(name);
       String artifact = "mini-redis-" + module.getFileName();
       String pom = name.endsWith("embedded") ? "dependency-reduced-pom.xml" : "pom.xml";
-      install(module.resolve(pom), artifact, ".pom", repository);
-      Path jar = module.resolve("target/" + artifact + "-" + version() + ".jar");
-      install(jar, artifact, ".jar", repository);
+      install(module.resolve(pom), artifact, version, ".pom", repository);
+      Path jar = module.resolve("target/" + artifact + "-" + version + ".jar");
+      install(jar, artifact, version, ".jar", repository);
     }
   }
 
@@ -69,11 +79,12 @@ final class LocalRepository {
     }
   }
 
-  private static void install(Path file, String artifact, String extension, Path repository)
+  private static void install(
+      Path file, String artifact, String version, String extension, Path repository)
       throws IOException {
     assertThat(file).as("a result of `mvn verify`").exists();
-    Path directory = repository.resolve("io/miniredis").resolve(artifact).resolve(version());
+    Path directory = repository.resolve("io/miniredis").resolve(artifact).resolve(version);
     Files.createDirectories(directory);
-    Files.copy(file, directory.resolve(artifact + "-" + version() + extension));
+    Files.copy(file, directory.resolve(artifact + "-" + version + extension));
   }
 }

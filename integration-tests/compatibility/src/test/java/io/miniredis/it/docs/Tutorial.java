@@ -38,14 +38,16 @@ final class Tutorial {
   private final List<MatchResult> blocks;
   private String output = "";
 
-  /** Opens a page, with the current version of Mini-Redis in its POM. */
-  Tutorial(String page, PageShell shell) throws IOException {
+  /**
+   * Opens a page of a checkout.
+   *
+   * @param version the version of Mini-Redis for the page's POM
+   */
+  Tutorial(Path checkout, String page, String version, PageShell shell) throws IOException {
     this.shell = shell;
     String text =
-        Files.readString(DocPage.ROOT.resolve("docs/getting-started").resolve(page))
-            .replaceAll(
-                "(mini-redis-\\w+</artifactId>\\s*<version>)[^<]+",
-                "$1" + LocalRepository.version());
+        Files.readString(checkout.resolve("docs/getting-started").resolve(page))
+            .replaceAll("(mini-redis-\\w+</artifactId>\\s*<version>)[^<]+", "$1" + version);
     blocks = BLOCK.matcher(text).results().toList();
     assertThat(text.split("```", -1)).as("the fences of " + page).hasSize(2 * blocks.size() + 1);
     shell.run(

@@ -1,56 +1,127 @@
 package io.miniredis.it.docs;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the tutorials in an empty directory, with their files, commands and expected output. */
+/**
+ * Follows the README and the tutorials in an empty directory, with their files, commands and
+ * expected output.
+ */
 @Tag("external")
 class TutorialsTest {
   @TempDir Path directory;
 
+  /** Has the pages and the client. The server, also the embedded one, is always this build. */
+  Path checkout() {
+    return DocPage.ROOT;
+  }
+
   @Test
   void firstTest() throws IOException {
+    LocalRepository.create(repository());
     try (PageShell shell = shellWithMaven()) {
-      new Tutorial("first-test.md", shell).follow();
+      new Tutorial(checkout(), "first-test.md", LocalRepository.version(), shell).follow();
+
+      String example = readme().blocks("Use it in a test", "java").getFirst();
+      assertThat(Files.readString(checkout().resolve("docs/getting-started/first-test.md")))
+          .as("the tutorial has run the test of the README")
+          .contains(example);
     }
   }
 
   @Test
   void firstJobAndFirstFlow() throws IOException {
+    LocalRepository.create(repository(), checkout(), List.of("client"));
     try (PageShell shell = shellWithMaven()) {
-      new Tutorial("first-job.md", shell).follow();
+      follow("first-job.md", shell);
 
       assertThat(shell.run("redis-cli Q.PEEK emails STATE DEAD"))
           .as("what the console shows in the last step")
           .contains("carol", "not an email address");
       assertThat(shell.run("curl -sf http://localhost:8001")).contains("<title>");
 
-      new Tutorial("first-flow.md", shell).follow();
+      follow("first-flow.md", shell);
+
+      runTheWorkerOfTheReadme(shell);
     }
+  }
+
+  /** In the project of the tutorials, which has the client, and against their server. */
+  private void runTheWorkerOfTheReadme(PageShell shell) throws IOException {
+    String program =
+        """
+        import io.miniredis.client.*;
+        class Readme {
+          static void send(String email) { System.out.println("Sent " + email); }
+          public static void main(String[] arguments) throws Exception {
+            String uri = "redis://localhost:6379";
+            %s
+          }
+        }
+        """
+            .formatted(readme().blocks("Use it as a job queue", "java").getFirst());
+    shell.run("redis-cli DEL emails; cat >Readme.java <<'END_OF_FILE'\n" + program + "END_OF_FILE");
+
+    assertThat(shell.run("java -cp 'target/dependency/*' Readme.java")).contains("Sent to: you");
+  }
+
+  @Test
+  void theSessionOfTheReadme() {
+    String prompt = "127.0.0.1:6379> ";
+    String session = readme().blocks("Run it", "console").getFirst();
+    try (PageShell shell = new PageShell(directory)) {
+      shell.run("mini-redis --port 6379 &");
+      shell.await("redis-cli -p 6379 PING", "PONG");
+
+      String replayed =
+          session
+              .lines()
+              .filter(line -> line.startsWith(prompt))
+              .map(
+                  line ->
+                      line + "\n" + shell.run(line.replace(prompt, "redis-cli -p 6379 --no-raw ")))
+              .collect(joining("", "$ redis-cli\n", ""));
+
+      String delivery = "\\d{16}";
+      assertThat(replayed.replaceAll(delivery, "N")).isEqualTo(session.replaceAll(delivery, "N"));
+    }
+  }
+
+  private DocPage readme() {
+    return DocPage.of(checkout().resolve("README.md").toString());
   }
 
   @Test
   void firstServer() throws IOException {
     Programs.require("curl");
     try (PageShell shell = new PageShell(directory)) {
-      new Tutorial("first-server.md", shell).follow();
+      follow("first-server.md", shell);
 
       assertThat(shell.run("curl -sf http://localhost:8001")).contains("<title>");
     }
   }
 
+  private void follow(String page, PageShell shell) throws IOException {
+    new Tutorial(checkout(), page, LocalRepository.version(checkout()), shell).follow();
+  }
+
+  private Path repository() {
+    return directory.resolve(".repository");
+  }
+
   private PageShell shellWithMaven() throws IOException {
     Programs.require("curl");
     Path maven = Programs.require("mvn");
-    Path repository = directory.resolve(".repository");
-    LocalRepository.create(repository);
     PageShell shell = new PageShell(directory);
     shell.run(
         """
@@ -60,7 +131,10 @@ class TutorialsTest {
         mvn() { '%s' -B -Dmaven.repo.local='%s' "$@"; }
         """
             .formatted(
-                Launcher.JDK, LocalRepository.JVM_FLAGS.replace("'", "'\\''"), maven, repository));
+                Launcher.JDK,
+                LocalRepository.JVM_FLAGS.replace("'", "'\\''"),
+                maven,
+                repository()));
     return shell;
   }
 }
