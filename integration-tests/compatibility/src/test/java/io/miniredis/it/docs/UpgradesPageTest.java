@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.testkit.Build;
+import io.miniredis.testkit.Launcher.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,6 +109,31 @@ class UpgradesPageTest {
     shell.run("new/bin/mini-redis 7002.conf &");
     awaitReady(7002);
     assertThat(shell.run("redis-cli -c -p 7002 TYPE tally")).contains("TallyType");
+  }
+
+  @Test
+  void rollGivesUpOnANodeThatDoesNotReturnAndTouchesNoOther() {
+    List<Integer> ports = List.of(7000, 7001, 7002);
+    ports.forEach(
+        port -> start("old", port, "cluster-nodes 127.0.0.1:7000,127.0.0.1:7001,127.0.0.1:7002"));
+    ports.forEach(this::awaitReady);
+    String others = "field 7001 process_id; field 7002 process_id";
+    String processes = shell.run(others);
+    shell.run(
+        "mkdir -p broken/bin && echo 'exit 1' >broken/bin/mini-redis && chmod +x broken/bin/*");
+    // The short limit is for the new release alone: a busy machine may stop the old one slowly.
+    shell.run("has_exited() { ! kill -0 $1 2>/dev/null && limit=1; }");
+
+    for (String roll : List.of("roll broken", "roll old")) {
+      Result result = shell.tryRun(roll);
+
+      assertThat(result.status()).isEqualTo(1);
+      assertThat(result.output())
+          .contains("Node 7000 has not caught up within 1 s", "Connection refused");
+      assertThat(shell.run(others)).isEqualTo(processes).hasLineCount(2);
+    }
+
+    shell.run("limit=90; restart 7000 old && all_caught_up");
   }
 
   @Test
