@@ -66,6 +66,12 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-async</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
