@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,11 +33,34 @@ class TutorialsTest {
     try (PageShell shell = shellWithMaven()) {
       new Tutorial(checkout(), "first-test.md", LocalRepository.version(), shell).follow();
 
-      String example = readme().blocks("Use it in a test", "java").getFirst();
-      assertThat(Files.readString(checkout().resolve("docs/getting-started/first-test.md")))
-          .as("the tutorial has run the test of the README")
-          .contains(example);
+      runTheTestOfTheReadme(shell);
     }
+  }
+
+  /** In the project of the tutorial, which lacks only AssertJ. */
+  private void runTheTestOfTheReadme(PageShell shell) throws IOException {
+    Path project = Path.of(shell.run("pwd").strip());
+    Path assertj = Path.of(Launcher.classPathOf(Assertions.class));
+    String dependency =
+        "<dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>"
+            + assertj.getParent().getFileName()
+            + "</version></dependency></dependencies>";
+    Path pom = project.resolve("pom.xml");
+    Files.writeString(pom, Files.readString(pom).replace("</dependencies>", dependency));
+    Files.writeString(
+        project.resolve("src/test/java/SessionTest.java"),
+        """
+        import static org.assertj.core.api.Assertions.assertThat;
+        import io.lettuce.core.*;
+        import io.lettuce.core.api.sync.RedisCommands;
+        import io.miniredis.junit.MiniRedisTest;
+        import io.miniredis.server.MiniRedis;
+        import java.time.Duration;
+        import org.junit.jupiter.api.Test;
+        """
+            + readme().blocks("Use it in a test", "java").getFirst());
+
+    assertThat(shell.run("mvn test -Dtest=SessionTest")).contains("Tests run: 1, Failures: 0");
   }
 
   @Test
