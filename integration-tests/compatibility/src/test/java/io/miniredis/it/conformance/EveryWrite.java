@@ -78,7 +78,7 @@ public final class EveryWrite implements AutoCloseable {
   private void run(Case test, boolean isSampled) {
     loggedAlone.clear();
     for (Form form : Form.values()) {
-      Step last = form == Form.ALONE && isSampled ? test.steps().getLast() : lastWanted(test, form);
+      Step last = lastStep(test, form, isSampled);
       try {
         if (last != null) {
           play(test, test.steps().subList(0, test.steps().lastIndexOf(last) + 1), form);
@@ -89,9 +89,14 @@ public final class EveryWrite implements AutoCloseable {
     }
   }
 
-  private @Nullable Step lastWanted(Case test, Form form) {
+  /** How far a case runs in a form; null for not at all. */
+  private @Nullable Step lastStep(Case test, Form form, boolean isSampled) {
     return WriteCases.writes(test)
-        .filter(write -> coverage.wants(form, write))
+        .filter(
+            write ->
+                isSampled
+                    ? form == Form.ALONE || coverage.wants(form, write)
+                    : coverage.needs(form, write))
         .reduce((earlier, later) -> later)
         .orElse(null);
   }

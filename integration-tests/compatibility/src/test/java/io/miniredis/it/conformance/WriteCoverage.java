@@ -58,23 +58,32 @@ final class WriteCoverage {
     }
   }
 
-  /** Whether it is worth running a write in this form. */
+  /** Whether completeness still needs a write in this form. */
+  boolean needs(Form form, Step.Command write) {
+    CommandSpec spec = WriteCases.spec(write.words());
+    return isExpected(spec)
+        && switch (form) {
+          // A transaction counts only for a step that was logged alone.
+          case ALONE, IN_A_TRANSACTION ->
+              !has(Form.ALONE, spec) || !has(Form.IN_A_TRANSACTION, spec);
+          case LONG_KEYS -> spec.hasKeys() && !isLarge(spec);
+          case LONG_VALUE, MANY_ELEMENTS -> !spec.hasKeys() && !isLarge(spec);
+        };
+  }
+
+  /** As {@link #needs}, and also for the large forms that a command with keys may have. */
   boolean wants(Form form, Step.Command write) {
     CommandSpec spec = WriteCases.spec(write.words());
-    if (!isExpected(spec)) {
-      return false;
-    }
-    boolean isOpen =
-        !has(form, spec)
-            && (!isLarge(spec)
-                || attempts.getOrDefault(new Entry(form, spec.name()), 0) < MAX_ATTEMPTS);
-    return switch (form) {
-      // A transaction counts only for a step that was logged alone.
-      case ALONE, IN_A_TRANSACTION -> !has(Form.ALONE, spec) || !has(Form.IN_A_TRANSACTION, spec);
-      case LONG_KEYS -> isOpen && spec.hasKeys();
-      case LONG_VALUE -> isOpen && LargeWrites.mayHaveAValue(write.words(), spec.hasKeys());
-      case MANY_ELEMENTS -> isOpen && spec.usage().contains("...");
-    };
+    boolean mayExist =
+        switch (form) {
+          case LONG_VALUE -> LargeWrites.mayHaveAValue(write.words(), spec.hasKeys());
+          case MANY_ELEMENTS -> spec.usage().contains("...");
+          default -> false;
+        };
+    return needs(form, write)
+        || (mayExist
+            && !has(form, spec)
+            && attempts.getOrDefault(new Entry(form, spec.name()), 0) < MAX_ATTEMPTS);
   }
 
   void assertComplete() {

@@ -43,16 +43,12 @@ final class UpgradableServer implements AutoCloseable {
     process = Launcher.java("-Xmx512m", "-jar", version.jar(), settings).start();
   }
 
-  /** Starts a version, and returns when it has loaded its data. */
+  /** Starts a version, and returns when it has loaded its data, and takes writes. */
   void start(Checkout version) {
     launch(version);
-    awaitData();
-  }
-
-  void awaitData() {
     process()
         .awaitOutput("Ready to accept connections")
-        .await("serve its data", () -> send("DBSIZE").startsWith(":"));
+        .await("take writes", () -> send("DEL", "absent").equals(":0"));
   }
 
   /** Sends SIGTERM, and waits for a clean exit. */
