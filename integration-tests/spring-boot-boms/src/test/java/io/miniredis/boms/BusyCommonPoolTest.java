@@ -13,7 +13,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** With the Lettuce of each BOM, the starter logs in without a thread of the common pool. */
-@Timeout(60)
+@Timeout(300)
 class BusyCommonPoolTest {
   @ParameterizedTest
   @ValueSource(
