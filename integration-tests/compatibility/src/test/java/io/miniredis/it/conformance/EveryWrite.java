@@ -81,7 +81,7 @@ public final class EveryWrite implements AutoCloseable {
       Step last = lastStep(test, form, isSampled);
       try {
         if (last != null) {
-          play(test, test.steps().subList(0, test.steps().lastIndexOf(last) + 1), form);
+          play(test.steps().subList(0, test.steps().lastIndexOf(last) + 1), form);
         }
       } catch (IOException | AssertionError e) {
         throw new AssertionError(test.place() + ", " + form + ": " + e.getMessage(), e);
@@ -101,7 +101,7 @@ public final class EveryWrite implements AutoCloseable {
         .orElse(null);
   }
 
-  private void play(Case test, List<Step> steps, Form form) throws IOException {
+  private void play(List<Step> steps, Form form) throws IOException {
     clients.begin(2, Map.of());
     clients.define("target", "" + migrationTarget.port());
     for (Step step : steps) {
