@@ -56,6 +56,7 @@ public final class SimulatedDisk {
     private byte[] cached; // the arrays are replaced, never changed
     private byte[] synced;
     private int unchanged; // leading bytes that were not touched since the last fsync
+    private int zeros; // at the end, which the next appends overwrite
 
     private Inode(byte[] content) {
       cached = content;
@@ -66,8 +67,19 @@ public final class SimulatedDisk {
     /** Appends the next bytes of a buffer. */
     public void append(ByteBuffer bytes, int count) {
       synchronized (SimulatedDisk.this) {
-        cached = Arrays.copyOf(cached, cached.length + count);
-        bytes.get(cached, cached.length - count, count);
+        int at = cached.length - zeros;
+        zeros = Math.max(0, zeros - count);
+        cached = Arrays.copyOf(cached, at + count + zeros);
+        bytes.get(cached, at, count);
+        unchanged = Math.min(unchanged, at);
+      }
+    }
+
+    /** Adds zeros up to a size. Appends overwrite them, until the file is opened again. */
+    public void extendWithZeros(long size) {
+      synchronized (SimulatedDisk.this) {
+        zeros += (int) size - cached.length;
+        cached = Arrays.copyOf(cached, (int) size);
       }
     }
 
@@ -75,6 +87,7 @@ public final class SimulatedDisk {
       synchronized (SimulatedDisk.this) {
         cached = Arrays.copyOf(cached, (int) Math.min(length, cached.length));
         unchanged = Math.min(unchanged, cached.length);
+        zeros = 0;
       }
     }
 
@@ -93,7 +106,8 @@ public final class SimulatedDisk {
 
     private byte[] survivingPrefix(Random random) {
       int more = cached.length - unchanged;
-      return Arrays.copyOf(cached, unchanged + (more == 0 ? 0 : random.nextInt(more + 1)));
+      byte[] prefix = Arrays.copyOf(cached, unchanged + (more == 0 ? 0 : random.nextInt(more + 1)));
+      return zeros == 0 ? prefix : Arrays.copyOf(prefix, Math.max(prefix.length, synced.length));
     }
 
     private byte[] survivingSectors(Random random) {
@@ -114,6 +128,7 @@ public final class SimulatedDisk {
   public synchronized Inode open(Path file) {
     Inode existing = names.get(file);
     if (existing != null) {
+      existing.zeros = 0;
       return existing;
     }
     Inode created = new Inode(new byte[0]);

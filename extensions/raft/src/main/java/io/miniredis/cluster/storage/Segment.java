@@ -132,12 +132,14 @@ final class Segment {
   /**
    * Appends a batch of records to the segment's file, staging them in {@code buffer}. The file must
    * be empty or end with a sync mark, the empty record that follows each fsync.
+   *
+   * @return the offset after the batch
    */
-  void write(List<LogRecord> records, ByteBuffer buffer, Disk.Appender out) throws IOException {
-    write(records, Math.max(0, size() - HEADER_BYTES), buffer, out);
+  int write(List<LogRecord> records, ByteBuffer buffer, Disk.Appender out) throws IOException {
+    return write(records, Math.max(0, size() - HEADER_BYTES), buffer, out);
   }
 
-  private void write(List<LogRecord> records, int syncedBytes, ByteBuffer buffer, Disk.Appender out)
+  private int write(List<LogRecord> records, int syncedBytes, ByteBuffer buffer, Disk.Appender out)
       throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     int offset = size();
@@ -150,6 +152,7 @@ final class Segment {
       offset += HEADER_BYTES + record.length();
     }
     out.write(buffer.flip());
+    return offset;
   }
 
   void writeSyncMark(ByteBuffer buffer, Disk.Appender out) throws IOException {

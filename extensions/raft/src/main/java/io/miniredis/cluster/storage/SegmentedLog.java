@@ -3,6 +3,7 @@ package io.miniredis.cluster.storage;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.Prewriter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * returns, and a power failure during it leaves a log without gaps. One thread changes the log; any
  * thread may read it, even during the fsync of an append. A second thread may {@linkplain
  * #dropBefore drop old files} concurrently with appends.
+ *
+ * <p>While it is open, and after a crash, the last file may end with {@linkplain Prewriter
+ * prewritten zeros}.
  */
 final class SegmentedLog implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
@@ -36,6 +40,7 @@ final class SegmentedLog implements Closeable {
   private final ByteBuffer writeBuffer;
   private volatile int segmentBytes;
   private Disk.@Nullable Appender appender;
+  private Prewriter prewriter = new Prewriter(); // of that appender
   private @Nullable SeekableByteChannel reader;
   private @Nullable Segment readerSegment;
 
@@ -99,11 +104,15 @@ final class SegmentedLog implements Closeable {
               + " was on the disk. "
               + Checksums.RESYNCHRONIZE);
     }
-    if (torn.hasRemaining()) {
+    if (!isPrewritten(torn)) {
       keepAside(torn);
     }
     appendTo(segments.isEmpty() ? new Segment(directory, 1) : tail());
     disk.delete(directory.resolve(EMPTY));
+  }
+
+  private static boolean isPrewritten(ByteBuffer rest) {
+    return rest.equals(ByteBuffer.allocate(rest.remaining()));
   }
 
   private void keepAside(ByteBuffer torn) throws IOException {
@@ -178,11 +187,15 @@ final class SegmentedLog implements Closeable {
     if (tail().size() >= segmentBytes) {
       // Fsync the full segment, including its trailing marker record, before starting the next one:
       // recovery accepts a torn write only in the last file.
-      requireNonNull(appender).force();
+      prewriter.removeZeros(requireNonNull(appender), tail().size());
+      appender.force();
       appendTo(new Segment(directory, tail().nextIndex()));
     }
     Disk.Appender out = requireNonNull(appender);
-    tail().write(records, writeBuffer, out);
+    int size = tail().write(records, writeBuffer, out);
+    if (prewriter.isDue(size)) {
+      prewriter.prewrite(out, size);
+    }
     out.force();
     synchronized (this) {
       records.forEach(record -> tail().add(record.length()));
@@ -243,6 +256,7 @@ final class SegmentedLog implements Closeable {
   private void appendTo(Segment segment) throws IOException {
     close();
     appender = disk.append(segment.file);
+    prewriter = new Prewriter();
     appender.truncate(segment.size());
     appender.force();
     disk.forceDirectory(directory);
@@ -273,9 +287,11 @@ final class SegmentedLog implements Closeable {
   @Override
   public synchronized void close() throws IOException {
     closeReader();
-    if (appender != null) {
-      appender.close();
+    try (Disk.Appender out = appender) {
       appender = null;
+      if (out != null && !segments.isEmpty()) {
+        prewriter.removeZeros(out, tail().size());
+      }
     }
   }
 }

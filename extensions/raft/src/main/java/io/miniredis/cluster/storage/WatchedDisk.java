@@ -155,6 +155,11 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public void writeZeros(long from, long to) throws IOException {
+      watch("write", file, () -> out.writeZeros(from, to)); // not worth the reserve
+    }
+
+    @Override
     public void force() throws IOException {
       long began = nanoTime.getAsLong();
       watch("fsync", file, out::force);

@@ -131,9 +131,8 @@ class SegmentedLogTest {
   @CsvSource({
     "cut off in a header, 5, 0, 0, 1",
     "cut off in a payload, 200, 0, 0, 2",
-    "only zeros, 232, 0, 232, 1",
     "zeros at the end, 232, 229, 232, 2",
-    "zeros after the end, 532, 232, 532, 3",
+    "zeros in place of the end, 532, 229, 532, 2",
     "a hole at the beginning, 232, 0, 2, 1",
     "a hole before a valid record, 232, 40, 72, 1"
   })
@@ -150,6 +149,52 @@ class SegmentedLogTest {
       }
       assertThat(Path.of(firstFile() + ".torn-" + incident)).hasBinaryContent(tail);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"in place of a batch, 0, 1", "after a batch, 232, 3"})
+  void zerosAfterTheLastRecordAreRemovedWithoutACopy(String where, int kept, int lastIndex)
+      throws IOException {
+    byte[] records = Arrays.copyOf(withUnsyncedBatch(), SYNCED_BYTES + kept);
+    Files.write(firstFile(), Arrays.copyOf(records, 100_000));
+
+    try (SegmentedLog log = open(new VolatileDisk(), directory)) {
+      assertThat(log.lastIndex()).as(where).isEqualTo(lastIndex);
+    }
+
+    assertThat(directory.toFile().list()).hasSize(1);
+    assertThat(firstFile()).hasSize(records.length + 16L); // with a sync mark
+  }
+
+  @Test
+  @Tag("slow")
+  void prewrittenZerosSurviveNeitherTheirSegmentNorAStopAndAPowerCutLosesNothing()
+      throws IOException {
+    VolatileDisk disk = new VolatileDisk();
+    SegmentedLog.create(disk, directory);
+    try (SegmentedLog log = open(disk, directory)) {
+      log.segmentBytes(2500); // about 45 appends
+      disk.beforeEachOperation(() -> cutPower(disk));
+      for (long index = 1; index <= 85; index++) {
+        String text = "the record with " + (1_000_000 + index);
+        allowed.put(index, text);
+        log.append(List.of(LogRecord.of(text.getBytes(UTF_8))));
+        required.put(index, text);
+      }
+      assertThat(segmentSizes())
+          .satisfiesExactly(this::isSmall, size -> assertThat(size).isGreaterThan(100_000));
+    }
+    assertThat(segmentSizes()).hasSize(2).allSatisfy(this::isSmall);
+  }
+
+  private void isSmall(long segmentSize) {
+    assertThat(segmentSize).isLessThan(2600);
+  }
+
+  private List<Long> segmentSizes() throws IOException {
+    return Segment.list(Disk.real(), directory).stream()
+        .map(segment -> segment.file.toFile().length())
+        .toList();
   }
 
   /** Writes two batches, and returns the file as it was before the fsync of the second. */

@@ -73,6 +73,13 @@ public final class VolatileDisk implements Disk {
       }
 
       @Override
+      public void writeZeros(long from, long to) throws IOException {
+        operation();
+        inode.extendWithZeros(to);
+        out.writeZeros(from, to);
+      }
+
+      @Override
       public void force() throws IOException {
         operation();
         inode.fsync();

@@ -23,6 +23,12 @@ public interface Disk {
     /** Writes all bytes of the buffer. After a failure, its position is after the written ones. */
     void write(ByteBuffer bytes) throws IOException;
 
+    /**
+     * Writes zeros between two offsets after the data. Later writes overwrite them, and {@link
+     * #truncate} removes them. An appender may ignore this: see {@link Prewriter}.
+     */
+    default void writeZeros(long from, long to) throws IOException {}
+
     /** Fsyncs the file. */
     void force() throws IOException;
 

@@ -28,6 +28,8 @@ final class FileDisk implements Disk {
   /** The JDK copies a write through a direct buffer of its size, which each thread keeps. */
   private static final int MAX_WRITE = 256 << 10;
 
+  private static final int MAX_ZEROS = 64 << 10;
+
   private final boolean ownerOnly;
   private final LongAdder completedOperations;
 
@@ -61,15 +63,29 @@ final class FileDisk implements Disk {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
-      while (bytes.hasRemaining()) {
-        int length = Math.min(bytes.remaining(), MAX_WRITE);
-        try {
-          bytes.position(bytes.position() + channel.write(bytes.slice(bytes.position(), length)));
-        } catch (IOException e) {
-          throw FileErrors.at(file, e);
+      int end = bytes.limit();
+      try {
+        while (bytes.position() < end) {
+          channel.write(bytes.limit((int) Math.min(end, (long) bytes.position() + MAX_WRITE)));
         }
+      } catch (IOException e) {
+        throw FileErrors.at(file, e);
+      } finally {
+        bytes.limit(end);
       }
       completedOperations.increment();
+    }
+
+    @Override
+    public void writeZeros(long from, long to) throws IOException {
+      ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(to - from, MAX_ZEROS));
+      try {
+        for (long at = from; at < to; ) {
+          at += channel.write(zeros.clear().limit((int) Math.min(to - at, MAX_ZEROS)), at);
+        }
+      } catch (IOException e) {
+        throw FileErrors.at(file, e);
+      }
     }
 
     @Override
@@ -113,15 +129,27 @@ final class FileDisk implements Disk {
   @Override
   public Appender append(Path file) throws IOException {
     try {
-      return new FileAppender(
-          file,
+      // not APPEND, with which no write could overwrite zeros
+      FileChannel channel =
           FileChannel.open(
               file,
-              Set.of(
-                  StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-              attributes(file, "rw-------")));
+              Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE),
+              attributes(file, "rw-------"));
+      seekToEnd(channel);
+      return new FileAppender(file, channel);
     } catch (IOException e) {
       throw FileErrors.at(file, e);
+    }
+  }
+
+  private static void seekToEnd(FileChannel channel) throws IOException {
+    try {
+      if (channel.size() > 0) { // a pipe cannot seek
+        channel.position(channel.size());
+      }
+    } catch (IOException e) {
+      channel.close();
+      throw e;
     }
   }
 
