@@ -8,6 +8,7 @@ import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Outcome;
 import io.miniredis.server.engine.ServerControl;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Environment;
@@ -206,6 +207,8 @@ public class ScalingBenchmark {
       loop.read(loop.pipelines[loop.next]);
       loop.next = (loop.next + 1) % loop.pipelines.length;
     }
-    return server.load != Load.SET_WITH_AOF || server.engine.durability().prepareReplies();
+    Durability durability = server.engine.durability();
+    return server.load != Load.SET_WITH_AOF
+        || durability.tryToReach(Durability.Need.WRITE, durability.position());
   }
 }

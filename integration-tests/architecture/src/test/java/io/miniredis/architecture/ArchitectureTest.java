@@ -528,7 +528,7 @@ class ArchitectureTest {
               "SearchThreads",
               "TlsHandshakes",
               // threads that block on a file, a socket or a queue
-              "AofWriter",
+              "AofThread",
               "EncoderThread",
               "MasterLink",
               // the log of an embedded group, in the place of Raft
@@ -553,6 +553,8 @@ class ArchitectureTest {
               // it lets the garbage collector catch up
               "HeapSizer",
               // background threads that poll another thread or a peer
+              "AofOutput",
+              "AofThread",
               "AofWriter",
               "DocumentDeletion",
               "FullSync",

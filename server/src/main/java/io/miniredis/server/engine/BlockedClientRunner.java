@@ -7,6 +7,7 @@ import io.miniredis.server.engine.blocking.BlockedClients;
 import io.miniredis.server.engine.blocking.ObservedKey;
 import io.miniredis.server.engine.blocking.ObservedKeys;
 import io.miniredis.server.engine.blocking.WaitQueue;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.QueuedCommand;
@@ -244,6 +245,7 @@ public final class BlockedClientRunner {
    * @param hasTimedOut whether its wait has ended already
    */
   private void run(BlockedClient blockedClient, boolean hasTimedOut) {
+    Durability.Need ofRunningClient = loop.takeNeed();
     try {
       begin(blockedClient);
       call.block().setValueLost(blockedClient.lost);
@@ -256,6 +258,7 @@ public final class BlockedClientRunner {
       } else {
         runner.runServed(call, commands.row(blockedClient.command.id()), reply);
       }
+      blockedClient.need = loop.takeNeed();
       if (hasTimedOut) {
         sendReply(blockedClient);
       } else if (call.block().isRequested()) {
@@ -268,6 +271,7 @@ public final class BlockedClientRunner {
       LOG.error("Closing blocked client {}, which cannot be served", blockedClient.session.id(), e);
       sessionRegistry.kill(blockedClient.session); // it would stay blocked forever
     } finally {
+      loop.require(ofRunningClient);
       finish();
     }
   }

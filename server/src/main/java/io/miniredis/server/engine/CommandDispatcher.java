@@ -159,6 +159,7 @@ public final class CommandDispatcher {
     if (session.mailbox() != pushMessages.mailbox()) { // new, or from another event loop
       session.mailbox(pushMessages.mailbox());
     }
+    loop.takeNeed(); // of timers
     loop.readClock();
     loop.access.configure();
     session.lastMillis(loop.millis);

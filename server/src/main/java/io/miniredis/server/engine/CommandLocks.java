@@ -6,7 +6,6 @@ import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryCredit;
-import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryReservations;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
@@ -19,6 +18,7 @@ import io.miniredis.server.value.bytes.Hashing;
 final class CommandLocks {
   private final Shards shards;
   private final ObservedKeys observedKeys;
+  private final EventLoopState loop;
   private final MemoryCredit credit;
   private final MemoryReservations reservations;
   private final ServerConditions conditions;
@@ -29,13 +29,14 @@ final class CommandLocks {
   CommandLocks(
       Shards shards,
       ObservedKeys observedKeys,
-      MemoryLimiter memory,
+      EventLoopState loop,
       ServerConditions conditions,
       ChangeLog changeLog) {
     this.shards = shards;
     this.observedKeys = observedKeys;
-    credit = memory.credit();
-    reservations = memory.reservations();
+    this.loop = loop;
+    credit = loop.memory.credit();
+    reservations = loop.memory.reservations();
     this.conditions = conditions;
     this.changeLog = changeLog;
     this.prefetcher = new Prefetcher(shards);
@@ -104,7 +105,7 @@ final class CommandLocks {
         reservations.releaseAll();
       }
       if (locked != 0 && conditions.has(ServerConditions.LOGGED)) {
-        changeLog.commit();
+        loop.require(changeLog.commit());
       }
     } finally {
       shards.unlock(locked); // even if memory has run out

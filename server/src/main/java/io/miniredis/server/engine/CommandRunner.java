@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyTooLargeException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.CommandRetryException;
@@ -237,6 +238,9 @@ public final class CommandRunner {
 
   private Outcome runAndPropagate(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     Outcome outcome = attempt(call, row, reply, mark);
+    if (row.spec.writes && outcome == Outcome.DONE) {
+      loop.require(row.spec.writesQueue() ? Durability.Need.FSYNC : Durability.Need.WRITE);
+    }
     if (call.propagation().isPropagatedVerbatim()
         && conditions.has(ServerConditions.LOGGED)
         && !(call.isReplayed() && conditions.followsGroup())) {

@@ -79,7 +79,7 @@ final class DispatcherFactory {
             clusterGates);
     CommandLocks locks =
         new CommandLocks(
-            keyspace.shards, keyspace.observedKeys, loop.memory, base.conditions, base.changeLog);
+            keyspace.shards, keyspace.observedKeys, loop, base.conditions, base.changeLog);
     CommandRunner runner =
         new CommandRunner(
             callParts,

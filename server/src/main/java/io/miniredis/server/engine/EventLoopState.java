@@ -1,6 +1,7 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.PushMessages;
@@ -32,6 +33,7 @@ public final class EventLoopState {
   long millis; // the time that commands use
   long micros; // what TIME shows in a script or transaction
   int unannounced; // see Propagation.requireAnnouncement
+  private Durability.Need need = Durability.Need.NONE; // of the collected replies
   private long millisAt; // the nanos that belong to millis
   private final ReplyMemory replyMemory;
   private final Shards shards;
@@ -66,6 +68,18 @@ public final class EventLoopState {
   /** Collects replies until the connection sends them. */
   public ReplyWriter reply() {
     return reply;
+  }
+
+  /** Makes the collected replies wait for the append-only file. */
+  void require(Durability.Need more) {
+    need = need.and(more);
+  }
+
+  /** Returns what the collected replies need of the append-only file, and resets that. */
+  public Durability.Need takeNeed() {
+    Durability.Need taken = need;
+    need = Durability.Need.NONE;
+    return taken;
   }
 
   /** Hands the collected replies to a connection that sends them gradually. */

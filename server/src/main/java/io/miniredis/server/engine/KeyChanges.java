@@ -262,7 +262,13 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
+  public void pinnedKeyChanged() {
+    changeLog.pinnedKeyChanged();
+  }
+
+  @Override
   public void emptying(int database, long now) {
+    changeLog.pinnedKeyChanged(); // the database may have some
     observedKeys.touchExisting(database, now);
     ClusterRouting cluster = routing.get();
     if (cluster != null) {
@@ -276,6 +282,7 @@ final class KeyChanges implements KeyspaceListener {
 
   @Override
   public void swapping(int a, int b, long now) {
+    changeLog.pinnedKeyChanged();
     observedKeys.swapping(a, b, now);
     localWrites.swapping(a, b);
     extensions.swapping(a, b);

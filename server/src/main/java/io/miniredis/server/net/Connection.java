@@ -122,6 +122,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     this.durableReplies =
         new DurableReplies(
             channel,
+            binding,
             engine.sessionRegistry(),
             engine.blockedClients(),
             engine.durability(),
@@ -568,6 +569,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   private void write(ReplyWriter reply) {
     long size = reply.size();
+    durableReplies.require(activeDispatcher.state().takeNeed());
     if (output.mustPace(size) || reply.hasBorrowed()) {
       output.write(activeDispatcher.state().detachReply());
       account.count();
@@ -615,7 +617,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
         flushOrWait(); // a peer that does not read must not get another batch with each commit
       }
       autoReadControl.resume();
-      resumeExecution();
+      if (input.size() > 0) {
+        executeIfOpen(this::resumeExecution); // after the replies of the loop's other clients
+      } else {
+        resumeExecution();
+      }
     }
   }
 

@@ -92,7 +92,6 @@ final class ConnectionOutput {
    * They still count as pending.
    */
   void holdUntilCommit() {
-    unstage(0);
     holding = true;
   }
 

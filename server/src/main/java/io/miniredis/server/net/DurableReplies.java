@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays replies until the changes before them are fsynced (appendfsync always), or committed in a
- * cluster. Used on the connection's event loop only.
+ * Delays replies until the append-only file has the changes before them (see {@link Durability}),
+ * or a cluster has committed them. Used on the connection's event loop only.
  *
  * <p>Commands go on during a delay, within the {@link CommitWindow}. Their replies may depend on
  * later changes, so each flush makes a batch that waits for its own commit. Batches leave in order.
@@ -29,14 +29,34 @@ final class DurableReplies {
    */
   private static final int MAX_BATCHES = 64;
 
-  private static final class Batch {
+  private final class Batch implements DurabilityQueue.Replies {
     int heldWrites;
     long commandBytes;
+    long position;
     boolean isDurable;
     @Nullable Batch next;
+
+    @Override
+    public long position() {
+      return position;
+    }
+
+    @Override
+    public void send() {
+      onDurable(this);
+    }
+
+    @Override
+    public void fail() {
+      if (holding) {
+        LOG.debug("Closing client {}: the append-only file lacks its write", session.id());
+        sessionRegistry.kill(session);
+      }
+    }
   }
 
   private final Channel channel;
+  private final LoopBinding loop;
   private final SessionRegistry sessionRegistry;
   private final BlockedClients blockedClients;
   private final Session session;
@@ -49,6 +69,8 @@ final class DurableReplies {
 
   private @Nullable Batch oldest;
   private @Nullable Batch newest;
+  private @Nullable Batch spare; // has been sent
+  private Durability.Need need = Durability.Need.NONE; // of the replies since the last batch
   private @Nullable CommitBarrier lastBarrier; // of the batches that wait
   private int batches;
   private int batchedWrites; // the held writes that belong to a batch
@@ -63,6 +85,7 @@ final class DurableReplies {
    */
   DurableReplies(
       Channel channel,
+      LoopBinding loop,
       SessionRegistry sessionRegistry,
       BlockedClients blockedClients,
       Durability durability,
@@ -71,6 +94,7 @@ final class DurableReplies {
       Runnable beforeRelease,
       Runnable onRelease) {
     this.channel = channel;
+    this.loop = loop;
     this.sessionRegistry = sessionRegistry;
     this.blockedClients = blockedClients;
     this.session = session;
@@ -83,6 +107,11 @@ final class DurableReplies {
   /** Whether replies wait for an fsync or a commit. */
   boolean isHolding() {
     return holding;
+  }
+
+  /** Makes the replies that are written next wait for the append-only file. */
+  void require(Durability.Need more) {
+    need = need.and(more);
   }
 
   /**
@@ -118,12 +147,8 @@ final class DurableReplies {
     CommitBarrier barrier = session.cluster().barrier();
     if (barrier != null && hasReplies && channel.isActive()) {
       awaitCommit(barrier, addBatch());
-    } else if (durability.isUsed
-        && hasReplies
-        && !durability.prepareReplies()
-        && channel.isActive()) {
-      Batch batch = addBatch();
-      durability.onDurable(() -> execute(() -> onDurable(batch)));
+    } else if (hasReplies && channel.isActive() && awaitsLog()) {
+      return false;
     } else if (holding) {
       addBatch().isDurable = true; // it only waits for its turn
     } else {
@@ -132,6 +157,23 @@ final class DurableReplies {
       return true;
     }
     return false;
+  }
+
+  /** Makes the new replies a batch that waits for the append-only file, if they have to. */
+  private boolean awaitsLog() {
+    Durability.Need needed = need;
+    need = Durability.Need.NONE;
+    if (!durability.appliesTo(needed)) {
+      return false;
+    }
+    long position = durability.position();
+    if (durability.tryToReach(needed, position)) {
+      return false;
+    }
+    Batch batch = addBatch();
+    batch.position = position;
+    loop.context().durabilityQueue(durability, needed, channel.eventLoop()).add(batch);
+    return true;
   }
 
   /**
@@ -147,7 +189,10 @@ final class DurableReplies {
   }
 
   private Batch addBatch() {
-    Batch batch = new Batch();
+    Batch batch = spare == null ? new Batch() : spare;
+    spare = null;
+    batch.isDurable = false;
+    batch.next = null;
     batch.heldWrites = output.heldWrites() - batchedWrites;
     batch.commandBytes = newCommandBytes;
     newCommandBytes = 0;
@@ -189,8 +234,8 @@ final class DurableReplies {
    * wait for their fsync or commit. Call it before writing that reply.
    */
   void beforeAnswer() {
-    if (durability.isUsed || session.cluster().barrier() != null) {
-      blockedClients.awaitLogged(session);
+    if (durability.isUsed() || session.cluster().barrier() != null) {
+      require(blockedClients.awaitLogged(session));
     }
   }
 
@@ -227,6 +272,7 @@ final class DurableReplies {
       count(batch, -1);
       oldest = batch.next;
     }
+    spare = durable;
     if (oldest == null) {
       endDelay();
       output.flush();
@@ -239,7 +285,7 @@ final class DurableReplies {
   }
 
   /**
-   * Hands a task from the fsync thread to the connection's event loop. Drops the task if that loop
+   * Hands a task from another thread to the connection's event loop. Drops the task if that loop
    * has shut down.
    */
   private void execute(Runnable task) {

@@ -3,12 +3,15 @@ package io.miniredis.server.net;
 import io.miniredis.protocol.ArrayPool;
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.server.engine.CommandDispatcher;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.memory.MemoryShare;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -42,6 +45,8 @@ final class EventLoopContext {
   private final Queue<Connection> unflushed = new ArrayDeque<>();
   private final Queue<Connection> killed = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> answers = new ArrayDeque<>();
+  private final Map<Durability.Need, DurabilityQueue> durabilityQueues =
+      new EnumMap<>(Durability.Need.class);
   private final Runnable flush = this::flush;
   private final Runnable endTurn = () -> active().state().timer().endTurn(flush);
   private boolean flushScheduled;
@@ -226,6 +231,20 @@ final class EventLoopContext {
     flushScheduled &= flushFollowsReads;
     flushFollowsReads = true;
     flushSoon(connection);
+  }
+
+  /**
+   * Returns the queue for replies that wait for the append-only file with this need.
+   *
+   * @param thisLoop takes tasks from any thread
+   */
+  DurabilityQueue durabilityQueue(Durability durability, Durability.Need need, Executor thisLoop) {
+    DurabilityQueue queue = durabilityQueues.get(need);
+    if (queue == null) {
+      queue = new DurabilityQueue(durability, need, thisLoop);
+      durabilityQueues.put(need, queue);
+    }
+    return queue;
   }
 
   /**

@@ -128,7 +128,7 @@ public final class AofCheck {
         return false;
       }
       long start = channel.position();
-      outcome = AofFileCheck.read(channel, named.isMarked(), this::isKnown, task.until());
+      outcome = AofFileCheck.read(channel, named, this::isKnown, task.until());
       if (commands != null) {
         outcome.counts().forEach((command, count) -> lines.accept("  " + command + ": " + count));
       }

@@ -3,6 +3,7 @@ package io.miniredis.server.testserver;
 import io.miniredis.protocol.ReplyParser;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.host.InternalClient;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.DataImport;
@@ -89,7 +90,7 @@ public final class EmbeddedCommands {
     if (!client.awaitCommit()) {
       throw new IllegalStateException("the node is no longer the master; the outcome is unknown");
     }
-    awaitDurability();
+    awaitDurability(client.need());
     return reply.length == 0 ? null : ReplyParser.parse(reply);
   }
 
@@ -105,21 +106,27 @@ public final class EmbeddedCommands {
   }
 
   /** Waits for the append-only file, as the reply to a client does. */
-  private void awaitDurability() {
-    if (engine.durability().prepareReplies()) {
+  private void awaitDurability(Durability.Need need) {
+    Durability durability = engine.durability();
+    if (!durability.appliesTo(need)) {
       return;
     }
-    CountDownLatch durable = new CountDownLatch(1);
-    engine.durability().onDurable(durable::countDown);
+    long position = durability.position();
+    CountDownLatch over = new CountDownLatch(1);
+    durability.await(need, position, over::countDown);
     try {
-      while (!durable.await(END_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (hasEnded.getAsBoolean() && !engine.durability().isDurable()) {
-          throw new IllegalStateException(
-              "the server stopped before the changes were written to disk");
-        }
+      boolean waits = true;
+      while (waits) {
+        waits = !over.await(END_CHECK_MILLIS, TimeUnit.MILLISECONDS) && !hasEnded.getAsBoolean();
       }
     } catch (InterruptedException e) {
       throw interrupted(e);
+    }
+    if (durability.state(need, position) != Durability.State.REACHED) {
+      throw new IllegalStateException(
+          hasEnded.getAsBoolean()
+              ? "the server stopped before the changes were written to disk"
+              : "the append-only file cannot be written, so the changes may be lost; see the log");
     }
   }
 

@@ -33,13 +33,13 @@ class DurableRepliesTest {
   private final Disk disk = new Disk();
   private long sent; // bytes of commands
 
-  private static final class Disk implements Durability.Progress {
+  private static final class Disk implements Durability.Log {
     volatile long position;
     volatile long durable;
 
     @Override
-    public boolean isRequired() {
-      return true;
+    public Durability.Need effective(Durability.Need need) {
+      return Durability.Need.FSYNC;
     }
 
     @Override
@@ -48,7 +48,7 @@ class DurableRepliesTest {
     }
 
     @Override
-    public long durable() {
+    public long reached(Durability.Need need) {
       return durable;
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.changelog.Durability.Need;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,7 +55,7 @@ class AppendOnlySwitchTest {
     Await.until("it is not held back", () -> !client.send(command).equals(LocalEngine.Client.HELD));
     digests.add(digest(client));
     if (on && complete && isAlways()) {
-      Await.until("it is acknowledged", local.engine.durability()::isDurable);
+      assertThat(Replies.await(local.engine, Need.WRITE)).isTrue();
       atLeast = digests.size() - 1;
     }
   }
@@ -180,7 +181,7 @@ class AppendOnlySwitchTest {
     client.send("SET k 1");
     persistence.flushAppendOnly();
     set("appendfsync", "always");
-    Await.until("it is acknowledged", local.engine.durability()::isDurable);
+    Await.until("it is acknowledged", () -> Replies.mayLeave(local.engine, Need.NONE));
     fsync = "always";
     digests.add(digest(client));
     checkImage();

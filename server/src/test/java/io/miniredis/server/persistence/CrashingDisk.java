@@ -24,6 +24,7 @@ public class CrashingDisk implements Disk {
   private final AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
   private final Set<Path> locked = ConcurrentHashMap.newKeySet();
   private final AtomicInteger completedOperations = new AtomicInteger();
+  private final AtomicInteger zeroWrites = new AtomicInteger();
   private volatile boolean broken;
 
   public CrashingDisk() {
@@ -57,6 +58,11 @@ public class CrashingDisk implements Disk {
   /** Whether the failing operation was reached. */
   boolean hasFailed() {
     return left.get() <= 0;
+  }
+
+  /** How often zeros were prewritten. */
+  int zeroWrites() {
+    return zeroWrites.get();
   }
 
   private void happens() throws IOException {
@@ -94,6 +100,13 @@ public class CrashingDisk implements Disk {
           throw e;
         }
         inode.append(bytes, bytes.remaining());
+      }
+
+      @Override
+      public void writeZeros(long from, long to) throws IOException {
+        happens();
+        zeroWrites.incrementAndGet();
+        inode.extendWithZeros(to);
       }
 
       @Override

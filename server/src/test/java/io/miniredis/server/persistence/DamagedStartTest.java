@@ -130,9 +130,9 @@ class DamagedStartTest {
   private void note(TestClient client, boolean isLastFile) throws IOException {
     digests.add(client.send("DEBUG", "DIGEST"));
     if (isLastFile) {
-      long size = Files.size(data().resolve("appendonly.aof.3.incr.aof"));
-      // without the fsync mark at its end
-      complete.put(size - (size == 0 ? 0 : 36), digests.size() - 1);
+      String file = Files.readString(data().resolve("appendonly.aof.3.incr.aof"));
+      long size = file.replaceFirst("#F\\p{XDigit}+\r\n#C\\p{XDigit}+\r\n\\z", "").length();
+      complete.put(size, digests.size() - 1); // without an fsync mark at its end
     }
   }
 

@@ -122,7 +122,9 @@ class DamagedTailTest {
 
   private static String repaired(String file) throws IOException {
     var channel = new ByteBufferChannel(ByteBuffer.wrap(file.getBytes(ISO_8859_1)));
-    long end = AofFileCheck.read(channel, false, name -> true, Long.MAX_VALUE).end();
+    long end =
+        AofFileCheck.read(channel, AofFileCheck.Named.alone(FILE), name -> true, Long.MAX_VALUE)
+            .end();
     return file.substring(0, (int) end);
   }
 
@@ -140,6 +142,9 @@ class DamagedTailTest {
 
       assertThat(load(damaged)).as("at %d", at).isEqualTo(at < c ? "a" : "ab");
       assertThat(read(FILE)).isEqualTo(file.substring(0, intact)).isEqualTo(repaired(damaged));
+      if (damaged.substring(intact).chars().allMatch(each -> each == 0)) {
+        continue; // like prewritten zeros
+      }
       Path aside = aside(++incidents);
       assertThat(read(aside)).isEqualTo(damaged.substring(intact));
       assertThat(TestLogs.takeWarnings()).singleElement().asString().contains(aside.toString());
@@ -214,8 +219,28 @@ class DamagedTailTest {
   }
 
   @Test
-  void withoutAofLoadTruncatedZerosAreRefused() throws IOException {
-    assertRefused(run("SET a 1") + ZEROS, "set aof-load-truncated yes", "aof-load-truncated no");
+  void withoutAofLoadTruncatedZerosInPlaceOfChangesAreRefused() throws IOException {
+    String file = run("SET a " + PAGE);
+    String advice = "set aof-load-truncated yes";
+    assertRefused(withHole(file, 100, 1000), advice, "aof-load-truncated no");
+    assertRefused(file + OF_REDIS + ZEROS, advice, "aof-load-truncated no");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "#E\r\n"})
+  void prewrittenZerosAreNoDamage(String endMark) throws IOException {
+    String file = run("SET a 1") + endMark;
+    String prewritten = file + "\0".repeat(100_000);
+
+    assertThat(load(prewritten, "aof-load-truncated no")).isEqualTo("a");
+
+    assertThat(read(FILE)).isEqualTo(file);
+    assertThat(disk.exists(aside(1))).isFalse();
+    assertThat(TestLogs.takeWarnings()).isEmpty();
+    write(FILE, prewritten);
+    var named = AofFileCheck.Named.alone(FILE);
+    assertThat(AofFileCheck.read(disk.read(FILE), named, name -> true, Long.MAX_VALUE).damage())
+        .isNull();
   }
 
   /** As in Redis 8.8: the limit is exclusive, and does not cover a cut-off end. */
@@ -256,7 +281,13 @@ class DamagedTailTest {
     aof.end();
     local.close();
 
-    long end = AofFileCheck.read(disk.read(FILE), true, name -> true, second).end();
+    long end =
+        AofFileCheck.read(
+                disk.read(FILE),
+                new AofFileCheck.Named(FILE, false, true, true),
+                name -> true,
+                second)
+            .end();
 
     assertThat(load(read(FILE).substring(0, (int) end), "aof-load-truncated no")).isEqualTo("a");
   }

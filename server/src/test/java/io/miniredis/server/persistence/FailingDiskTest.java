@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.changelog.Durability.Need;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.time.Duration;
@@ -96,7 +97,7 @@ class FailingDiskTest {
     client.send("SET a 1");
     awaitFailure();
     Await.until("the server is exiting", () -> local.failures() == 1);
-    assertThat(local.engine.durability().isDurable()).isFalse();
+    assertThat(Replies.mayLeave(local.engine, Need.NONE)).isFalse();
 
     disk.broken(false);
     local.advance(Duration.ofMinutes(1));
@@ -104,7 +105,7 @@ class FailingDiskTest {
     settle();
     client.send("CONFIG SET appendonly no");
     settle();
-    assertThat(local.engine.durability().isDurable()).as("until the very end").isFalse();
+    assertThat(Replies.mayLeave(local.engine, Need.NONE)).as("until the very end").isFalse();
   }
 
   @Test

@@ -18,6 +18,11 @@ class ForwardingAppender implements Disk.Appender {
   }
 
   @Override
+  public void writeZeros(long from, long to) throws IOException {
+    file.writeZeros(from, to);
+  }
+
+  @Override
   public void force() throws IOException {
     file.force();
   }

@@ -3,6 +3,8 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.changelog.Durability;
+import io.miniredis.server.engine.changelog.Durability.Need;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk without room loses no acknowledged write that Redis keeps. */
+/** A disk without room loses no acknowledged write. */
 class FullDiskTest {
   private static final String FULL = "-MISCONF Errors writing to the AOF file: No space left";
 
@@ -67,7 +69,11 @@ class FullDiskTest {
   /** Runs a command as a connection does, which writes the changes before it replies. */
   private String send(String command) {
     String reply = client.send(command);
-    local.engine.durability().prepareReplies();
+    Durability durability = local.engine.durability();
+    long position = durability.position();
+    Await.until(
+        "it is written, or cannot be",
+        () -> durability.tryToReach(Need.WRITE, position) || client.send("PING").startsWith(FULL));
     return reply;
   }
 
@@ -114,7 +120,8 @@ class FullDiskTest {
   @Test
   void noWriteIsAcceptedAfterTheOneThatFailed() throws IOException {
     startWithRoom(10);
-    assertThat(send("SET a 1")).isEqualTo("+OK");
+    send("SET a 1");
+    assertThat(Replies.mayLeave(local.engine, Need.WRITE)).isFalse();
     assertThat(send("SET b 2")).startsWith(FULL);
     assertThat(send("DEBUG LOADAOF")).startsWith("-ERR");
     assertThat(send("GET a")).isEqualTo("1");

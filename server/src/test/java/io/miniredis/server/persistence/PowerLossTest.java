@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.changelog.Durability.Need;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
@@ -104,7 +105,7 @@ class PowerLossTest {
 
   private void settle() {
     int upTo = sent;
-    Await.until("it is on the disk", local.engine.durability()::isDurable);
+    assertThat(Replies.await(local.engine, Need.FSYNC)).isTrue();
     acknowledged = upTo;
   }
 
@@ -131,6 +132,31 @@ class PowerLossTest {
     }
     aof.end();
     disk.hook(() -> {});
+    checkImages();
+    local.close();
+  }
+
+  /** Runs long enough between rewrites that most fsyncs overwrite prewritten zeros. */
+  @Test
+  @Tag("slow")
+  void withEverysecNoAcknowledgedJobIsLost() throws Exception {
+    System.out.println("seed " + seed);
+    digests.add(digest(client));
+    AppendOnlyFile aof = appendOnly(local, disk);
+    aof.startFromScratch();
+    disk.hook(this::maybeTakeImage);
+    for (int i = 1; i <= Math.max(COMMANDS / 2, 120); i++) {
+      sent++;
+      send("Q.PUT jobs " + "v".repeat(1 + random.nextInt(300)));
+      digests.add(digest(client));
+      settle();
+      if (i % 100 == 0) {
+        aof.rewrite();
+      }
+    }
+    aof.end();
+    disk.hook(() -> {});
+    assertThat(disk.zeroWrites()).isPositive();
     checkImages();
     local.close();
   }

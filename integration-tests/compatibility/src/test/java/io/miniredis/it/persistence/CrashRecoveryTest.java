@@ -144,7 +144,6 @@ class CrashRecoveryTest {
     assertThat(acknowledged).isGreaterThan(KILLS / 2);
   }
 
-  /** The same holds for {@code everysec}, except during its fsync. */
   @Test
   void withoutFsyncAKilledProcessStillLosesNothing() throws Exception {
     fsyncPolicy = "no";

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.blocking;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.TimerQueue;
@@ -45,6 +46,9 @@ public final class BlockedClient implements Session.BlockingState {
 
   /** The client that was next in line when this one gave up its wait. It may be servable now. */
   @Nullable BlockedClient next;
+
+  /** What its reply needs of the append-only file. */
+  public Durability.Need need = Durability.Need.NONE;
 
   public TimeoutReply onTimeout; // of the command's last run
 

@@ -3,6 +3,7 @@ package io.miniredis.server.engine.blocking;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
@@ -239,12 +240,17 @@ public final class BlockedClients {
   /**
    * Waits until the thread that ran this client's blocked command has logged its changes, by
    * briefly taking the same shard locks. Only then can the reply wait for their fsync or commit.
+   *
+   * @return what that reply needs of the append-only file
    */
-  public void awaitLogged(Session session) {
-    if (session.waiter() instanceof BlockedClient served
-        && shards.lockUnless(busy, served.shards)) {
+  public Durability.Need awaitLogged(Session session) {
+    if (!(session.waiter() instanceof BlockedClient served)) {
+      return Durability.Need.NONE;
+    }
+    if (shards.lockUnless(busy, served.shards)) {
       shards.unlock(served.shards);
     }
+    return served.need;
   }
 
   /** Cancels the blocking command, if any, of a client that has disconnected. */

@@ -188,19 +188,33 @@ public final class ChangeLog {
    * queue.
    */
   public void pinned(int database, byte[] key, String type) {
+    pinnedKeyChanged();
     if (pinListener != null) {
       pinListener.pinned(database, key, type);
     }
   }
 
   /**
-   * Passes this thread's collected effects to the followers. Call it before unlocking the shards.
+   * Notes that the key of a pinned value is stored, removed or moved, or gets another expiry. A
+   * command such as DEL or RESTORE is then as durable as those of the queue.
    */
-  public void commit() {
+  public void pinnedKeyChanged() {
+    if (on) {
+      unit().markPinnedKeyChange();
+    }
+  }
+
+  /**
+   * Passes this thread's collected effects to the followers. Call it before unlocking the shards.
+   *
+   * @return {@code FSYNC} if a write has {@linkplain #pinnedKeyChanged changed a pinned key}
+   */
+  public Durability.Need commit() {
     Effects unit = unit();
+    boolean needsFsync = unit.takePinnedKeyChange() && unit.hasWrites();
     if (unit.isEmpty() && !unit.hasMessages()) {
       unit.trim(); // room was made for a command that changed nothing
-      return;
+      return Durability.Need.NONE;
     }
     lock.lock();
     try {
@@ -214,6 +228,7 @@ public final class ChangeLog {
       lock.unlock();
       unit.clear();
     }
+    return needsFsync ? Durability.Need.FSYNC : Durability.Need.NONE;
   }
 
   /** Runs a short task with the log locked, so that no changes are appended meanwhile. */

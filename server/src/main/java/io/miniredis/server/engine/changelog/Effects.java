@@ -22,6 +22,7 @@ public final class Effects {
   private static final int NONE = -1;
   private static final int MAX_DOUBLE_LENGTH = 64;
   private static final int MAX_HEADER = 16; // an asterisk, ten digits, the line's end
+  private static final int USUAL_HEADER = 4; // with one digit, so that the arguments need not move
   private static final byte[] MULTI = ascii("*1\r\n$5\r\nMULTI\r\n");
   private static final byte[] EXEC = ascii("*1\r\n$4\r\nEXEC\r\n");
   static final int FRONT = 64; // room for SELECT and MULTI
@@ -58,6 +59,7 @@ public final class Effects {
   private int keyLength;
   private boolean open;
   private boolean incomplete;
+  private boolean hasPinnedKeyChange;
   private final LongConsumer onResize;
   private @Nullable Effects messages; // made for the first message of this unit
 
@@ -154,13 +156,23 @@ public final class Effects {
     return commands > removals;
   }
 
+  void markPinnedKeyChange() {
+    hasPinnedKeyChange = true;
+  }
+
+  boolean takePinnedKeyChange() {
+    boolean has = hasPinnedKeyChange;
+    hasPinnedKeyChange = false;
+    return has;
+  }
+
   private void open() {
     open = true;
     start = length;
     count = 0;
     extensible = null;
     if (hasRoom(MAX_HEADER)) {
-      length += MAX_HEADER;
+      length += USUAL_HEADER;
     }
     arguments = length;
   }
@@ -179,8 +191,11 @@ public final class Effects {
 
   /** Adds an argument: a whole number. */
   public Effects add(long number) {
-    int end = Numbers.write(number, scratch, 0);
-    return add(scratch, 0, end);
+    int size = Numbers.stringSize(number);
+    if (hasRoom(size + 2L * MAX_HEADER)) {
+      Numbers.write(number, bytes, addArgument(size));
+    }
+    return this;
   }
 
   /** Adds an argument: a floating-point number. */
@@ -196,17 +211,26 @@ public final class Effects {
 
   /** Adds an argument: bytes, which are copied. */
   public Effects add(byte[] from, int offset, int size) {
-    if (!hasRoom(size + 2L * MAX_HEADER)) {
-      return this;
+    if (hasRoom(size + 2L * MAX_HEADER)) {
+      System.arraycopy(from, offset, bytes, addArgument(size), size);
     }
-    bytes[length++] = '$';
-    length = Numbers.write(size, bytes, length);
-    endLine();
-    System.arraycopy(from, offset, bytes, length, size);
-    length += size;
-    endLine();
-    count++;
     return this;
+  }
+
+  /** Adds an argument for which there is room, and returns the index for its content. */
+  private int addArgument(int size) {
+    byte[] to = bytes;
+    int at = length;
+    to[at++] = '$';
+    if (size < 10) {
+      to[at++] = (byte) ('0' + size);
+    } else {
+      at = Numbers.write(size, to, at);
+    }
+    int content = endLine(to, at);
+    length = endLine(to, content + size);
+    count++;
+    return content;
   }
 
   /** Ends a command. */
@@ -382,9 +406,10 @@ public final class Effects {
     return (int) Math.min(MAX_BYTES, Math.max(needed + FIRST_CAPACITY, grown));
   }
 
-  private void endLine() {
-    bytes[length++] = '\r';
-    bytes[length++] = '\n';
+  private static int endLine(byte[] to, int at) {
+    to[at] = '\r';
+    to[at + 1] = '\n';
+    return at + 2;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Outcome;
+import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.NoConnection;
@@ -32,6 +33,7 @@ public final class InternalClient implements AutoCloseable {
   private final CommandDecoder decoder = new CommandDecoder();
   private final Semaphore resumed = new Semaphore(0);
   private long received;
+  private Durability.Need need = Durability.Need.NONE;
   private boolean held; // the next command is the last one again
 
   private final class Resumable extends NoConnection {
@@ -126,6 +128,7 @@ public final class InternalClient implements AutoCloseable {
       if (outcome == Outcome.BLOCKED || outcome == Outcome.HELD) {
         return error(WAITS);
       }
+      need = need.and(dispatcher.state().takeNeed());
       return dispatcher.state().reply().toBytes();
     } finally {
       dispatcher.endBatch();
@@ -158,6 +161,11 @@ public final class InternalClient implements AutoCloseable {
     if (isResumedByOthers && resumed.tryAcquire(1, TimeUnit.SECONDS)) {
       resumed.drainPermits();
     }
+  }
+
+  /** What the replies so far need of the append-only file. */
+  public Durability.Need need() {
+    return need;
   }
 
   /** Waits until a cluster has committed its commands; false if their outcome is unknown. */

@@ -301,6 +301,7 @@ public final class DatabaseShard {
   public void expireAt(int address, Slice key, long hash, long expiry) {
     if (records.expires(address) == (expiry != NO_EXPIRY)) {
       changeExpiry(address, expiry);
+      reportIfPinned(records.objectValue(address));
       return;
     }
     Slice text = records.content(address, view);
@@ -452,6 +453,7 @@ public final class DatabaseShard {
     if (entry != null) {
       entry.value.recycleWith(Recycler.NONE);
       pinnedKeys.remove(entry, records.expires(address));
+      reportIfPinned(entry.value);
       dues.forget(entry);
       elementExpiries.forget(entry);
       link(entry, 0);
@@ -463,6 +465,12 @@ public final class DatabaseShard {
     countChangeOf(freed);
     records.free(address);
     return freed;
+  }
+
+  private void reportIfPinned(@Nullable Value value) {
+    if (value instanceof PinnedValue) {
+      listener.pinnedKeyChanged();
+    }
   }
 
   private void countChangeOf(long valueBytes) {

@@ -50,6 +50,9 @@ public interface KeyspaceListener {
    */
   void pinned(int database, byte[] key, String type);
 
+  /** A key whose value is never evicted is removed, or gets another expiry. */
+  void pinnedKeyChanged();
+
   /** A database is about to lose all its keys. */
   void emptying(int database, long now);
 

@@ -316,6 +316,11 @@ public final class CommandSpec {
    * replicas do not run.
    */
   public boolean writesOnlyOnMaster() {
+    return writesQueue();
+  }
+
+  /** Whether it is a write command of the job queue, whose reply waits for an fsync. */
+  public boolean writesQueue() {
     return writes && group == CommandGroup.QUEUE;
   }
 

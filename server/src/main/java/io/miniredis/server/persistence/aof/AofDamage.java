@@ -46,12 +46,13 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
               + "|C(?<sum>[0-9a-f]{16})\r\n(?=(?<unbatched>\\*|#T)?))");
 
   /**
-   * Reads a file from its position on; null if it is intact.
+   * Reads the last file from its position on; null if it is intact.
    *
    * @param isOurs whether the manifest says that this server has written to the file
    */
   static @Nullable AofDamage find(SeekableByteChannel file, boolean isOurs) throws IOException {
     AofReader reader = new AofReader(file, WINDOW);
+    reader.readsLastFile(true);
     try {
       AofReader.Next next = reader.next();
       while (next == AofReader.Next.UNIT) {
@@ -134,7 +135,7 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
   }
 
   private static boolean isChecksum(SeekableByteChannel file, long at) throws IOException {
-    return text(file, at, 2).equals(AofReader.CHECKSUM);
+    return text(file, at, 2).equals(AofLines.CHECKSUM);
   }
 
   /** What the comment lines after the damage say. They are searched, since parsing has failed. */
@@ -166,7 +167,7 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
         checksum = HexFormat.fromHexDigitsToLong(sum);
       } else if (mark != null) {
         long bytes = HexFormat.fromHexDigitsToLong(mark);
-        if (bytes <= at && line.group().equals(AofReader.fsyncMark(bytes))) {
+        if (bytes <= at && line.group().equals(AofLines.fsyncMark(bytes))) {
           synced = Math.max(synced, bytes);
         }
       }

@@ -104,10 +104,11 @@ public final class AofFileCheck {
    * @param until seconds since the epoch: reading stops at a later timestamp
    */
   public static Outcome read(
-      SeekableByteChannel file, boolean isMarked, Predicate<String> isCommand, long until)
+      SeekableByteChannel file, Named named, Predicate<String> isCommand, long until)
       throws IOException {
     AofReader reader = new AofReader(file, BUFFER);
     reader.until(until);
+    reader.readsLastFile(named.isLast);
     Map<String, Long> counts = new TreeMap<>();
     AofDamage damage;
     try {
@@ -127,7 +128,7 @@ public final class AofFileCheck {
       }
       damage = AofDamage.cutOff(reader);
     } catch (AofReader.FormatException e) {
-      damage = AofDamage.of(file, reader, e, isMarked);
+      damage = AofDamage.of(file, reader, e, named.isMarked);
     }
     return damaged(counts, damage);
   }

@@ -169,7 +169,7 @@ final class AofFiles {
 
   /** Appends the end mark to an incremental file, because another follows it. */
   void markEnd(AofManifest.Entry entry) throws IOException {
-    appendLine(entry, AofReader.END_MARK);
+    appendLine(entry, AofLines.END_MARK);
   }
 
   /** Appends a comment line to an incremental file, and fsyncs all of it. */

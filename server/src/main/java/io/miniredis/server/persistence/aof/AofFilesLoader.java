@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.LoadLimit;
+import io.miniredis.server.persistence.disk.Prewriter;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.NoSuchFileException;
@@ -108,6 +109,7 @@ final class AofFilesLoader {
     AofLoader.Outcome outcome;
     AofDamage damage;
     long size;
+    long end;
     try (SeekableByteChannel in = disk.read(file)) {
       boolean isWhole = file.toString().endsWith(SNAPSHOT);
       if (isWhole || AofFileCheck.hasSnapshot(in)) {
@@ -120,7 +122,12 @@ final class AofFilesLoader {
       if (damage != null && waiverFor(damage, size) == null) {
         throw refusal(file, damage, size);
       }
-      outcome = commands.load(in.position(start), file, damage == null ? size : damage.intactEnd());
+      if (damage != null) {
+        end = damage.intactEnd();
+      } else {
+        end = isLast && !isWhole ? Math.max(start, Prewriter.sizeWithoutZeros(in)) : size;
+      }
+      outcome = commands.load(in.position(start), file, end);
     } catch (AofReader.FormatException e) {
       throw new DataException(file, e.offset(), badFormat(String.valueOf(e.getMessage())));
     } catch (NoSuchFileException e) {
@@ -132,6 +139,8 @@ final class AofFilesLoader {
       cut(file, damage, size);
     } else if (outcome.cutOff() && !isLast) {
       throw new DataException(file, outcome.end(), UNEXPECTED_END);
+    } else if (cuts && end < size) {
+      new AofTail(disk, file, end).cut(); // prewritten zeros
     }
     LOG.info("{}: {} commands replayed", file.getFileName(), outcome.commands());
     return outcome;

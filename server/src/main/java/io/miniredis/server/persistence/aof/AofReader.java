@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.aof;
 
+import io.miniredis.server.persistence.disk.Prewriter;
 import io.miniredis.server.persistence.rdb.Crc64;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,15 +56,6 @@ final class AofReader {
     }
   }
 
-  static final String CHECKSUM = "#C";
-  static final String END_MARK = "#E\r\n";
-  private static final String TIMESTAMP = "#TS:";
-  static final int CHECKSUM_LINE = 2 + 16 + 2;
-
-  static final int HEADER_LINE = 2 + 8 + 2;
-  private static final String HEADER = "#B";
-  private static final String FSYNC_MARK = "#F";
-  private static final int FSYNC_MARK_DIGITS = 12;
   private static final long NONE = -1;
 
   private static final Pattern LATER_CHECKSUM = Pattern.compile("\n#C[0-9a-f]{16}\r\n");
@@ -90,6 +82,7 @@ final class AofReader {
   private long checksum;
   private long verified; // file offset at which the bytes of the next checksum begin
   private long batchEnd = NONE; // file offset at which that checksum is due
+  private long checksumEnd = NONE; // file offset after the last checksum
   private long fsyncMarkEnd = NONE; // file offset after the last fsync mark
 
   private int[] offsets = new int[64];
@@ -98,6 +91,7 @@ final class AofReader {
   private int[] firsts = new int[8]; // index of each command's first argument
   private int commands;
 
+  private boolean isLastFile;
   private long until = Long.MAX_VALUE;
   private boolean isLater; // than `until`
   private long markedEnd = -1; // file offset after an end mark
@@ -126,6 +120,14 @@ final class AofReader {
     until = seconds;
   }
 
+  /**
+   * Takes zeros from a checksum or an end mark up to the end of the file for that end: the last
+   * file may have {@linkplain Prewriter prewritten} ones.
+   */
+  void readsLastFile(boolean yes) {
+    isLastFile = yes;
+  }
+
   /** The file offset after the last unit and its comment lines. */
   long offset() {
     return base + from;
@@ -147,6 +149,9 @@ final class AofReader {
       if (!has(from, 1)) {
         return isInBatch() ? Next.CUT_OFF : Next.END;
       }
+      if (buffer[from] == 0 && isAtPrewrittenZeros()) {
+        return Next.END;
+      }
       boolean isUnit = buffer[from] != '#';
       int end = isUnit ? unit() : annotation(from);
       if (isLater) {
@@ -161,6 +166,12 @@ final class AofReader {
         return Next.UNIT;
       }
     }
+  }
+
+  private boolean isAtPrewrittenZeros() throws IOException {
+    return isLastFile
+        && (checksumEnd == offset() || isAtMarkedEnd())
+        && Prewriter.sizeWithoutZeros(in) == offset();
   }
 
   /**
@@ -181,14 +192,15 @@ final class AofReader {
    */
   private Next cutOff() throws IOException {
     ByteBuffer window = ByteBuffer.allocate(SCANNED_BYTES);
-    boolean isShort = isInBatch() && size < batchEnd + CHECKSUM_LINE;
-    in.position(Math.max(base + Math.max(from, summed), isShort ? size - CHECKSUM_LINE - 1 : 0));
+    boolean isShort = isInBatch() && size < batchEnd + AofLines.CHECKSUM_LINE;
+    in.position(
+        Math.max(base + Math.max(from, summed), isShort ? size - AofLines.CHECKSUM_LINE - 1 : 0));
     while (in.read(window) >= 0) {
       String text = new String(window.array(), 0, window.position(), StandardCharsets.ISO_8859_1);
       if (LATER_CHECKSUM.matcher(text).find()) {
         throw new FormatException(offset(), "a length is corrupt");
       }
-      window.flip().position(Math.max(0, text.length() - CHECKSUM_LINE)).compact();
+      window.flip().position(Math.max(0, text.length() - AofLines.CHECKSUM_LINE)).compact();
     }
     return Next.CUT_OFF;
   }
@@ -399,19 +411,19 @@ final class AofReader {
       }
     }
     String line = new String(buffer, start, at - start, StandardCharsets.ISO_8859_1);
-    if (line.startsWith(CHECKSUM)) {
+    if (line.startsWith(AofLines.CHECKSUM)) {
       check(line, start, at);
     } else if (base + start == batchEnd && !TIMESTAMP_FORM.matcher(line).matches()) {
       throw new FormatException(base + start, "a checksum was expected");
-    } else if (start == from && isHexLine(line, HEADER, HEADER_LINE - 4)) {
-      beginBatch(base + at + HexFormat.fromHexDigitsToLong(line, 2, HEADER_LINE - 2));
-    } else if (start == from && isHexLine(line, FSYNC_MARK, FSYNC_MARK_DIGITS)) {
+    } else if (start == from && isHexLine(line, AofLines.HEADER, AofLines.HEADER_DIGITS)) {
+      beginBatch(base + at + HexFormat.fromHexDigitsToLong(line, 2, AofLines.HEADER_LINE - 2));
+    } else if (start == from && isHexLine(line, AofLines.FSYNC_MARK, AofLines.FSYNC_MARK_DIGITS)) {
       beginBatch(base + at);
-      fsyncMarkEnd = batchEnd + CHECKSUM_LINE;
-    } else if (line.equals(END_MARK)) {
+      fsyncMarkEnd = batchEnd + AofLines.CHECKSUM_LINE;
+    } else if (line.equals(AofLines.END_MARK)) {
       markedEnd = base + at;
     } else if (until != Long.MAX_VALUE && TIMESTAMP_FORM.matcher(line).matches()) {
-      isLater = Long.parseLong(line.substring(TIMESTAMP.length()).strip()) > until;
+      isLater = Long.parseLong(line.substring(AofLines.TIMESTAMP.length()).strip()) > until;
     }
     return at;
   }
@@ -433,37 +445,14 @@ final class AofReader {
 
   private void check(String line, int start, int end) throws FormatException {
     checksum = Crc64.update(checksum, buffer, summed, start - summed);
-    if (!isInBatch() || start != from || !line.equals(checksumLine(checksum))) {
+    if (!isInBatch() || start != from || !line.equals(AofLines.checksum(checksum))) {
       throw new FormatException(base + start, "the checksum of the preceding bytes does not match");
     }
     checksum = 0;
     summed = end;
     batchEnd = NONE;
     verified = base + end;
-  }
-
-  /**
-   * Formats the first line of a batch with the given number of further bytes before its checksum.
-   */
-  static String headerLine(int length) {
-    return HEADER + HexFormat.of().toHexDigits(length) + "\r\n";
-  }
-
-  /** Formats the lines that record how many bytes of the file are fsynced. */
-  static String fsyncMark(long bytes) {
-    String line = FSYNC_MARK + HexFormat.of().toHexDigits(bytes, FSYNC_MARK_DIGITS) + "\r\n";
-    return line
-        + checksumLine(Crc64.of(line.getBytes(StandardCharsets.US_ASCII), 0, line.length()));
-  }
-
-  /** Formats the timestamp line for the following commands. */
-  static String timestampLine(long seconds) {
-    return TIMESTAMP + seconds + "\r\n";
-  }
-
-  /** Formats a checksum line. */
-  static String checksumLine(long checksum) {
-    return CHECKSUM + HexFormat.of().toHexDigits(checksum) + "\r\n";
+    checksumEnd = verified;
   }
 
   // ---- bytes

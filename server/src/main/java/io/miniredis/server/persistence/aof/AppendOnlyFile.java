@@ -4,7 +4,6 @@ import io.miniredis.backport.Lists;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
@@ -84,7 +83,7 @@ public final class AppendOnlyFile {
   // set by a failure with `always`, which ends the server
   private final AtomicBoolean serverIsEnding = new AtomicBoolean();
   private final FsyncWaiters fsyncWaiters = new FsyncWaiters();
-  private volatile long lastPosition; // of the last writer
+  private volatile long lastPosition; // where the next writer begins
   private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), false);
 
   public AppendOnlyFile(Engine engine, Disk disk, Bases bases, Owner owner, Path directory) {
@@ -137,6 +136,15 @@ public final class AppendOnlyFile {
     return writer != null;
   }
 
+  boolean isWrittenBy(AofWriter candidate) {
+    return writer == candidate;
+  }
+
+  /** Whether a failure under {@code appendfsync always} ends the server. */
+  boolean endsServer() {
+    return serverIsEnding.get();
+  }
+
   /** Whether it is turned on, but its first base is still scheduled or being written. */
   public boolean lacksFirstBase() {
     return isWanted() && !(isOn() && complete) && failure == null;
@@ -159,22 +167,12 @@ public final class AppendOnlyFile {
     bytesAtRewrite = files.bytes(manifest);
     closedBytes = bytesAtRewrite - file.size();
     AofWriter made =
-        new AofWriter(
-            engine.config(),
-            engine.clock(),
-            engine.ticker(),
-            engine.changeLog(),
-            engine.slowCommandRecorder(),
-            engine.memory(),
-            engine.debugSwitches(),
-            new WriterOwner(),
-            file,
-            lastPosition);
+        new AofWriter(engine, new WriterOwner(), files.directory(), file, lastPosition);
     if (!tail.hasFsyncMark()) {
       made.markDurably();
     }
     begin(made);
-    complete = true;
+    completed(made);
     engine.follow(made);
   }
 
@@ -214,7 +212,12 @@ public final class AppendOnlyFile {
   private void begin(AofWriter made) {
     writer = made;
     made.start();
-    engine.durability().follow(new ReplyDurability(made));
+  }
+
+  /** From now on, the files have all data, and replies wait for them. */
+  private void completed(AofWriter made) {
+    complete = true;
+    engine.durability().follow(new AofDurability(engine.config(), this, made));
   }
 
   /** Starts a new append-only file with a base of the current data, whatever files exist. */
@@ -223,16 +226,7 @@ public final class AppendOnlyFile {
     Path changes = files.temporary("changes");
     AofWriter made =
         new AofWriter(
-            engine.config(),
-            engine.clock(),
-            engine.ticker(),
-            engine.changeLog(),
-            engine.slowCommandRecorder(),
-            engine.memory(),
-            engine.debugSwitches(),
-            new WriterOwner(),
-            disk.append(changes),
-            lastPosition);
+            engine, new WriterOwner(), files.directory(), disk.append(changes), lastPosition);
     closedBytes = 0;
     complete = false;
     boolean done = false;
@@ -243,13 +237,14 @@ public final class AppendOnlyFile {
       disk.rename(changes, files.path(next));
       disk.forceDirectory(files.directory());
       activate(written, manifest.withChanges(next), next.number());
-      failure = null;
       IOException failed = made.fatalFailure();
       if (failed != null) {
         throw failed;
       }
-      complete = true;
+      completed(made);
+      failure = null;
       done = true;
+      made.awaitFsync(); // of the writes that were answered without waiting
     } finally {
       if (!done) {
         stop();
@@ -291,7 +286,7 @@ public final class AppendOnlyFile {
       if (serverIsEnding.get()) {
         throw new IOException("the server is exiting because changes could not be made durable");
       }
-      startFromScratch();
+      startAgain();
       return;
     }
     Disk.Appender file = openNext();
@@ -300,6 +295,18 @@ public final class AppendOnlyFile {
       activate(write(base), manifest, manifest.lastChanges());
     }
     current.dropFilesBefore(number.get());
+  }
+
+  /** Starts from scratch. If replies wait for that, a failure ends their wait, and stops writes. */
+  private void startAgain() throws IOException {
+    try {
+      startFromScratch();
+    } catch (IOException | RuntimeException | Error e) {
+      if (engine.durability().isUsed() && isWanted() && failure == null) {
+        stopUntilNewBase(e instanceof IOException io ? io : new IOException(e.toString(), e));
+      }
+      throw e;
+    }
   }
 
   /** Begins a base. Changes from its moment on go to a new file, which gets a number. */
@@ -364,6 +371,9 @@ public final class AppendOnlyFile {
   public void end() {
     stop();
     failure = null;
+    if (!isWanted() && !endsServer()) {
+      engine.durability().end();
+    }
     fsyncWaiters.reached(Long.MAX_VALUE); // releases waiters although nothing is durable
   }
 
@@ -371,6 +381,7 @@ public final class AppendOnlyFile {
   public void stopUntilNewBase(IOException reason) {
     stop();
     failure = reason;
+    engine.durability().progressed();
   }
 
   /**
@@ -384,22 +395,17 @@ public final class AppendOnlyFile {
     }
   }
 
-  /**
-   * Stops appending, after writing and fsyncing all changes. If that failed with {@code always},
-   * the replies that wait for it are never sent.
-   */
+  /** Stops appending, after writing and fsyncing all changes. */
   private void stop() {
     AofWriter current = writer;
     if (current != null) {
       engine.unfollow(current);
       current.close();
-      lastPosition = current.position();
+      lastPosition = current.position() + 1; // for the changes that no writer gets
       timesLateBefore += current.timesLate();
       failure = failure();
       writer = null;
-      if (!serverIsEnding.get()) {
-        engine.durability().end();
-      }
+      engine.durability().progressed();
     }
   }
 
@@ -475,6 +481,7 @@ public final class AppendOnlyFile {
     } else if (current != null) {
       current.wakeUp();
     }
+    engine.durability().progressed();
   }
 
   private void reportFailure(IOException failed) {
@@ -563,35 +570,6 @@ public final class AppendOnlyFile {
     @Override
     public void recovered() {
       owner.recovered();
-    }
-  }
-
-  /** Delays replies until their changes are durable, with {@code appendfsync always}. */
-  private final class ReplyDurability implements Durability.Progress {
-    private final AofWriter from;
-
-    ReplyDurability(AofWriter from) {
-      this.from = from;
-    }
-
-    @Override
-    public boolean isRequired() {
-      return serverIsEnding.get() || isAlways();
-    }
-
-    @Override
-    public long position() {
-      return from.position();
-    }
-
-    @Override
-    public long durable() {
-      return from.durable();
-    }
-
-    @Override
-    public void write() {
-      from.writeBeforeReplies();
     }
   }
 }

@@ -46,16 +46,7 @@ public final class BackupFiles {
     disk.makeDirectory(files.directory());
     AofWriter made =
         new AofWriter(
-            engine.config(),
-            engine.clock(),
-            engine.ticker(),
-            engine.changeLog(),
-            engine.slowCommandRecorder(),
-            engine.memory(),
-            engine.debugSwitches(),
-            new Progress(engine, onFailure),
-            files.begin(changes),
-            0);
+            engine, new Progress(engine, onFailure), files.directory(), files.begin(changes), 0);
     writer = made;
     made.start();
     try (Disk.Appender out = disk.append(files.path(base));

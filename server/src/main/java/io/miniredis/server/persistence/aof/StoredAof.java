@@ -75,7 +75,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
       return true;
     }
     try (SeekableByteChannel in = disk.read(last)) {
-      in.position(Math.max(0, in.size() - AofReader.CHECKSUM_LINE));
+      in.position(Math.max(0, in.size() - AofLines.CHECKSUM_LINE));
       return !new String(Channels.newInputStream(in).readAllBytes(), ISO_8859_1)
           .matches("|(?s).*#E\r\n|#C\\p{XDigit}{16}\r\n");
     }

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The changes that collect during an fsync stall no event loop. */
+/** The changes that collect during an fsync, if no reply waits for them. */
 @Timeout(120)
 class AofBacklogTest {
   private static final int UNIT = 100_000; // a much larger unit is not collected, but kept as it is
@@ -33,18 +33,7 @@ class AofBacklogTest {
 
   @BeforeEach
   void start() throws IOException {
-    writer =
-        new AofWriter(
-            local.engine.config(),
-            local.engine.clock(),
-            Ticker.system(),
-            local.engine.changeLog(),
-            local.engine.slowCommandRecorder(),
-            local.engine.memory(),
-            local.engine.debugSwitches(),
-            new Owner(),
-            new SlowFile(),
-            0);
+    writer = new AofWriter(local.engine, new Owner(), Path.of("data"), new SlowFile(), 0);
     writer.start();
   }
 
@@ -81,19 +70,9 @@ class AofBacklogTest {
   void aSmallBacklogIsWrittenBeforeTheNextReply() {
     collect("small");
 
-    writer.writeBeforeReplies();
+    writer.tryWrite();
 
     assertThat(writer.pending()).isZero();
-  }
-
-  @Test
-  void aLargeBacklogIsLeftToTheThread() {
-    collect("a".repeat(MEGABYTE));
-
-    writer.writeBeforeReplies();
-
-    assertThat(writer.pending()).isEqualTo(MEGABYTE);
-    letTheThreadWrite();
   }
 
   @Test
@@ -111,7 +90,7 @@ class AofBacklogTest {
     @Override
     public void write(ByteBuffer bytes) {
       if (bytes.remaining() >= MEGABYTE) {
-        backlogs.add(bytes);
+        backlogs.add(bytes.slice());
       }
       bytes.position(bytes.limit());
     }

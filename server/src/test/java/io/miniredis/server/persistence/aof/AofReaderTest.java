@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -66,9 +67,9 @@ class AofReaderTest {
   }
 
   private static String withSum(String text) {
-    String batch = AofReader.headerLine(text.length()) + text;
+    String batch = "#B" + HexFormat.of().toHexDigits(text.length()) + "\r\n" + text;
     byte[] bytes = bytes(batch);
-    return batch + AofReader.checksumLine(Crc64.of(bytes, 0, bytes.length));
+    return batch + AofLines.checksum(Crc64.of(bytes, 0, bytes.length));
   }
 
   private static final String FILE =
@@ -141,7 +142,7 @@ class AofReaderTest {
     String file =
         withSum(command("SET", "a", "1") + command("SET", "b", "22"))
             + withSum(command("DEL", "a"));
-    int lastSum = file.indexOf(AofReader.CHECKSUM) + AofReader.CHECKSUM_LINE;
+    int lastSum = file.indexOf(AofLines.CHECKSUM) + AofLines.CHECKSUM_LINE;
     List<String> whole = read(bytes(file)).units();
     long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed);
@@ -164,8 +165,8 @@ class AofReaderTest {
 
   @Test
   void stopsBeforeALaterTimestamp() throws Exception {
-    String first = AofReader.timestampLine(100) + command("SET", "a", "1");
-    String second = AofReader.timestampLine(200) + withSum(command("SET", "b", "2"));
+    String first = AofLines.timestamp(100) + command("SET", "a", "1");
+    String second = AofLines.timestamp(200) + withSum(command("SET", "b", "2"));
     byte[] file = bytes(first + second);
     assertThat(read(file, 99)).isEqualTo(new Contents(List.of(), AofReader.Next.LATER, 0));
     Contents one = new Contents(List.of("SET a 1"), AofReader.Next.LATER, first.length());
@@ -180,7 +181,7 @@ class AofReaderTest {
     String head = start + command("MULTI") + command("SET", "a", "1");
     String file =
         head
-            + AofReader.timestampLine(200)
+            + AofLines.timestamp(200)
             + "# whatever\r\n"
             + command("SET", "b", "2")
             + command("EXEC");

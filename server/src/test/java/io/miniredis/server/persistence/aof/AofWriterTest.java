@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,17 +26,7 @@ class AofWriterTest {
 
   private AofWriter writer() {
     try {
-      return new AofWriter(
-          local.engine.config(),
-          local.engine.clock(),
-          Ticker.system(),
-          local.engine.changeLog(),
-          local.engine.slowCommandRecorder(),
-          local.engine.memory(),
-          local.engine.debugSwitches(),
-          around,
-          new BusyFile(),
-          0);
+      return new AofWriter(local.engine, around, Path.of("data"), new BusyFile(), 0);
     } catch (IOException e) {
       throw new AssertionError(e);
     }
@@ -89,20 +79,22 @@ class AofWriterTest {
     AofWriter unstarted = writer();
     unstarted.append(new byte[] {'x'}, 0, 1);
 
-    unstarted.writeBeforeReplies();
+    unstarted.tryWrite();
 
     assertThat(unstarted.pending()).isZero();
-    assertThat(unstarted.fileSize()).isEqualTo(AofReader.HEADER_LINE + 1 + AofReader.CHECKSUM_LINE);
+    assertThat(unstarted.fileSize()).isEqualTo(AofLines.HEADER_LINE + 1 + AofLines.CHECKSUM_LINE);
     endWithFailure();
   }
 
   @Test
-  void repliesDoNotWaitForARunningFsync() {
+  void anEventLoopDoesNotWriteDuringAnFsync() {
     writer.append(new byte[] {'y'}, 0, 1);
 
-    writer.writeBeforeReplies();
+    writer.tryWrite();
 
     assertThat(writer.pending()).isEqualTo(1);
+    writer.requestWrite();
+    Await.until("another thread has written", () -> writer.pending() == 0);
     endWithFailure();
   }
 
@@ -111,8 +103,9 @@ class AofWriterTest {
     AofWriter unstarted = writer();
     unstarted.append(new byte[] {'x'}, 0, 1);
     unstarted.continueIn(new BusyFile());
+    unstarted.append(new byte[] {'y'}, 0, 1);
 
-    unstarted.writeBeforeReplies();
+    unstarted.tryWrite();
 
     assertThat(unstarted.pending()).isEqualTo(1);
     endWithFailure();
