@@ -1,10 +1,11 @@
 """What a newcomer measures first: redis-benchmark against a new server, and a JUnit run with one test.
 
 redis-benchmark runs with its defaults, but without its long LRANGE tests, against a server that has just started. So its
-first tests meet a cold JIT compiler. The JUnit run is a whole JVM, from its start to its exit, with one test that uses
+first tests meet a cold JIT compiler. Each server runs with its shipped defaults, and again with its append-only file
+switched: ours off, and that of Redis on. The JUnit run is a whole JVM, from its start to its exit, with one test that uses
 Lettuce. It runs on Mini-Redis and on jedis-mock, each with the class path that its user would have.
 """
-import csv, resource, subprocess, tempfile, time
+import csv, pathlib, resource, statistics, subprocess, tempfile, time
 
 from harness import OURS, REDIS, ROOT, conditions
 from harness.builds import jdk_tool, library, output, peer_class_path, programs, redis_tool
@@ -19,7 +20,15 @@ OPTIONS = {
 }
 PEER = "jedis-mock"
 TESTS = "ping,set,get,incr,lpush,rpop,sadd,hset,zadd,mset"
+OURS_WITHOUT, REDIS_WITH = f"{OURS}, `appendonly no`", f"{REDIS}, `appendonly yes`"
 ELAPSED, CPU = "a JUnit run with one test, ms elapsed", "a JUnit run with one test, ms of CPU"
+
+
+class ShippedServer(Server):
+    """A server that keeps its default save points, and so the default of its append-only file."""
+
+    def place(self, folder: pathlib.Path) -> list[object]:
+        return ["--port", self.port, "--bind", "127.0.0.1", "--dir", folder]
 
 
 def prepare(options):
@@ -56,9 +65,11 @@ def measure_junit(options, figures):
 
 
 def measure(options, figures):
+    servers = programs(options)
+    servers |= {OURS_WITHOUT: [*servers[OURS], "--appendonly", "no"], REDIS_WITH: [*servers[REDIS], "--appendonly", "yes"]}
     for _ in range(options.rounds):
-        for name, program in programs(options).items():
-            with Server(name, program) as server:
+        for name, program in servers.items():
+            with ShippedServer(name, program) as server:
                 lines = subprocess.check_output([redis_tool(options, "benchmark"), "-p", str(server.port), "--csv",
                                                  "-n", str(options.requests), "-t", TESTS], text=True)
                 for test in csv.DictReader(lines.splitlines()):
@@ -67,9 +78,12 @@ def measure(options, figures):
 
 
 def tables(figures):
-    def beside(peer, rows):
-        return table(["", OURS, peer, f"{OURS} / {peer}"],
-                     [[row, figures.cell(row, OURS), figures.cell(row, peer), f"{figures.multiple(row, OURS, peer):.2f}"]
-                      for row in rows])
-
-    return beside(REDIS, [row for row in figures.samples if row not in (ELAPSED, CPU)]) + "\n\n" + beside(PEER, [ELAPSED, CPU])
+    others = OURS_WITHOUT, REDIS, REDIS_WITH
+    tests = [row for row in figures.samples if row not in (ELAPSED, CPU)]
+    means = [f"**{statistics.geometric_mean(figures.multiple(row, OURS, other) for row in tests):.2f}**" for other in others]
+    rates = table(["", OURS, *others], [*([row, *(figures.cell(row, name) for name in (OURS, *others))] for row in tests),
+                                        [f"**{OURS} as a multiple**, geometric mean", "", *means]])
+    junit = table(["", OURS, PEER, f"{OURS} / {PEER}"],
+                  [[row, figures.cell(row, OURS), figures.cell(row, PEER), f"{figures.multiple(row, OURS, PEER):.2f}"]
+                   for row in (ELAPSED, CPU)])
+    return rates + "\n\n" + junit
