@@ -128,6 +128,16 @@ class FullDiskTest {
     assertThat(afterKill("DBSIZE")).isEqualTo(":200");
   }
 
+  @Test
+  void repliesStopWaitingAsSoonAsTheFileIsTurnedOff() throws IOException {
+    startWithRoom(10);
+    send("SET a 1");
+
+    client.send("CONFIG SET appendonly no");
+
+    assertThat(Replies.mayLeave(local.engine, Need.FSYNC)).isTrue();
+  }
+
   /** The write stops before and in the header, in and after the command, and in its checksum. */
   @ParameterizedTest
   @ValueSource(ints = {0, 10, 27, 39, 42})

@@ -98,6 +98,7 @@ public final class AppendOnlyFile {
             engine.config().get(Settings.APPENDFILENAME));
     this.foreign = new ForeignFiles(disk, files);
     engine.config().onChange(Settings.APPENDFSYNC, policy -> applyFsyncPolicy());
+    engine.config().onChange(Settings.APPENDONLY, this::switchReplies);
   }
 
   // ---- loading
@@ -172,7 +173,7 @@ public final class AppendOnlyFile {
       made.markDurably();
     }
     begin(made);
-    completed(made);
+    completed();
     engine.follow(made);
   }
 
@@ -215,9 +216,19 @@ public final class AppendOnlyFile {
   }
 
   /** From now on, the files have all data, and replies wait for them. */
-  private void completed(AofWriter made) {
+  private void completed() {
     complete = true;
-    engine.durability().follow(new AofDurability(engine.config(), this, made));
+    switchReplies(true);
+  }
+
+  /** Applies {@code appendonly} to replies at once, although the writer ends in the background. */
+  private void switchReplies(boolean waitForFile) {
+    AofWriter current = writer;
+    if (waitForFile && current != null && complete) {
+      engine.durability().follow(new AofDurability(engine.config(), this, current));
+    } else if (!waitForFile && !endsServer()) {
+      engine.durability().end();
+    }
   }
 
   /** Starts a new append-only file with a base of the current data, whatever files exist. */
@@ -241,7 +252,7 @@ public final class AppendOnlyFile {
       if (failed != null) {
         throw failed;
       }
-      completed(made);
+      completed();
       failure = null;
       done = true;
       made.awaitFsync(); // of the writes that were answered without waiting
@@ -371,8 +382,8 @@ public final class AppendOnlyFile {
   public void end() {
     stop();
     failure = null;
-    if (!isWanted() && !endsServer()) {
-      engine.durability().end();
+    if (!isWanted()) {
+      switchReplies(false);
     }
     fsyncWaiters.reached(Long.MAX_VALUE); // releases waiters although nothing is durable
   }
