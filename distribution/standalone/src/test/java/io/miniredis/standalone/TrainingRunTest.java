@@ -19,9 +19,7 @@ class TrainingRunTest {
       new TrainingRun(server.port(), 100).run();
 
       assertThat(TestLogs.takeWarnings())
-          .satisfiesExactly(
-              warning -> assertThat(warning).contains("A queue was created"),
-              warning -> assertThat(warning).contains("output buffer limit"));
+          .satisfiesExactly(warning -> assertThat(warning).contains("output buffer limit"));
       TestClient client = server.client();
       assertThat(client.send("INFO", "commandstats").lines())
           .filteredOn(line -> line.startsWith("cmdstat_"))

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.clock.ManualClock;
-import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues are unchanged after a restart; jobs that fell due meanwhile are due then. */
@@ -56,19 +54,6 @@ class QueuesOnDiskTest {
     TestClient client = new TestClient("127.0.0.1", server.port());
     open.add(client);
     return client;
-  }
-
-  @ParameterizedTest
-  @CsvSource({"no, 3600 1, 1", "yes, 3600 1, 0", "no, '', 0"})
-  void theLogWarnsOnceThatSnapshotsAloneLoseJobs(String appendOnly, String save, int warnings) {
-    TestClient client = client(start(appendOnly.equals("yes")));
-    assertThat(client.send("CONFIG", "SET", "save", save)).isEqualTo("+OK");
-    TestLogs.takeWarnings();
-    send(client, "Q.PUT q a");
-    send(client, "Q.CREATE p");
-    assertThat(TestLogs.takeWarnings())
-        .filteredOn(line -> line.contains("appendonly yes"))
-        .hasSize(warnings);
   }
 
   @ParameterizedTest

@@ -35,12 +35,6 @@ final class QCreate implements Command {
           + " [HISTORYBYTES n] [JITTER percent]"
           + " [GROUPLEASED n] [GROUPDEAD <SKIP | HOLD>]";
 
-  private final PersistenceWarning warning;
-
-  QCreate(PersistenceWarning warning) {
-    this.warning = warning;
-  }
-
   static final CommandSpec Q_CREATE =
       CommandSpec.queue("Q.CREATE", -2, "key " + OPTIONS + " [NX]")
           .keys(
@@ -65,7 +59,6 @@ final class QCreate implements Command {
     if (queue == null) {
       CommandOperations.create(
           call, null, QueueArguments.permitted(call, QueueOptions.DEFAULT, options));
-      warning.queueCreated(call);
       call.changed(1, QueueEvents.CREATE);
     } else if (queue.isImplicit()) {
       QueueOptions wanted = ifMissing ? queue.options().withDefaultsFrom(options) : options;
@@ -79,8 +72,7 @@ final class QCreate implements Command {
   }
 
   /** Creates a queue with the default options, for a put to a key that does not exist. */
-  static QueueValue implicitly(Call call, PersistenceWarning warning) {
-    warning.queueCreated(call);
+  static QueueValue implicitly(Call call) {
     return call.findOrCreate(1, QueueValue.TYPE);
   }
 

@@ -95,12 +95,6 @@ final class QGather implements Command {
               "O(N) for N children",
               "Enqueues the children of a leased job, and suspends it until they have ended.");
 
-  private final PersistenceWarning warning;
-
-  QGather(PersistenceWarning warning) {
-    this.warning = warning;
-  }
-
   @Override
   public void execute(Call call) {
     Flows.checkDelivery(call, DELIVERY);
@@ -402,7 +396,7 @@ final class QGather implements Command {
 
     private void putSection(Call other, Section section, JobParent parent) {
       QueueValue found = Flows.queueOrNull(other);
-      QueueValue target = found == null ? QCreate.implicitly(other, warning) : found;
+      QueueValue target = found == null ? QCreate.implicitly(other) : found;
       byte[] headers = section.packHeaders(call, job.headers());
       boolean joinsGroup =
           section.group() > 0 || (parent.group().length > 0 && !target.options().ordersGroups());

@@ -29,12 +29,6 @@ final class QMPut implements Command {
   static final CommandError COUNT =
       CommandError.of("ERR VALUES must be followed by a count and exactly that many payloads");
 
-  private final PersistenceWarning warning;
-
-  QMPut(PersistenceWarning warning) {
-    this.warning = warning;
-  }
-
   static final CommandSpec Q_MPUT =
       CommandSpec.queue(
               "Q.MPUT",
@@ -93,7 +87,7 @@ final class QMPut implements Command {
       call.reply().simple("OK");
       return;
     }
-    QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
+    QueueValue target = queue == null ? QCreate.implicitly(call) : queue;
     long due = options.due(call);
     call.reply().array(n);
     Slice id = call.scratch();

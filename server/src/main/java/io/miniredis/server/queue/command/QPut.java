@@ -47,12 +47,6 @@ import org.jspecify.annotations.Nullable;
  * room.
  */
 final class QPut implements Command {
-  private final PersistenceWarning warning;
-
-  QPut(PersistenceWarning warning) {
-    this.warning = warning;
-  }
-
   static final CommandSpec Q_PUT =
       CommandSpec.queue(
               "Q.PUT",
@@ -113,7 +107,7 @@ final class QPut implements Command {
       return;
     }
 
-    QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
+    QueueValue target = queue == null ? QCreate.implicitly(call) : queue;
     long due = replaced == null ? options.due(call) : options.due(call, replaced);
     Slice keptGroup = replaced == null || options.group > 0 ? null : groupOfSuccessor(replaced);
     QueueJob job = options.put(call, target, id, call.arg(2), due, now);
