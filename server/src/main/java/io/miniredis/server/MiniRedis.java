@@ -274,9 +274,10 @@ public sealed interface MiniRedis extends Deployment permits EmbeddedServer {
    * Configures and starts a server.
    *
    * <p>With {@code dir}, {@code dbfilename} or a whole configuration, the server loads and saves
-   * its data as redis-server does. Otherwise the data ends with the server, as that of a container
-   * without a volume: SAVE, {@code appendonly yes} and the like write to a temporary directory,
-   * which is created on first need and deleted at the stop.
+   * its data as the standalone server does: with snapshots and an append-only file, unless {@code
+   * appendonly no} or {@code save ""} is set. Otherwise the data ends with the server, as that of a
+   * container without a volume: SAVE, {@code appendonly yes} and the like write to a temporary
+   * directory, which is created on first need and deleted at the stop.
    */
   final class Builder extends ServerOptions<Builder> {
     private @Nullable MiniRedis master;

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.persistence.AofLocation;
 import io.miniredis.server.persistence.backup.BackupManifest;
 import io.miniredis.server.persistence.backup.BackupWriter;
 import io.miniredis.server.persistence.backup.PendingRestore;
@@ -170,21 +171,23 @@ final class BackupRestore {
   }
 
   /** The files and directories in which a server with these settings may keep its data. */
-  static List<Path> dataPaths(Config config) {
+  static List<Path> dataPaths(Config config) throws IOException {
+    String aofDirectory =
+        AofLocation.directoryName(StartupChecks.withDefaults(config), Disk.real());
     Path dir = config.get(Settings.DIR).toAbsolutePath().normalize();
     return Stream.of(
             RAFT,
             config.get(Settings.DBFILENAME),
-            config.get(Settings.APPENDDIRNAME),
+            aofDirectory,
             config.get(Settings.APPENDFILENAME),
-            config.get(Settings.APPENDDIRNAME) + "-" + config.get(Settings.APPENDFILENAME),
+            aofDirectory + "-" + config.get(Settings.APPENDFILENAME),
             PendingRestore.DIRECTORY)
         .map(dir::resolve)
         .distinct()
         .toList();
   }
 
-  private List<Path> oldData() {
+  private List<Path> oldData() throws IOException {
     return dataPaths(config).stream().filter(disk::exists).toList();
   }
 

@@ -211,7 +211,8 @@ final class ServerProcess {
   /** The JVM cannot be stopped from exiting, so a failed save must show in the status. */
   private void jvmExits() {
     if (!end("JVM shutdown")) {
-      log.error("The JVM exits anyway: all changes since the last save are lost");
+      log.error(
+          "The JVM exits anyway: all changes since the last save are lost, unless they are in the append-only file");
       exit(FAILURE);
     }
   }

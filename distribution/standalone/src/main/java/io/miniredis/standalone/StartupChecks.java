@@ -4,6 +4,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.wiring.ClusterBootstrap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects settings that would fail later, and reports them with a remedy: a heap that exceeds the
- * machine's or container's memory, a data directory that is not writable. Where Redis starts, the
- * server starts too, with a warning.
+ * machine's or container's memory, a data directory that is not writable. Only a server without an
+ * append-only file starts in such a directory, with a warning.
  */
 final class StartupChecks {
   private static final long MIB = 1 << 20;
@@ -37,13 +38,27 @@ final class StartupChecks {
    */
   static List<String> check(Config config, long heap, long fitting, long machine) {
     refuse(memory(heap, machine));
-    boolean appends = config.get(Settings.APPENDONLY);
+    boolean appends = withDefaults(config).get(Settings.APPENDONLY);
     boolean saves = appends || !config.get(Settings.SAVE).isEmpty();
     String directory = saves ? directory(config.get(Settings.DIR)) : null;
+    if (directory != null && config.get(Settings.APPENDONLY)) {
+      directory += " --appendonly no";
+    }
     refuse(appends ? directory : null);
     return Stream.of(warmMemory(heap, fitting, machine), directory)
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /**
+   * A copy of the settings with the default of {@code appendonly}, as the server will have them.
+   */
+  static Config withDefaults(Config config) {
+    Config copy = config.copy();
+    if (!ClusterBootstrap.isWanted(config)) {
+      copy.applyAppendOnlyDefault();
+    }
+    return copy;
   }
 
   private static void refuse(@Nullable String line) {
@@ -107,8 +122,7 @@ final class StartupChecks {
         + " as "
         + FileErrors.user()
         + ": make it writable for that user, choose another"
-        + " directory with --dir, or disable persistence with --save"
-        + " \"\" --appendonly no";
+        + " directory with --dir, or disable persistence with --save \"\"";
   }
 
   /** The permissions that Windows reports may deny what the file system allows, so it tries too. */

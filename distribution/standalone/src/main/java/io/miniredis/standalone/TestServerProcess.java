@@ -44,6 +44,7 @@ final class TestServerProcess {
         ImageHealthCheck.addTo(StartOptions.forTests())
             .heapLimits(HeapLimits.ofWholeHeap())
             .set("enable-test-commands", "yes")
+            .set("appendonly", "no") // also with --dir
             .set("journal-max-len", Integer.toString(Journal.DEFAULT_LENGTH))
             .onShutdown(() -> exit(0))
             .onFailure(() -> exit(1));

@@ -34,7 +34,9 @@ public abstract class SearchTestBase {
             .port(0)
             .clock(time)
             .config("io-threads", "1")
-            .config("dir", directory.toString());
+            .config("dir", directory.toString())
+            .config(
+                "appendonly", "no"); // a restart loads the snapshot, unless a test asks otherwise
     for (String setting : settings) {
       builder.config(setting.split(" ")[0], setting.split(" ")[1]);
     }

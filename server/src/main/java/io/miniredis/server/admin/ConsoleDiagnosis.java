@@ -230,16 +230,18 @@ final class ConsoleDiagnosis {
   /** The master of a replica keeps the jobs. */
   private void checkJobs() {
     ClusterNode node = MemberMode.node(server);
+    boolean keepsFiles = !engine.config().hasTemporaryDirectory();
     boolean isSafe =
         node == null
-            ? server.persistence().isAppending() || engine.writeRefusal().followsMaster()
+            ? (keepsFiles && server.persistence().isAppending())
+                || engine.writeRefusal().followsMaster()
             : node.hasLogOnDisk();
     if (isSafe
         || QueueExtension.metrics(engine).stream()
             .allMatch(q -> q.ready() + q.delayed() + q.leased() + q.dead() == 0)) {
       return;
     }
-    if (node == null && !engine.config().get(Settings.SAVE).isEmpty()) {
+    if (node == null && keepsFiles && !engine.config().get(Settings.SAVE).isEmpty()) {
       warning(
           "jobs",
           "A crash would lose jobs",
@@ -249,7 +251,8 @@ final class ConsoleDiagnosis {
           "jobs",
           "A restart would lose all jobs",
           node == null
-              ? "The queues are only in memory. To keep them, set dir and appendonly yes."
+              ? "The queues are only in memory. To keep them, set "
+                  + (keepsFiles ? "appendonly yes." : "dir.")
               : "These nodes keep their log in memory, which is meant for tests.");
     }
   }

@@ -67,6 +67,8 @@ public final class Config {
   private volatile List<String> warnings = List.of();
   private volatile Map<Setting<?>, ConfigDirective> secretsFromFiles = Map.of();
   private volatile @Nullable Path temporaryDirectory;
+  private volatile Set<Setting<?>> given = Set.of();
+  private volatile @Nullable AppendOnlyDefault appendOnlyDefault;
 
   /** All settings at their defaults, without a file. */
   public Config() {
@@ -159,6 +161,29 @@ public final class Config {
     return values.isDefault(setting);
   }
 
+  /** Whether a {@linkplain #load directive} has named the setting, even with its default. */
+  public boolean isSet(Setting<?> setting) {
+    return given.contains(setting);
+  }
+
+  /**
+   * Gives {@code appendonly} its {@linkplain AppendOnlyDefault default} unless it is set, before
+   * the start of a single server that keeps its files.
+   */
+  public void applyAppendOnlyDefault() {
+    if (!isSet(Settings.APPENDONLY)) {
+      AppendOnlyDefault assumed = AppendOnlyDefault.of(values);
+      appendOnlyDefault = assumed;
+      put(Settings.APPENDONLY, assumed.isOn());
+    }
+  }
+
+  /** Whether the default has turned the append-only file on at the start. */
+  public boolean appendsByDefault() {
+    AppendOnlyDefault assumed = appendOnlyDefault;
+    return assumed != null && assumed.isOn() && !isSet(Settings.APPENDONLY);
+  }
+
   /**
    * Returns the reply of {@code CONFIG GET}: each setting that matches a pattern, once. Hidden
    * settings match only by their full name. An alias counts as a setting of its own.
@@ -193,7 +218,7 @@ public final class Config {
     secretsFromFiles = joined(secretsFromFiles, loader.secretsFromFiles());
     users = Stream.concat(users.stream(), loader.users().stream()).toList();
     warnings = loader.warnings();
-    if (file != null) {}
+    given = Set.copyOf(Stream.concat(given.stream(), loader.given().stream()).toList());
   }
 
   private static <K, V> Map<K, V> joined(Map<K, V> a, Map<K, V> b) {
@@ -272,12 +297,31 @@ public final class Config {
       List<String> now = isMember || lines == null ? null : lines.get();
       ConfigFile.write(
           file,
-          ConfigRewriter.rewrite(file, old, values, now, secretsFromFiles, withDefaults, isMember));
+          ConfigRewriter.rewrite(
+              file,
+              old,
+              values,
+              now,
+              secretsFromFiles,
+              isMember ? Map.of() : linesNeeded(),
+              withDefaults,
+              isMember));
     } catch (IOException e) {
       throw new ConfigException("ERR Rewriting config file: " + FileErrors.reason(e));
     } catch (ConfigException e) {
       throw new ConfigException("ERR Rewriting config file: " + e.getMessage());
     }
+  }
+
+  /** For the settings without a fixed default: whether a restart needs a line to get the value. */
+  private Map<Setting<?>, Boolean> linesNeeded() {
+    AppendOnlyDefault assumed = appendOnlyDefault;
+    if (assumed == null) {
+      return isSet(Settings.APPENDONLY) ? Map.of(Settings.APPENDONLY, true) : Map.of();
+    }
+    return assumed.losesItsFile(values)
+        ? Map.of(Settings.APPENDONLY, true, Settings.APPENDDIRNAME, true)
+        : Map.of(Settings.APPENDONLY, !assumed.holdsFor(values));
   }
 
   /**
@@ -339,6 +383,8 @@ public final class Config {
     Config copy = new Config(file);
     copy.values = values;
     copy.temporaryDirectory = temporaryDirectory;
+    copy.given = given;
+    copy.appendOnlyDefault = appendOnlyDefault;
     copy.renamedCommands = renamedCommands;
     copy.users = users;
     copy.warnings = warnings;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Applies directives to {@link SettingValues}. */
 final class ConfigLoader {
@@ -24,6 +25,11 @@ final class ConfigLoader {
 
   SettingValues values() {
     return values;
+  }
+
+  /** The settings that the directives have named. */
+  Set<Setting<?>> given() {
+    return given.keySet();
   }
 
   /** The {@code user} directives. */

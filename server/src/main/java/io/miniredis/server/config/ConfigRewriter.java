@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class ConfigRewriter {
   private final SettingValues now;
   private final SettingValues fileValues = SettingValues.defaults();
   private final Set<Setting<?>> inIncludes = new HashSet<>();
+  private final Map<Setting<?>, Boolean> missingLines = new HashMap<>(); // whether each is needed
   private final Set<Setting<?>> forced = new HashSet<>();
   private final Set<Setting<?>> written = new HashSet<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -51,6 +53,8 @@ final class ConfigRewriter {
    * @param old the current contents, empty if the file does not exist
    * @param users the lines that define users; null keeps those of the file
    * @param secretsFromFiles the settings that {@code _FILE} variables set
+   * @param linesNeeded whether to append a setting that the file lacks, where the table's default
+   *     does not tell
    * @param withDefaults whether every setting is rewritten
    * @param isMember whether replicated settings keep their lines
    */
@@ -60,6 +64,7 @@ final class ConfigRewriter {
       SettingValues now,
       @Nullable List<String> users,
       Map<Setting<?>, ConfigDirective> secretsFromFiles,
+      Map<Setting<?>, Boolean> linesNeeded,
       boolean withDefaults,
       boolean isMember) {
     secretsFromFiles.forEach(
@@ -78,6 +83,7 @@ final class ConfigRewriter {
       Settings.all().stream().filter(Settings::isReplicated).forEach(untouched::add);
     }
     ConfigRewriter rewrite = new ConfigRewriter(now, users, untouched);
+    rewrite.missingLines.putAll(linesNeeded);
     if (withDefaults) {
       rewrite.forced.addAll(Settings.all());
     }
@@ -96,6 +102,7 @@ final class ConfigRewriter {
     for (ConfigDirective directive : ConfigFile.read(file)) {
       Setting<?> setting = Settings.find(directive.name());
       if (setting != null) {
+        missingLines.remove(setting);
         if (!directive.where().startsWith(file + ":")) {
           inIncludes.add(setting);
         }
@@ -118,7 +125,8 @@ final class ConfigRewriter {
     if (setting == Settings.CLUSTER_FORCE_RECOVERY && now.get(Settings.CLUSTER_FORCE_RECOVERY)) {
       return false; // a later loss of the majority would force a recovery unasked
     }
-    return forced.contains(setting) || !now.same(setting, fileValues);
+    return forced.contains(setting)
+        || missingLines.getOrDefault(setting, !now.same(setting, fileValues));
   }
 
   private void appendUsers() {

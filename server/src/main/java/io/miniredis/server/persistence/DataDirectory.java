@@ -10,7 +10,6 @@ import io.miniredis.server.persistence.aof.StoredAof;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
-import io.miniredis.server.value.ValueLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,24 +25,27 @@ import org.slf4j.LoggerFactory;
  * serves an empty or older state beside it, and it changes no file to decide, but for setting aside
  * one that the operator has waived.
  *
+ * <p>{@link LoadDecision} chooses between the snapshot and the append-only file of a single server,
+ * which may be a replica. This class adds the other files, and the rules for a member:
+ *
  * <pre>
- * on disk                    server or replica,  server or replica,  new member, before
- *                            appendonly no       appendonly yes      bootstrap
- * nothing                    empty               empty               empty
- * snapshot                   snapshot            snapshot            snapshot
- * append-only file           FAILS               append-only file    append-only file
- * both                       snapshot, warns     append-only file    append-only file (1)
- * both, the snapshot newer   snapshot, warns     FAILS               FAILS (2)
+ * on disk                    server, appendonly off   server, on   new member, before bootstrap
+ * snapshot                                                         snapshot
+ * append-only file                                                 append-only file
+ * both                                                             append-only file (1)
+ * both, the snapshot newer                                         FAILS (2)
  * a misplaced append-only
- *   file, or no manifest     FAILS (3)           FAILS               FAILS
- * only one of other names    FAILS (3)           FAILS               FAILS
- * Raft log                   FAILS               FAILS               the log (4)
+ *   file, or no manifest     FAILS (3)                FAILS        FAILS
+ * only one of other names    FAILS (3)                FAILS        FAILS
+ * Raft log                   FAILS                    FAILS        the log (4)
  * </pre>
  *
  * <ol>
- *   <li>With {@code appendonly no} it fails if the files do not show which is newer.
- *   <li>It takes the snapshot with {@code appendonly no}, or if a member has written it.
- *   <li>With a snapshot it loads that and warns, as Redis does.
+ *   <li>Without {@code appendonly yes} it takes a snapshot with the same data, and fails if the
+ *       files do not show which is newer. If that is not set at all, it also takes a restored
+ *       snapshot, as a single server would.
+ *   <li>It takes the snapshot without {@code appendonly yes}, or if a member has written it.
+ *   <li>With a snapshot it loads that and warns, as Redis does, unless the file is ours and newer.
  *   <li>{@link InitialData} has the files that the group must then know.
  * </ol>
  *
@@ -79,38 +81,36 @@ final class DataDirectory {
   final Path snapshotFile;
   final StoredData data;
   private final List<StrayFile> strays;
-  private final ValueLimits limits;
+  final Path cleanStopFile;
   private final Waivers waivers;
+  private final AppendOnlyMode mode;
 
   private DataDirectory(
-      Config config,
-      Disk disk,
-      DataFileLocks locks,
-      ValueLimits limits,
-      Waivers waivers,
-      boolean appends)
+      Config config, Disk disk, DataFileLocks locks, Waivers waivers, AppendOnlyMode mode)
       throws IOException {
     this.config = config;
     this.disk = disk;
     this.locks = locks;
-    this.limits = limits;
     this.waivers = waivers;
+    this.mode = mode;
     snapshotFile = locks.snapshot();
     directory = locks.directory();
     raft = directory.resolve("raft");
     aofDirectory = directory.resolve(config.get(Settings.APPENDDIRNAME)).normalize();
     String aofName = config.get(Settings.APPENDFILENAME);
     aofLock = DataFileLocks.appendOnlyName(config.get(Settings.APPENDDIRNAME), aofName);
+    cleanStopFile = CleanStop.fileOf(directory, aofLock);
     if (disk.exists(directory.resolve(PendingRestore.INCOMPLETE))) {
       throw new DataException(
           directory.resolve(PendingRestore.INCOMPLETE),
           "mini-redis restore was interrupted. Run it again");
     }
-    StoredAof aof = StoredAof.find(disk, aofDirectory, aofName);
-    StoredData stored = StoredData.read(disk, snapshotFile, aof, limits);
-    // Where the snapshot is the only persistence, such a file is what is left of the data.
-    boolean skipsSnapshot =
-        stored.snapshot() != null && stored.snapshot().isZeroLength() && (appends || hasRaftLog());
+    StoredAof aof = findAof();
+    CleanStop stop = aof == null ? null : CleanStop.read(disk, cleanStopFile);
+    StoredData stored = StoredData.read(disk, snapshotFile, aof, stop);
+    // Where the snapshot was the only persistence, such a file is what is left of the data.
+    boolean hasLog = mode == AppendOnlyMode.YES || (mode.appends() && aof != null) || hasRaftLog();
+    boolean skipsSnapshot = stored.snapshot() != null && stored.snapshot().isZeroLength() && hasLog;
     if (skipsSnapshot) {
       LOG.warn("Ignoring {}, which has a length of 0", snapshotFile);
     }
@@ -125,22 +125,24 @@ final class DataDirectory {
    *
    * @throws DataException if the directory is a member's, or a restore was interrupted
    */
-  static DataDirectory ofServer(
-      Config config, Disk disk, DataFileLocks locks, ValueLimits limits, boolean appends)
+  static DataDirectory ofServer(Config config, Disk disk, DataFileLocks locks, AppendOnlyMode mode)
       throws IOException {
     Waivers waivers = new Waivers(config, disk, locks.directory());
-    DataDirectory found = new DataDirectory(config, disk, locks, limits, waivers, appends);
+    DataDirectory found = new DataDirectory(config, disk, locks, waivers, mode);
     found.refuseFilesOfMember();
-    return found.withoutWaivedFiles(appends);
+    return found.withoutWaivedFiles();
   }
 
   /** As {@link #ofServer}, for a member. */
-  static DataDirectory ofMember(
-      Config config, Disk disk, DataFileLocks locks, ValueLimits limits, boolean appends)
+  static DataDirectory ofMember(Config config, Disk disk, DataFileLocks locks, AppendOnlyMode mode)
       throws IOException {
     Waivers waivers = new Waivers(config, disk, locks.directory());
-    return new DataDirectory(config, disk, locks, limits, waivers, appends)
-        .withoutWaivedFiles(appends);
+    return new DataDirectory(config, disk, locks, waivers, mode).withoutWaivedFiles();
+  }
+
+  /** The append-only file as it is now; null if there is none. */
+  @Nullable StoredAof findAof() throws IOException {
+    return StoredAof.find(disk, aofDirectory, config.get(Settings.APPENDFILENAME));
   }
 
   private void refuseFilesOfMember() throws IOException {
@@ -166,37 +168,69 @@ final class DataDirectory {
    *
    * @throws DataException if it would start without data that is in this directory
    */
-  Source forServer(boolean appends) throws IOException {
-    Source source = preloads() ? Source.PRELOAD_FILE : chooseForServer(appends);
+  Source forServer() throws IOException {
+    Source source = preloads() ? Source.PRELOAD_FILE : chooseForServer();
     waivers.reportUnused();
     return source;
   }
 
-  private Source chooseForServer(boolean appends) throws IOException {
+  private Source chooseForServer() throws IOException {
     requireLinkTargets();
-    checkStrays(!appends && data.snapshot() != null, appends);
+    checkStrays(mode);
     StoredAof aof = data.aof();
-    if (appends && aof != null) {
-      requireCurrentAppendOnlyFile(aof);
-      warnOfLaterSnapshot(aof);
-      return Source.APPEND_ONLY_FILE;
+    Source withoutAof = data.snapshot() == null ? Source.NOTHING : Source.SNAPSHOT;
+    if (aof == null) {
+      return withoutAof;
     }
-    if (aof != null && data.hasAppendOnlyData() && !isOfAnotherServer(aofLock, filesOf(aof))) {
-      if (data.snapshot() != null) {
+    LoadDecision decision = LoadDecision.of(mode, data);
+    return switch (decision) {
+      case NOTHING, SNAPSHOT, AOF_IS_OFF, AOF_IS_NEWER -> {
+        checkIgnoredAof(decision, aof);
+        yield withoutAof;
+      }
+      case RESTORED_SNAPSHOT -> {
         LOG.warn(
-            "Loading {} and ignoring the append-only file {}, because appendonly is off. If that"
-                + " file has the newer data, restart with appendonly yes before anything is written",
+            "Loading {} instead of the append-only file {}, because it has been replaced since that"
+                + " file was last written",
             snapshotFile,
             aof.path());
-      } else if (aof.parts().isEmpty() || !areEmpty(aof.parts())) {
+        yield Source.SNAPSHOT;
+      }
+      case APPEND_ONLY_FILE, AOF_IS_EMPTY, SNAPSHOT_IS_NEWER, UNCLEAR -> {
+        refuseConflict(decision, aof);
+        warnOfLaterSnapshot(aof);
+        yield Source.APPEND_ONLY_FILE;
+      }
+    };
+  }
+
+  /** Fails if the append-only file, which is off, has data that the start would lack. */
+  private void checkIgnoredAof(LoadDecision decision, StoredAof aof) throws IOException {
+    if (!data.hasAppendOnlyData() || isOfAnotherServer(aofLock, filesOf(aof), data)) {
+      return;
+    }
+    if (decision == LoadDecision.AOF_IS_NEWER) {
+      requireWaiver(
+          aof.path(),
+          filesOf(aof),
+          "this append-only file is newer than the snapshot "
+              + snapshotFile
+              + ", but appendonly is off. To load it, set appendonly yes; to load the snapshot");
+    } else if (decision == LoadDecision.AOF_IS_OFF) {
+      if (aof.parts().isEmpty() || !areEmpty(aof.parts())) {
         requireWaiver(
             aof.path(),
             filesOf(aof),
             "this append-only file has data, but appendonly is off and there is no snapshot. To"
                 + " load it, set appendonly yes; to start empty");
       }
+    } else if (!aof.isOurs()) {
+      LOG.warn(
+          "Loading {} and ignoring the append-only file {}, because appendonly is off. If that"
+              + " file has the newer data, restart with appendonly yes before anything is written",
+          snapshotFile,
+          aof.path());
     }
-    return data.snapshot() == null ? Source.NOTHING : Source.SNAPSHOT;
   }
 
   /**
@@ -204,14 +238,14 @@ final class DataDirectory {
    *
    * @throws DataException if it has data that a bootstrap could not load
    */
-  void checkForMember(boolean appends) throws IOException {
+  void checkForMember() throws IOException {
     if (preloads()) {
       return;
     }
     requireLinkTargets();
     boolean isNew = !hasRaftLog();
     if (isNew || strays.stream().anyMatch(stray -> stray.kind() == StrayFile.Kind.MISPLACED)) {
-      checkStrays(false, true);
+      checkStrays(AppendOnlyMode.YES);
     }
     boolean isAofInUse = data.hasAppendOnlyData() && isInUse(aofLock);
     if (isNew && (isAofInUse || (data.hasSnapshotData() && isSnapshotInUse()))) {
@@ -220,7 +254,7 @@ final class DataDirectory {
           "another server is still writing this. Stop it, so that its last writes are imported too");
     }
     if (isNew && !PendingRestore.isIn(disk, directory)) {
-      chooseForBootstrap(appends);
+      chooseForBootstrap();
     }
     waivers.reportUnused();
   }
@@ -230,15 +264,15 @@ final class DataDirectory {
    *
    * @throws DataException if the snapshot and the append-only file may each have the newer data
    */
-  Source forBootstrap(boolean appends) throws IOException {
-    Source source = chooseForBootstrap(appends);
+  Source forBootstrap() throws IOException {
+    Source source = chooseForBootstrap();
     if (source == Source.APPEND_ONLY_FILE && data.aof() != null) {
       warnOfLaterSnapshot(data.aof());
     }
     return source;
   }
 
-  private Source chooseForBootstrap(boolean appends) throws IOException {
+  private Source chooseForBootstrap() throws IOException {
     if (PendingRestore.isIn(disk, directory)) {
       if (preloads() || data.hasSnapshotData() || data.hasAppendOnlyData()) {
         throw new DataException(
@@ -259,10 +293,18 @@ final class DataDirectory {
     if (data.snapshot() == null || data.snapshot().isEmpty()) {
       return Source.APPEND_ONLY_FILE;
     }
+    boolean appends = mode.appends();
+    boolean isRestored = data.isSnapshotReplaced() && !config.isSet(Settings.APPENDONLY);
+    if (!appends && (isRestored || data.haveSameData())) {
+      return Source.SNAPSHOT; // other members may have a copy of it
+    }
+    if (data.isSnapshotSuperseded()) {
+      return Source.APPEND_ONLY_FILE;
+    }
     if (data.isSnapshotNewer() && (!appends || !data.snapshot().group().isEmpty())) {
       return Source.SNAPSHOT;
     }
-    requireCurrentAppendOnlyFile(data.aof());
+    refuseConflict(LoadDecision.of(AppendOnlyMode.YES, data), data.aof());
     if (!appends && !data.snapshot().hasVersion()) {
       throw new DataException(
           data.aof().path(),
@@ -297,33 +339,50 @@ final class DataDirectory {
     }
   }
 
-  /**
-   * @param onlyWarns whether the server loads a snapshot and has no use for append-only files
-   * @param needsAof whether a snapshot is no substitute for an append-only file
-   */
-  private void checkStrays(boolean onlyWarns, boolean needsAof) throws IOException {
-    boolean hasOwn = data.aof() != null || (data.snapshot() != null && !needsAof);
+  private void checkStrays(AppendOnlyMode as) throws IOException {
     for (StrayFile stray : strays) {
-      boolean fails =
-          !onlyWarns
-              && (stray.kind() == StrayFile.Kind.MISPLACED
-                  || (stray.kind() == StrayFile.Kind.OTHER_NAME && !hasOwn));
       boolean matters =
           stray.kind() != StrayFile.Kind.SET_ASIDE
               || (data.aof() == null && data.snapshot() == null);
-      if (!matters || isOfAnotherServer(stray.lock(), stray.files())) {
+      if (!matters) {
         continue;
       }
+      StoredData compared = StoredData.read(disk, snapshotFile, stray.asAofOfOurs(disk), null);
+      if (isOfAnotherServer(stray.lock(), stray.files(), compared)) {
+        continue;
+      }
+      boolean fails = stopsStart(stray.kind(), as, compared);
       // Beside other data, a misplaced file without keys may be the state after FLUSHALL.
       boolean mayBeNewer =
           stray.kind() == StrayFile.Kind.MISPLACED
               && (data.aof() != null || data.hasSnapshotData());
       if (fails && (mayBeNewer || !areEmpty(stray.files()))) {
-        requireWaiver(stray.path(), stray.files(), stray.problem() + "; to start without it");
+        String without =
+            data.snapshot() != null && data.aof() == null
+                ? "from " + snapshotFile + " instead"
+                : "without it";
+        requireWaiver(stray.path(), stray.files(), stray.problem() + "; to start " + without);
       } else {
         LOG.warn("Ignoring {}: {}", stray.path(), stray.problem());
       }
     }
+  }
+
+  /**
+   * @param compared the stray file beside this server's snapshot; without it if it is not ours
+   */
+  private boolean stopsStart(StrayFile.Kind kind, AppendOnlyMode as, StoredData compared) {
+    boolean isMisplaced = kind == StrayFile.Kind.MISPLACED;
+    if (!isMisplaced && (kind != StrayFile.Kind.OTHER_NAME || data.aof() != null)) {
+      return false;
+    }
+    if (data.snapshot() == null || as == AppendOnlyMode.YES || (isMisplaced && as.appends())) {
+      return true;
+    }
+    SnapshotHead base = compared.base();
+    return base == null
+        ? as.appends()
+        : compared.isAofNewer() && !isOfOtherSnapshot(base.owner(), compared);
   }
 
   /** Whether an append-only file has parts, and none has a key, a function or a command. */
@@ -332,7 +391,7 @@ final class DataDirectory {
     for (Path part : parts) {
       boolean isEmpty =
           part.toString().endsWith(".rdb")
-              ? SnapshotHead.read(disk, part, limits).isEmpty()
+              ? SnapshotHead.read(disk, part).isEmpty()
               : disk.exists(part) && !StoredAof.mayHaveCommands(disk, part);
       if (!isEmpty) {
         return false;
@@ -341,25 +400,60 @@ final class DataDirectory {
     return !parts.isEmpty();
   }
 
-  private boolean isOfAnotherServer(@Nullable String lock, List<Path> files) {
-    if (isInUse(lock)) {
+  /**
+   * @param compared the append-only file beside this server's snapshot
+   */
+  private boolean isOfAnotherServer(@Nullable String lock, List<Path> files, StoredData compared) {
+    SnapshotHead base = SnapshotHead.ofNewestBase(disk, files);
+    FileOwner owner = base == null ? null : base.owner();
+    if (owner != null
+        && (owner.isOtherThan(FileOwner.of(config))
+            || (owner.isByDefault() && isOfOtherSnapshot(owner, compared)))) {
+      LOG.info("Ignoring {}: it is of the server of {}", files.get(0), owner.snapshotName());
       return true;
     }
-    FileOwner self = FileOwner.of(config);
-    for (Path file : files) {
-      if (file.toString().endsWith(".base.rdb")
-          && SnapshotHead.read(disk, file, limits).isOfOtherThan(self)) {
-        LOG.info("Ignoring {}: it is of a server with another port and dbfilename", file);
-        return true;
-      }
-    }
-    return false;
+    return isInUse(lock);
   }
 
-  /** Whether the append-only file must be rewritten, so that the next start judges it rightly. */
+  /** A file that continues our snapshot is ours, although {@code dbfilename} has changed. */
+  private boolean isOfOtherSnapshot(@Nullable FileOwner owner, StoredData compared) {
+    return owner != null
+        && !owner.snapshotName().equals(config.get(Settings.DBFILENAME))
+        && compared.progress() != StoredData.Progress.AHEAD;
+  }
+
+  /**
+   * Whether the loaded append-only file needs a rewrite, for a start after a crash to choose it.
+   */
   boolean needsNewBase() {
-    return data.needsNewBase()
-        || (data.base() != null && data.base().isOfOtherThan(FileOwner.of(config)));
+    FileOwner self = FileOwner.of(config);
+    FileOwner owner = data.base() == null ? null : data.base().owner();
+    boolean namesAnother =
+        owner == null
+            ? self.isByDefault()
+            : owner.isOtherThan(self) || (self.isByDefault() && !owner.isByDefault());
+    return namesAnother
+        || data.isContinuedByRedis()
+        || (data.isSnapshotSuperseded()
+            && LoadDecision.of(mode, data.afterCrash()) != LoadDecision.APPEND_ONLY_FILE);
+  }
+
+  /** Tells the versions which data the start has loaded. */
+  void initialize(DataVersions versions, Source source, long changes) throws IOException {
+    StoredAof aof = data.aof();
+    SnapshotHead snapshot = data.snapshot();
+    if (aof != null
+        && (source == Source.APPEND_ONLY_FILE
+            || (source == Source.SNAPSHOT && data.haveSameData()))) {
+      long version = data.versionOf(Source.APPEND_ONLY_FILE);
+      versions.loaded(data.highestVersion(), version, aof.appendedBytes(disk), changes);
+    } else {
+      long appended = snapshot != null && data.isSnapshotAhead() ? snapshot.appendedBytes() : 0;
+      versions.loaded(data.highestVersion(), data.versionOf(source), appended, changes);
+    }
+    if (source == Source.PRELOAD_FILE) {
+      versions.replaced();
+    }
   }
 
   // ---- waivers
@@ -417,7 +511,7 @@ final class DataDirectory {
   }
 
   /** Renames the waived files that this server would load, and returns what is left. */
-  private DataDirectory withoutWaivedFiles(boolean appends) throws IOException {
+  private DataDirectory withoutWaivedFiles() throws IOException {
     Subject snapshot = subjectOf(Source.SNAPSHOT);
     Subject aof = subjectOf(Source.APPEND_ONLY_FILE);
     boolean dropsSnapshot = snapshot != null && waivers.covers(snapshot) && !isSnapshotInUse();
@@ -428,9 +522,7 @@ final class DataDirectory {
     if (aof != null && dropsAof) {
       setAside(aof.files());
     }
-    return dropsSnapshot || dropsAof
-        ? new DataDirectory(config, disk, locks, limits, waivers, appends)
-        : this;
+    return dropsSnapshot || dropsAof ? new DataDirectory(config, disk, locks, waivers, mode) : this;
   }
 
   /** No file goes before all have their new names, so a crash leaves a complete set. */
@@ -469,29 +561,31 @@ final class DataDirectory {
     return lock != null && locks.isHeldByAnother(directory.resolve(lock));
   }
 
-  private void requireCurrentAppendOnlyFile(StoredAof stored) throws IOException {
-    if (data.snapshot() == null || stored.parts().isEmpty()) {
+  /** Fails unless the append-only file may be loaded. A snapshot in use is another server's. */
+  private void refuseConflict(LoadDecision decision, StoredAof stored) throws IOException {
+    if (decision == LoadDecision.APPEND_ONLY_FILE || isSnapshotInUse()) {
       return;
     }
-    boolean hidesSnapshot =
-        data.hasSnapshotData()
-            && !data.hasAppendOnlyData()
-            && data.snapshot().version() != data.appendOnlyVersion();
-    if ((hidesSnapshot || data.isSnapshotNewer()) && !isSnapshotInUse()) {
-      throw new DataException(
-          snapshotFile,
-          (hidesSnapshot
-                  ? "this snapshot has data, but appendonly yes would load the empty"
-                  : "this snapshot is newer than the")
-              + " append-only file "
-              + stored.path()
-              + ". Move the one that you do not want out of "
-              + directory
-              + ": the snapshot, or "
-              + (stored.path().startsWith(aofDirectory) ? aofDirectory : stored.path())
-              + howToStartWithout(Source.SNAPSHOT)
-              + howToStartWithout(Source.APPEND_ONLY_FILE));
-    }
+    String problem =
+        switch (decision) {
+          case AOF_IS_EMPTY -> "this snapshot has data, but appendonly yes would load the empty";
+          case SNAPSHOT_IS_NEWER -> "this snapshot is newer than the";
+          default -> "it is unclear whether to load this snapshot or the";
+        };
+    throw new DataException(
+        snapshotFile,
+        problem
+            + " append-only file "
+            + stored.path()
+            + (decision == LoadDecision.UNCLEAR && !stored.isOurs()
+                ? ", which Redis has written. If Redis ran with appendonly yes, set that here too"
+                : "")
+            + ". Move the one that you do not want out of "
+            + directory
+            + ": the snapshot, or "
+            + (stored.path().startsWith(aofDirectory) ? aofDirectory : stored.path())
+            + howToStartWithout(Source.SNAPSHOT)
+            + howToStartWithout(Source.APPEND_ONLY_FILE));
   }
 
   private void warnOfLaterSnapshot(StoredAof stored) {
@@ -506,16 +600,23 @@ final class DataDirectory {
     }
     if (data.snapshot() != null
         && !stored.parts().isEmpty()
-        && !data.snapshot().hasVersion()
-        && data.snapshot().createdMillis() > data.appendOnlyVersion()
-        && !isSavedAtStop(data.snapshot(), stored)) {
+        && !data.isSnapshotSuperseded()
+        && isSavedLater(data.snapshot(), stored)) {
       LOG.warn(
           "Loading the append-only file {}, although {} was written later. That is normal after a"
-              + " shutdown. Only if appendonly was off then, the snapshot has the newer data: stop the server with SHUTDOWN NOSAVE, and"
-              + " move the append-only file away",
+              + " shutdown. Only if appendonly was off then, the snapshot has the newer data: see "
+              + Docs.URL
+              + "docs/guides/recovery.md",
           stored.path(),
           snapshotFile);
     }
+  }
+
+  /** Whether a snapshot of Redis was written after the append-only file had ended. */
+  private boolean isSavedLater(SnapshotHead snapshot, StoredAof stored) {
+    return !snapshot.hasVersion()
+        && snapshot.createdMillis() > data.appendOnlyVersion()
+        && !isSavedAtStop(snapshot, stored);
   }
 
   /** If its append-only file is on, Redis 8 updates the manifest just before its final snapshot. */
@@ -524,12 +625,20 @@ final class DataDirectory {
   }
 
   /**
-   * After a repaired append-only file was loaded: renames a snapshot that has changes which the
-   * repair removed, since the next save would replace it.
+   * After the append-only file was loaded: renames a snapshot with writes that it may lack, since
+   * the next save would replace their only copy.
    */
-  void keepSnapshotThatIsAhead() throws IOException {
+  void keepSnapshotWithOtherWrites() throws IOException {
+    SnapshotHead snapshot = data.snapshot();
+    StoredAof aof = data.aof();
     if (data.isSnapshotAhead()) {
       setSnapshotAside(".newer");
+    } else if (snapshot != null
+        && aof != null
+        && !snapshot.isEmpty()
+        && !config.get(Settings.SAVE).isEmpty() // or it may be another server's
+        && (aof.isOurs() ? data.isSnapshotForeign() : isSavedLater(snapshot, aof))) {
+      setSnapshotAside(".ignored");
     }
   }
 }

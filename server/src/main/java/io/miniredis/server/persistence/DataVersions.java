@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * snapshot has changes that the append-only file lacks: it then has the higher version.
  *
  * <p>While the append-only file is on, a snapshot has the version of its base, and the size of its
- * incremental files. So an older or truncated copy of them shows too.
+ * incremental files. So an older or truncated copy of them shows too, and so do later changes.
  *
  * <p>The times of the files cannot tell: a copy loses them, and every shutdown writes a snapshot
  * after the last append. A version is a time in milliseconds, so that the files of different
@@ -26,9 +26,11 @@ final class DataVersions {
   private volatile long ofBase;
   private volatile long ofData;
   private volatile long changes; // the server's count when the data had that version
+  private volatile long appendedOfData; // the size of the incremental files at that time
+  private volatile boolean isBaseBehind;
 
   /**
-   * @param isAppending whether the append-only file is on, and has all data
+   * @param isAppending whether the append-only file is on, has all data, and has not failed
    * @param syncedBytes fsyncs its incremental files, and gives their least size
    */
   DataVersions(Clock clock, BooleanSupplier isAppending, LongSupplier syncedBytes) {
@@ -42,8 +44,10 @@ final class DataVersions {
    *
    * @param highest of all files in the directory
    * @param loaded of the data that was loaded
+   * @param appended the size of the incremental files with that data; 0 if there are none
    */
-  void loaded(long highest, long loaded, long changes) {
+  void loaded(long highest, long loaded, long appended, long changes) {
+    appendedOfData = appended;
     this.highest = highest;
     this.changes = changes;
     ofBase = loaded;
@@ -56,19 +60,19 @@ final class DataVersions {
   }
 
   /**
-   * The version of a snapshot: that of the append-only file if this has all its changes too.
+   * Gives a snapshot its version: that of the append-only file if this has all its changes too.
    * Otherwise it stays while the server's count of changes does.
    */
-  long ofSnapshot(long changesNow) {
-    if (isAppending.getAsBoolean()) {
-      return ofBase;
+  void stamp(SnapshotFile snapshot) {
+    long synced = isAppending.getAsBoolean() ? syncedBytes.getAsLong() : 0;
+    if (isAppending.getAsBoolean()) { // again, since that write or fsync may have failed
+      snapshot.dataVersion(ofBase);
+      snapshot.appendedBytes(synced);
+    } else {
+      snapshot.dataVersion(snapshot.changes() == changes ? ofData : next(snapshot.changes()));
+      snapshot.appendedBytes(appendedOfData);
+      isBaseBehind = ofData != ofBase;
     }
-    return changesNow == changes ? ofData : next(changesNow);
-  }
-
-  /** The size that a snapshot of this moment records for the incremental files; 0 for none. */
-  long appendedBytes() {
-    return isAppending.getAsBoolean() ? syncedBytes.getAsLong() : 0;
   }
 
   /** A version above all others, as a new base has. */
@@ -77,11 +81,21 @@ final class DataVersions {
     highest = next;
     changes = changesNow;
     ofData = next;
+    appendedOfData = 0;
     return next;
   }
 
   /** The manifest now lists the base that got the last version. */
   void baseWritten() {
     ofBase = ofData;
+    isBaseBehind = false;
+  }
+
+  /**
+   * Whether the last snapshot has a higher version than the base. An append-only file that has
+   * recovered from a failure then needs a new base, or a start would take it to be older.
+   */
+  boolean isBaseBehind() {
+    return isBaseBehind;
   }
 }

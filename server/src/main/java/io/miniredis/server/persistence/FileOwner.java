@@ -5,12 +5,13 @@ import io.miniredis.server.config.table.Settings;
 
 /**
  * The server that has written the base of an append-only file, among those that share {@code dir}.
- * Such servers differ in both fields. One alone proves nothing: an operator may have changed it.
  *
  * @param snapshotName its {@code dbfilename}
  * @param address its ports and its Unix socket
+ * @param isByDefault whether {@code appendonly} was not set. The file then belongs to the snapshot
+ *     of that name, as the server's data would without the file
  */
-record FileOwner(String snapshotName, String address) {
+record FileOwner(String snapshotName, String address, boolean isByDefault) {
   static FileOwner of(Config config) {
     return new FileOwner(
         config.get(Settings.DBFILENAME),
@@ -18,9 +19,15 @@ record FileOwner(String snapshotName, String address) {
             " ",
             config.text(Settings.PORT),
             config.text(Settings.TLS_PORT),
-            config.text(Settings.UNIXSOCKET)));
+            config.text(Settings.UNIXSOCKET)),
+        config.appendsByDefault());
   }
 
+  FileOwner withSnapshotName(String name) {
+    return new FileOwner(name, address, isByDefault);
+  }
+
+  /** Whether both differ. One alone proves nothing: an operator may have changed it. */
   boolean isOtherThan(FileOwner server) {
     return !snapshotName.equals(server.snapshotName) && !address.equals(server.address);
   }

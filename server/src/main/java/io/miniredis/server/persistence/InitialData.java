@@ -51,14 +51,13 @@ public final class InitialData {
   private Source source = Source.NOTHING;
   private String problem = "";
 
-  InitialData(
-      Engine engine, Persistence persistence, Disk disk, DataDirectory found, boolean appends)
+  InitialData(Engine engine, Persistence persistence, Disk disk, DataDirectory found)
       throws IOException {
     this.engine = engine;
     this.persistence = persistence;
     this.disk = disk;
     this.found = found;
-    found.checkForMember(appends);
+    found.checkForMember();
     hasRaftLog = found.hasRaftLog();
     if (found.data.snapshot() != null && found.data.hasSnapshotData()) {
       add(
@@ -84,7 +83,7 @@ public final class InitialData {
           restore.backup().manifest().origin().lineage());
     }
     try {
-      source = found.forBootstrap(appends);
+      source = found.forBootstrap();
     } catch (DataException e) {
       problem =
           String.valueOf(e.getMessage()); // it matters only if the group is not bootstrapped yet

@@ -41,6 +41,7 @@ final class MisconfGuard {
 
   /** Applies changes of the relevant settings at once. */
   void followSettings() {
+    config.onChange(Settings.APPENDONLY, on -> update());
     config.onChange(Settings.SAVE, points -> update());
     config.onChange(Settings.STOP_WRITES_ON_BGSAVE_ERROR, on -> update());
   }
@@ -56,7 +57,7 @@ final class MisconfGuard {
 
   private @Nullable String reason() {
     AppendOnlyFile aof = appendOnly.get();
-    IOException failure = aof == null ? null : aof.failure();
+    IOException failure = aof == null || !aof.isWanted() ? null : aof.failure();
     if (failure != null) {
       return NOT_APPENDED + FileErrors.reason(failure);
     }

@@ -48,6 +48,7 @@ public final class Persistence {
   private final MisconfGuard misconfGuard;
   private final SnapshotJobs snapshots;
   private final DataVersions versions;
+  private final KnownSnapshot known;
   private final Backups backups;
   private final BackupScheduler backupScheduler;
   private final DataReplacer replacer;
@@ -55,7 +56,7 @@ public final class Persistence {
   final PersistenceJobs jobs;
   private final PersistenceLifecycle lifecycle = new PersistenceLifecycle();
   private final PersistenceCron cron;
-  private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
+  private final AppendOnlyMode modeAtStart; // CONFIG SET must not change which file is loaded
   private volatile CompletableFuture<@Nullable Void> baseBegun = new CompletableFuture<>();
 
   // Each is set at most once, by the way in which the server starts.
@@ -70,17 +71,18 @@ public final class Persistence {
     replacer = new DataReplacer(engine, functionStore, backups);
     this.engine = engine;
     this.disk = disk;
-    appendsAtStart = engine.config().get(Settings.APPENDONLY);
+    modeAtStart = AppendOnlyMode.of(engine.config());
     locks = new DataFileLocks(engine.config(), disk);
     stallDetector = new StallDetector(disk, engine.scheduler());
     saveStatus = new SaveStatus(engine.clock());
     misconfGuard =
         new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, () -> appendOnly);
-    versions = new DataVersions(engine.clock(), this::hasWholeAppendOnlyFile, this::syncedBytes);
+    versions = new DataVersions(engine.clock(), this::hasIntactAppendOnlyFile, this::syncedBytes);
+    known = new KnownSnapshot(disk);
     snapshots =
         new SnapshotJobs(
-            engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard, versions);
-    cron = new PersistenceCron(engine, this, lifecycle, saveStatus);
+            engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard, versions, known);
+    cron = new PersistenceCron(engine, this, lifecycle, saveStatus, versions);
   }
 
   /** The online backups. */
@@ -113,10 +115,15 @@ public final class Persistence {
    */
   public void prepare() throws IOException {
     engine.loading().begin(engine.clock().millis());
+    locateAppendOnlyFile();
     locks.begin();
     if (!engine.config().get(Settings.SAVE).isEmpty()) {
       TemporarySnapshots.deleteUnfinished(disk, file());
     }
+  }
+
+  private void locateAppendOnlyFile() throws IOException {
+    engine.config().put(Settings.APPENDDIRNAME, AofLocation.directoryName(engine.config(), disk));
   }
 
   /**
@@ -144,7 +151,7 @@ public final class Persistence {
           "No 'dir' is set, so the data files are temporary, and deleted when the server stops."
               + " To keep the data, set dir");
     }
-    if (appendsAtStart && jobs.await(PersistenceJobs.Kind.REWRITE)) {
+    if (modeAtStart.appends() && jobs.await(PersistenceJobs.Kind.REWRITE)) {
       try {
         rewriteNow();
       } finally {
@@ -197,7 +204,7 @@ public final class Persistence {
   }
 
   private void reportUnusedSettings(boolean hasDirectory) {
-    if (appendsAtStart) {
+    if (modeAtStart.appends()) {
       LOG.warn(
           "appendonly yes writes no append-only file on a member of a replication group or a"
               + " cluster: the Raft log has every write. Remove the setting once the data is"
@@ -221,12 +228,9 @@ public final class Persistence {
    * @throws IOException if the node would ignore one; the one-line message contains it
    */
   public InitialData initialData() throws IOException {
+    locateAppendOnlyFile();
     return new InitialData(
-        engine,
-        this,
-        disk,
-        DataDirectory.ofMember(engine.config(), disk, locks, engine.limits(), appendsAtStart),
-        appendsAtStart);
+        engine, this, disk, DataDirectory.ofMember(engine.config(), disk, locks, modeAtStart));
   }
 
   /**
@@ -269,9 +273,15 @@ public final class Persistence {
     return disk;
   }
 
-  /** Notes the result of a load, for INFO. */
+  /** Notes a load of data that is in none of this server's files. */
   void loaded(RdbLoader.Outcome outcome) {
     saveStatus.loaded(outcome);
+    dataReplaced();
+  }
+
+  private void dataReplaced() {
+    versions.replaced();
+    known.dataReplaced();
   }
 
   private boolean isDefault(Setting<?> setting) {
@@ -315,9 +325,8 @@ public final class Persistence {
   }
 
   private void loadFiles(AppendOnlyFile aof) throws IOException {
-    DataDirectory found =
-        DataDirectory.ofServer(engine.config(), disk, locks, engine.limits(), appendsAtStart);
-    DataDirectory.Source source = found.forServer(appendsAtStart);
+    DataDirectory found = DataDirectory.ofServer(engine.config(), disk, locks, modeAtStart);
+    DataDirectory.Source source = found.forServer();
     boolean hasEvicted;
     try {
       hasEvicted = load(found, source, aof);
@@ -325,15 +334,14 @@ public final class Persistence {
       throw e.withAdvice(found.howToStartWithout(source));
     }
     if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
-      found.keepSnapshotThatIsAhead();
+      found.keepSnapshotWithOtherWrites();
     }
-    versions.loaded(found.data.highestVersion(), found.data.versionOf(source), engine.changes());
-    if (source == DataDirectory.Source.PRELOAD_FILE) {
-      versions.replaced();
-    }
-    if (appendsAtStart && lifecycle.state() == State.LOADING) {
-      startAppending(aof, source == DataDirectory.Source.APPEND_ONLY_FILE);
-      if (hasEvicted && source == DataDirectory.Source.APPEND_ONLY_FILE) {
+    found.initialize(versions, source, engine.changes());
+    known.loaded(found, source, engine.changes());
+    boolean continues = source == DataDirectory.Source.APPEND_ONLY_FILE;
+    if (modeAtStart.appends() && lifecycle.state() == State.LOADING) {
+      startAppending(aof, continues, found);
+      if (hasEvicted && continues) {
         // A command on an evicted key, appended to these files, would be replayed on its old
         // value.
         aof.stopUntilNewBase(new IOException("the file must be rewritten without evicted keys"));
@@ -341,7 +349,8 @@ public final class Persistence {
     }
     if (!aof.isWanted()) { // the setting may have changed while loading
       aof.end();
-    } else if ((!aof.isOn() || found.needsNewBase()) && lifecycle.state() == State.LOADING) {
+    } else if ((!aof.isOn() || (continues && found.needsNewBase()))
+        && lifecycle.state() == State.LOADING) {
       rewriteNow();
     }
   }
@@ -371,6 +380,7 @@ public final class Persistence {
         snapshot -> {
           jobs.cancelBy(snapshot::cancel);
           snapshot.dataVersion(versions.next(snapshot.changes()));
+          known.describe(snapshot, FileOwner.of(engine.config()));
           baseBegun.complete(null);
         },
         saveStatus::loaded);
@@ -397,12 +407,28 @@ public final class Persistence {
     return limit.finish(preloaded == null ? found.pathOf(source) : preloaded);
   }
 
-  private void startAppending(AppendOnlyFile aof, boolean isLoaded) throws IOException {
-    if (isLoaded) {
-      aof.resume();
-    } else {
-      aof.startFromScratch();
-      versions.baseWritten();
+  private void startAppending(AppendOnlyFile aof, boolean isLoaded, DataDirectory found)
+      throws IOException {
+    try {
+      if (isLoaded) {
+        aof.resume();
+      } else {
+        aof.startFromScratch();
+        versions.baseWritten();
+      }
+      if (disk.exists(found.cleanStopFile)) {
+        disk.delete(found.cleanStopFile); // only now: a crash before must repeat a restore
+      }
+    } catch (IOException e) {
+      if (modeAtStart != AppendOnlyMode.BY_DEFAULT) {
+        throw e;
+      }
+      throw new IOException(
+          "cannot write the append-only file: "
+              + FileErrors.describe(e)
+              + ". Fix that, choose another directory with --dir, or disable persistence with"
+              + " --save \"\"",
+          e);
     }
     saveStatus.changesPersisted(engine.changes());
   }
@@ -410,8 +436,17 @@ public final class Persistence {
   void endAppending() {
     AppendOnlyFile aof = appendOnly;
     if (aof != null) {
-      aof.end();
+      endAndRecord(aof);
       misconfGuard.update();
+    }
+  }
+
+  /** Ends the append-only file between two jobs, when one that is on has its base. */
+  private void endAndRecord(AppendOnlyFile aof) {
+    boolean isWhole = aof.isOn() && aof.failure() == null;
+    aof.end();
+    if (isWhole) {
+      known.recordCleanStop(engine.changes());
     }
   }
 
@@ -495,6 +530,11 @@ public final class Persistence {
   public boolean hasWholeAppendOnlyFile() {
     AppendOnlyFile aof = appendOnly;
     return aof != null && aof.isOn() && aof.isWanted() && !aof.lacksFirstBase();
+  }
+
+  private boolean hasIntactAppendOnlyFile() {
+    AppendOnlyFile aof = appendOnly;
+    return hasWholeAppendOnlyFile() && aof != null && aof.failure() == null;
   }
 
   /** Whether the append-only file is on, and useless until its first base is written. */
@@ -657,7 +697,9 @@ public final class Persistence {
    * any other. The caller must not hold locks of shards.
    */
   public AofReplacement beginReplacement() {
-    return new AofReplacement(snapshots, appendOnly);
+    AofReplacement replacement = new AofReplacement(snapshots, appendOnly);
+    dataReplaced();
+    return replacement;
   }
 
   void rewriteNow() {
@@ -780,7 +822,11 @@ public final class Persistence {
     if (aof != null) {
       aof.close(); // the last attempt at a failed write
       whole &= aof.failure() == null;
-      aof.end();
+      if (last == State.STUCK) {
+        aof.end();
+      } else {
+        endAndRecord(aof);
+      }
     }
     backups.end();
     locks.release();

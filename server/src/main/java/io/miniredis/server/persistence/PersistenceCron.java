@@ -17,13 +17,16 @@ final class PersistenceCron {
   private final PersistenceLifecycle lifecycle;
   private final PersistenceJobs jobs;
   private final SaveStatus saveStatus;
+  private final DataVersions versions;
   private volatile boolean appends; // as the setting, but only once its first rewrite has begun
 
   PersistenceCron(
       Engine engine,
       Persistence persistence,
       PersistenceLifecycle lifecycle,
-      SaveStatus saveStatus) {
+      SaveStatus saveStatus,
+      DataVersions versions) {
+    this.versions = versions;
     this.engine = engine;
     this.persistence = persistence;
     this.lifecycle = lifecycle;
@@ -97,14 +100,15 @@ final class PersistenceCron {
     return engine.readGate().refusal() == null;
   }
 
-  /** Whether the append-only file has grown enough, or a failed one can be retried. */
+  /** Whether the append-only file has grown enough, or has failed and can be rewritten. */
   private boolean isTimeToRewrite(AppendOnlyFile aof) {
     boolean failed = aof.failure() != null || !aof.isOn();
     return appends
         && jobs.current() == PersistenceJobs.Kind.NONE
         && (failed
             ? saveStatus.shouldRetryAppending()
-            : aof.isToBeRewritten() && saveStatus.shouldRewriteAgain());
+            : (aof.isToBeRewritten() || versions.isBaseBehind())
+                && saveStatus.shouldRewriteAgain());
   }
 
   private boolean isTimeToRetryRewriting() {

@@ -65,6 +65,10 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   private int streamDatabase = NONE;
   private long dataVersion;
   private long appendedBytes;
+  private boolean isOvertaken;
+  private @Nullable FileOwner owner; // of a single server's base
+  private String supersedes = "";
+  private boolean repeats;
   private String group = "";
   private int featureVersion; // of a snapshot for the Raft log
   private long checksum;
@@ -204,6 +208,18 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   /** Records how long the incremental files beside this snapshot are at least. */
   void appendedBytes(long bytes) {
     appendedBytes = bytes;
+    isOvertaken = bytes > 0 && engine.changes() != changes;
+  }
+
+  /** Names the server whose base this is. */
+  void owner(FileOwner server) {
+    owner = server;
+  }
+
+  /** Names the {@link KnownSnapshot} beside this base. */
+  void supersedes(String fingerprint, boolean hasSameData) {
+    supersedes = fingerprint;
+    repeats = hasSameData;
   }
 
   /** Lets a running {@link #write} fail soon. */
@@ -330,9 +346,18 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     if (appendedBytes > 0) {
       writer.writeAux(SnapshotHead.APPENDED, Long.toString(appendedBytes));
     }
-    if (isBase && engine.cluster() == null) {
-      FileOwner owner = FileOwner.of(engine.config());
+    if (isOvertaken) {
+      writer.writeAux(SnapshotHead.OVERTAKEN, "1");
+    }
+    if (owner != null) {
       writer.writeAux(SnapshotHead.OWNER, owner.snapshotName() + "/" + owner.address());
+      writer.writeAux(SnapshotHead.SUPERSEDES, supersedes);
+      if (repeats) {
+        writer.writeAux(SnapshotHead.REPEATS, "1");
+      }
+      if (owner.isByDefault()) {
+        writer.writeAux(SnapshotHead.BY_DEFAULT, "1");
+      }
     }
     if (!group.isEmpty()) {
       writer.writeAux(SnapshotHead.GROUP, group);

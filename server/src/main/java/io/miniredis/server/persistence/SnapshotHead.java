@@ -11,6 +11,8 @@ import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a snapshot before its data. Reading them takes no time, whatever its size. */
@@ -27,7 +29,23 @@ final class SnapshotHead {
   /** The field with the {@link FileOwner} of a base: its two parts, with a slash between them. */
   static final String OWNER = "mini-redis-owner";
 
+  /** The field of a base whose {@link FileOwner} has the append-only file by default. */
+  static final String BY_DEFAULT = "mini-redis-aof-by-default";
+
+  /** The field of a base with the {@link Fingerprint} of the {@link KnownSnapshot}. */
+  static final String SUPERSEDES = "mini-redis-supersedes";
+
+  /** The field of a base that has the same data as the snapshot which it supersedes. */
+  static final String REPEATS = "mini-redis-repeats-snapshot";
+
+  /** The field of a snapshot whose {@link #APPENDED} bytes may include later changes. */
+  static final String OVERTAKEN = "mini-redis-aof-overtaken";
+
   private @Nullable FileOwner owner;
+  private boolean isByDefault;
+  private boolean isOvertaken;
+  private boolean repeats;
+  private String supersedes = "";
   private boolean isZeroLength;
   private long appendedBytes;
   private long version = -1;
@@ -38,17 +56,26 @@ final class SnapshotHead {
   private SnapshotHead() {}
 
   /** Reads a file. One that is unreadable or no snapshot has no fields, and is not empty. */
-  static SnapshotHead read(Disk disk, Path file, ValueLimits limits) {
+  static SnapshotHead read(Disk disk, Path file) {
     SnapshotHead head = new SnapshotHead();
     try (SeekableByteChannel in = disk.read(file)) {
       head.isZeroLength = in.size() == 0;
       RdbInput input = new RdbInput(in, in.size());
-      new RdbReader(input, limits, true, head.new Fields()).read();
+      new RdbReader(input, new ValueLimits(), true, head.new Fields()).read();
       head.isEmpty = input.remaining() == 0;
       return head;
     } catch (IOException e) {
       return head; // its data begins here, or damage that the loader reports
     }
+  }
+
+  /** Reads the base with the highest version among the parts of an append-only file, if any. */
+  static @Nullable SnapshotHead ofNewestBase(Disk disk, List<Path> files) {
+    return files.stream()
+        .filter(file -> file.toString().endsWith(".base.rdb"))
+        .map(file -> read(disk, file))
+        .max(Comparator.comparingLong(SnapshotHead::version))
+        .orElse(null);
   }
 
   /** Whether the file has a version: those of Redis have none. */
@@ -75,9 +102,24 @@ final class SnapshotHead {
     return group;
   }
 
-  /** Whether the file shows that a server other than this one has written it. */
-  boolean isOfOtherThan(FileOwner server) {
-    return owner != null && owner.isOtherThan(server);
+  /** The server that has written this base; null if it does not say. */
+  @Nullable FileOwner owner() {
+    return owner == null ? null : new FileOwner(owner.snapshotName(), owner.address(), isByDefault);
+  }
+
+  /** The fingerprint of the snapshot that lay beside this base; empty if it does not say. */
+  String supersedes() {
+    return supersedes;
+  }
+
+  /** Whether this base has the same data as the snapshot with that fingerprint. */
+  boolean repeats(String fingerprint) {
+    return repeats && supersedes.equals(fingerprint);
+  }
+
+  /** Whether changes went on while this snapshot began, so that {@link #appendedBytes} is loose. */
+  boolean isOvertaken() {
+    return isOvertaken;
   }
 
   boolean isZeroLength() {
@@ -101,7 +143,15 @@ final class SnapshotHead {
         createdSeconds = text.asLong();
       } else if (field.equals(OWNER)) {
         String[] parts = text.toString().split("/", 2);
-        owner = parts.length == 2 ? new FileOwner(parts[0], parts[1]) : null;
+        owner = parts.length == 2 ? new FileOwner(parts[0], parts[1], false) : null;
+      } else if (field.equals(BY_DEFAULT)) {
+        isByDefault = true;
+      } else if (field.equals(SUPERSEDES)) {
+        supersedes = text.toString();
+      } else if (field.equals(REPEATS)) {
+        repeats = true;
+      } else if (field.equals(OVERTAKEN)) {
+        isOvertaken = true;
       } else if (field.equals(GROUP)) {
         group = text.toString();
       } else if (field.startsWith(RdbWriter.EXTENSION)) {

@@ -22,7 +22,8 @@ record SnapshotJobs(
     SaveStatus status,
     PersistenceJobs jobs,
     MisconfGuard misconfGuard,
-    DataVersions versions) {
+    DataVersions versions,
+    KnownSnapshot known) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotJobs.class);
 
   private enum Result {
@@ -49,7 +50,7 @@ record SnapshotJobs(
 
   private Result attempt(Runnable onBegin) {
     try {
-      new SnapshotSaver(engine, functions, locks, disk, status, jobs, versions)
+      new SnapshotSaver(engine, functions, locks, disk, status, jobs, versions, known)
           .save(locks.snapshot(), onBegin);
       return Result.SAVED;
     } catch (SnapshotAbortedException e) {

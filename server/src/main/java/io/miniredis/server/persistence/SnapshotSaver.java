@@ -19,7 +19,8 @@ record SnapshotSaver(
     Disk disk,
     SaveStatus record,
     PersistenceJobs jobs,
-    DataVersions versions) {
+    DataVersions versions,
+    KnownSnapshot known) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -34,8 +35,7 @@ record SnapshotSaver(
     Path fresh = TemporarySnapshots.of(file);
     try (SnapshotFile snapshot = SnapshotFile.beginAsRead(engine, functions, onBegin)) {
       jobs.cancelBy(snapshot::cancel);
-      snapshot.dataVersion(versions.ofSnapshot(snapshot.changes()));
-      snapshot.appendedBytes(versions.appendedBytes());
+      versions.stamp(snapshot);
       DataFiles.refuseDirectory(file);
       locks.lockSnapshot(file);
       disk.delete(fresh);
@@ -43,6 +43,7 @@ record SnapshotSaver(
         snapshot.write(out);
       }
       disk.rename(fresh, file);
+      known.saved(file, snapshot.changes());
       disk.forceDirectory(file.resolveSibling(""));
       record.saved(snapshot.changes());
       LOG.info(

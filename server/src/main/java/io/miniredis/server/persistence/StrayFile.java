@@ -2,6 +2,8 @@ package io.miniredis.server.persistence;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.persistence.aof.StoredAof;
 import io.miniredis.server.persistence.aof.UnlistedFile;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.RdbHeader;
@@ -39,6 +41,26 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock, Li
     OTHER_NAME,
     /** Probably there on purpose: a backup, a renamed directory, another server's snapshot. */
     SET_ASIDE
+  }
+
+  /** Its newest base and its incremental files; null unless we have written that base. */
+  @Nullable StoredAof asAofOfOurs(Disk disk) {
+    List<Path> parts = new ArrayList<>();
+    long newest = -1;
+    for (Path file : files) {
+      long version = isNamed(file, ".base.rdb") ? SnapshotHead.read(disk, file).version() : -1;
+      if (version > newest) {
+        newest = version;
+        parts.clear();
+        parts.add(file);
+      }
+    }
+    files.stream().filter(file -> isNamed(file, ".incr.aof")).forEach(parts::add);
+    return newest < 0 ? null : new StoredAof(path, parts, false, true);
+  }
+
+  private static boolean isNamed(Path file, String suffix) {
+    return file.toString().endsWith(suffix);
   }
 
   /** The manifest and the parts that an append-only file has in a directory, by their names. */
@@ -242,7 +264,9 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock, Li
       if (place.equals(directory)) {
         return Kind.MISPLACED;
       }
-      if (place.equals(backups) || nameOf(place).startsWith(nameOf(aofDirectory) + ".")) {
+      if (place.equals(backups)
+          || nameOf(place).startsWith(nameOf(aofDirectory) + ".")
+          || nameOf(place).contains(Settings.APPENDDIRNAME.defaultValue() + ".")) {
         return Kind.SET_ASIDE;
       }
       return place.resolveSibling("").equals(directory) ? Kind.OTHER_NAME : Kind.MISPLACED;

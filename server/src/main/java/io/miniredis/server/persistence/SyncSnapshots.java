@@ -182,7 +182,8 @@ public final class SyncSnapshots {
     } finally {
       replacement.loaded(streamDatabase);
     }
-    if (!appends && !engine.config().get(Settings.SAVE).isEmpty()) {
+    boolean reliesOnSnapshots = !appends || engine.config().appendsByDefault();
+    if (reliesOnSnapshots && !engine.config().get(Settings.SAVE).isEmpty()) {
       persistence.saveInBackground(true); // a load counts for no save point
     }
   }

@@ -223,7 +223,8 @@ public final class ShutdownSequence {
       if (!quiet) {
         LOG.error(
             "A script that has written did not finish within"
-                + " shutdown-timeout: all changes since the last save are lost");
+                + " shutdown-timeout: all changes since the last save are lost, unless they are in"
+                + " the append-only file");
         persistence.abandon(diskTimeoutMillis());
       }
       replicas.logLagging();
@@ -337,7 +338,9 @@ public final class ShutdownSequence {
     if (!awaitReplicas(options)) {
       return Outcome.CANCELLED;
     }
+    // A server that did not ask for the file stops with a snapshot, which its next start loads.
     if (persistence.isWritingFirstAppendOnlyFile()
+        && !(engine.config().appendsByDefault() && saves(options))
         && !options.contains("force")
         && !options.contains("nosave")) {
       LOG.error("Writing initial AOF, can't exit");
@@ -346,6 +349,11 @@ public final class ShutdownSequence {
     Attempt attempt = new Attempt(!options.contains("now"));
     if (!saves(options)) {
       persistence.disableSaveAtEnd();
+      if (options.contains("nosave") && engine.busy().isOn() && persistence.isAppending()) {
+        ended = true;
+        persistence.abandon(attempt.diskTimeoutMillis()); // before half of the script gets in
+        return attempt.end(true, true);
+      }
       return drainAndEnd(attempt);
     }
     if (!persistence.admitFinalSave()) {

@@ -99,6 +99,9 @@ public final class Server implements ServerControl, AutoCloseable {
     if (options.config.isOn(Settings.CLUSTER_ENABLED)) {
       options.config.put(Settings.DATABASES, 1);
     }
+    if (options.keepsData() && !options.isMember()) {
+      options.config.applyAppendOnlyDefault();
+    }
   }
 
   private Server(StartOptions options) {

@@ -81,6 +81,7 @@ class AofStartupTest {
   @Test
   void aServerEndedWhileLoadingKeepsItsLockUntilItIsDone() throws Exception {
     run(disk, "SET k 1");
+    persistence.prepare();
     AtomicBoolean first = new AtomicBoolean(true);
     disk.beforeReading(
         () -> {
@@ -89,7 +90,6 @@ class AofStartupTest {
             assertThatThrownBy(() -> run(disk, "SET k 2")).hasMessageContaining("is used");
           }
         });
-    persistence.prepare();
     persistence.start();
     assertThat(first).isFalse();
     run(disk, "SET k 2");
@@ -138,6 +138,7 @@ class AofStartupTest {
     run(disk, "SET k stale");
     LocalEngine other = new LocalEngine("save 3600 1");
     Persistence starting = other.persistenceOn(disk);
+    other.clock.advance(Duration.ofSeconds(1));
     other.client().send("SET k saved");
     starting.trySave();
     other.client().send("DEL k");

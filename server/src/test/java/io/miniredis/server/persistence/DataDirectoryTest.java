@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.persistence.aof.AofTail;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ class DataDirectoryTest {
 
   /**
    * A cell has the value that the start loads, "-" for no data, or "!" and the name in its error.
-   * "+" adds a warning about a file that is left out.
+   * Each "+" adds a warning about a file that is left out.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -64,20 +64,21 @@ class DataDirectoryTest {
           snapshot                    | rdb           | rdb            | rdb           | rdb
           aof                         | !.manifest    | aof            | aof           | aof
           single file                 | !only.aof     | aof            | aof           | aof
-          aof, older snapshot         | rdb +         | aof            | aof           | aof
-          aof, empty snapshot         | - +           | aof            | aof           | aof
-          aof, once started without   | rdb +         | aof            | aof           | aof
-          aof, newer snapshot         | new +         | !dump.rdb      | new           | !dump.rdb
-          aof, newer copied snapshot  | new +         | !dump.rdb      | new           | !dump.rdb
-          older copy of the aof       | new +         | !dump.rdb      | new           | !dump.rdb
+          aof, older snapshot         | !.manifest    | aof            | aof           | aof
+          aof, empty snapshot         | !.manifest    | aof            | aof           | aof
+          aof, once started without   | !.manifest    | aof            | aof           | aof
+          aof, newer snapshot         | new           | !dump.rdb      | new           | !dump.rdb
+          aof, newer copied snapshot  | new           | !dump.rdb      | new           | !dump.rdb
+          older copy of the aof       | new           | !dump.rdb      | new           | !dump.rdb
           emptied aof                 | new           | !dump.rdb      | new           | new
-          aof turned on later         | rdb +         | aof            | aof           | aof
+          aof turned on later         | !.manifest    | aof            | aof           | aof
           empty aof, copied snapshot  | rdb           | !dump.rdb      | rdb           | rdb
           both of Redis               | - +           | aof            | !.manifest    | aof
-          aof continued by Redis      | - +           | aof +          | !.manifest    | aof +
-          aof, snapshot of Redis      | - +           | !dump.rdb      | -             | !dump.rdb
+          aof continued by Redis      | - +           | aof ++         | !.manifest    | aof +
+          aof, snapshot of Redis      | -             | !dump.rdb      | -             | !dump.rdb
           no manifest                 | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
-          no manifest, snapshot       | rdb +         | !.base.rdb     | !.base.rdb    | !.base.rdb
+          no manifest, snapshot       | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
+          no manifest, newer snapshot | new +         | !.base.rdb     | !.base.rdb    | !.base.rdb
           unlisted changes            | !1.incr.aof   | !1.incr.aof    | !1.incr.aof   | !1.incr.aof
           unlisted later changes      | !2.incr.aof   | !2.incr.aof    | !2.incr.aof   | !2.incr.aof
           unlisted base               | !1.base.rdb   | !1.base.rdb    | !1.base.rdb   | !1.base.rdb
@@ -85,7 +86,7 @@ class DataDirectoryTest {
           history                     | !.manifest    | aof            | aof           | aof
           interrupted rewrite         | !.manifest    | aof +          | aof +         | aof +
           manifest in dir             | !.manifest    | !.manifest     | !.manifest    | !.manifest
-          manifest in dir, snapshot   | rdb +         | !.manifest     | !.manifest    | !.manifest
+          manifest in dir, snapshot   | !.manifest    | !.manifest     | !.manifest    | !.manifest
           nested directory            | !.manifest    | !.manifest     | !.manifest    | !.manifest
           hidden single file          | !only.aof     | !only.aof      | !only.aof     | !only.aof
           other appenddirname         | !other        | !other         | !other        | !other
@@ -127,11 +128,15 @@ class DataDirectoryTest {
       case "aof, empty snapshot" -> run(AOF, "SAVE", "SET k aof");
       case "aof, once started without" -> {
         prepare("aof, older snapshot");
-        run(NO_AOF, "SAVE");
+        run(directory, List.of(NO_AOF, waiverIn(refusal(NO_AOF))), "SAVE");
       }
       case "aof, newer snapshot" -> {
-        prepare("aof, older snapshot");
+        run(AOF, "SET k aof", "SAVE");
         run(NO_AOF, "SET k new", "SAVE");
+      }
+      case "no manifest, newer snapshot" -> {
+        prepare("aof, newer snapshot");
+        Files.delete(manifest);
       }
       case "older copy of the aof", "emptied aof" -> {
         prepare("aof");
@@ -296,6 +301,8 @@ class DataDirectoryTest {
           single file                 | appendonly no  | appendonly is off       | -
           aof of another port         | appendonly no  | appendonly is off       | -
           aof of another dbfilename   | appendonly no  | appendonly is off       | -
+          aof, older snapshot         | appendonly no  | newer than the snapshot | rdb
+          no manifest, snapshot       | appendonly no  | has no manifest         | rdb
           aof, newer snapshot         | appendonly yes | snapshot is newer       | new
           empty aof, copied snapshot  | appendonly yes | would load the empty    | rdb
           no manifest                 | appendonly no  | has no manifest         | -
@@ -439,7 +446,7 @@ class DataDirectoryTest {
       assertThat(contents(directory)).isEqualTo(files);
     } else {
       assertThat(start.value()).isEqualTo(cell.startsWith("-") ? "nil" : cell.split(" ")[0]);
-      assertThat(TestLogs.takeWarnings()).as(cell).hasSize(cell.endsWith("+") ? 1 : 0);
+      assertThat(TestLogs.takeWarnings()).as(cell).hasSize(cell.replaceAll("[^+]", "").length());
     }
   }
 
@@ -449,7 +456,9 @@ class DataDirectoryTest {
     Path changes = directory.resolve("appendonlydir/appendonly.aof.1.incr.aof");
     int before = Files.readAllBytes(changes).length;
     run(AOF, "SET k new", "SAVE");
-    Files.write(changes, Arrays.copyOf(Files.readAllBytes(changes), before + 20));
+    AofTail tail = new AofTail(Disk.real(), changes, before);
+    tail.keepAside();
+    tail.cut();
 
     assertThat(run(AOF, "SAVE", "GET k")).isEqualTo("aof");
 
@@ -522,7 +531,13 @@ class DataDirectoryTest {
     prepare(onDisk);
     List<String> before = List.copyOf(contents(directory.resolve("appendonlydir")).values());
 
-    run(setting, command, "CONFIG SET appendonly no", "CONFIG SET appendonly yes", "BGREWRITEAOF");
+    run(
+        directory,
+        setting.equals(NO_AOF) ? List.of(setting, waiverIn(refusal(setting))) : List.of(setting),
+        command,
+        "CONFIG SET appendonly no",
+        "CONFIG SET appendonly yes",
+        "BGREWRITEAOF");
 
     Path aside = directory.resolve("appendonlydir.replaced-1");
     assertThat(contents(aside).values()).containsExactlyElementsOf(before);
@@ -563,7 +578,8 @@ class DataDirectoryTest {
     Random random = new Random(Long.getLong("seed", 1));
     CrashingDisk disk = new CrashingDisk();
     run(disk, directory, List.of(AOF), "SET k rdb", "SAVE", "SET k aof");
-    LocalEngine local = engine("dir " + directory, NO_AOF);
+    String refusal = catchThrowable(() -> run(disk, directory, List.of(NO_AOF))).getMessage();
+    LocalEngine local = engine("dir " + directory, NO_AOF, waiverIn(refusal));
     Persistence persistence = local.persistenceOn(disk);
     persistence.start();
     List<Disk> images = new CopyOnWriteArrayList<>();

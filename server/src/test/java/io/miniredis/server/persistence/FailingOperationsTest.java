@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
@@ -11,13 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Each of the server's disk operations fails once: a write that is half done, an fsync, a rename,
  * the fsync of a directory. The server always recovers by itself, and all acknowledged changes are
- * on the disk in the end; after a power failure at that moment, the files can be loaded.
+ * on the disk in the end; after a power failure at that moment, the files can be loaded, or the
+ * start names the newer one.
  */
 class FailingOperationsTest {
   private static final String[] SETTINGS = {
@@ -58,6 +61,7 @@ class FailingOperationsTest {
       boolean failed = disk.hasFailed();
       disk.failAt(Integer.MAX_VALUE);
       Await.until("all is durable", () -> tick() && persistence.isDurable());
+      pass(); // a snapshot during the failure makes a rewrite due
       assertThat(loaded(disk.image(random))).as("operation %d", operation).isEqualTo(last());
       persistence.disableSaveAtEnd();
       persistence.end();
@@ -96,10 +100,27 @@ class FailingOperationsTest {
     /** Simulates a power failure. */
     private void checkImage() {
       try {
-        assertThat(loaded(disk.image(random))).isIn(digests);
+        CrashingDisk image = disk.image(random);
+        try {
+          assertThat(loaded(image)).isIn(digests);
+        } catch (DataException e) {
+          checkSnapshotIsNewer(image, e);
+        }
       } catch (IOException e) {
         throw new AssertionError(e);
       }
+    }
+
+    /** A snapshot that was saved while the append-only file had failed stops the start. */
+    private void checkSnapshotIsNewer(CrashingDisk image, DataException refusal)
+        throws IOException {
+      assertThat(refusal).hasMessageContaining("this snapshot is newer than the append-only file");
+      CrashingDisk copy = image.image(random);
+      copy.delete(persistence.file());
+      int ofAof = digests.indexOf(loaded(copy));
+      String waiver = refusal.getMessage().replaceAll(".*(ignore-data-files )", "$1");
+      assertThat(ofAof).isNotNegative();
+      assertThat(digests.indexOf(loaded(image, waiver))).isGreaterThanOrEqualTo(ofAof);
     }
 
     private boolean tick() {
@@ -123,8 +144,9 @@ class FailingOperationsTest {
     return client.send("DEBUG DIGEST");
   }
 
-  private static String loaded(CrashingDisk image) throws IOException {
-    LocalEngine left = new LocalEngine(SETTINGS);
+  private static String loaded(CrashingDisk image, String... more) throws IOException {
+    LocalEngine left =
+        new LocalEngine(Stream.concat(Stream.of(SETTINGS), Stream.of(more)).toArray(String[]::new));
     Persistence persistence = left.persistenceOn(image);
     persistence.start();
     String digest = digest(left.client());

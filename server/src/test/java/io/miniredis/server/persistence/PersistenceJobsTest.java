@@ -6,6 +6,7 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.persistence.PersistenceJobs.Kind;
 import io.miniredis.testkit.Await;
+import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,13 +48,27 @@ class PersistenceJobsTest {
   void jobsAreNotCalledDurableWhileTheEndOfTheAppendOnlyFileWaitsForASnapshot() throws Exception {
     persistence.start();
     client.send("Q.PUT q job");
-    assertThat(client.send("Q.INFO q")).contains("crash-loses since-fsync");
+    assertThat(client.send("Q.INFO q")).contains("crash-loses nothing");
     disk.stickFor("mini-redis-save");
     client.sendAndResume("BGSAVE");
 
     assertThat(client.send("CONFIG SET appendonly no")).isEqualTo("+OK");
 
     assertThat(client.send("Q.INFO q")).contains("crash-loses since-snapshot");
+  }
+
+  @Test
+  void turningAFailedAppendOnlyFileOffAcceptsTheNextWrite() throws Exception {
+    persistence.start();
+    disk.stickFor("mini-redis-save");
+    client.sendAndResume("BGSAVE"); // the end of the file waits for it
+    persistence.appendOnly().stopUntilNewBase(new IOException("No space left on device"));
+    client.send("CONFIG SET stop-writes-on-bgsave-error no");
+    assertThat(client.send("SET k 1")).startsWith("-MISCONF");
+
+    assertThat(client.send("CONFIG SET appendonly no")).isEqualTo("+OK");
+
+    assertThat(client.send("SET k 1")).isEqualTo("+OK");
   }
 
   @Test

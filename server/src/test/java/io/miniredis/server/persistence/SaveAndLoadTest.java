@@ -48,7 +48,11 @@ class SaveAndLoadTest {
 
   private MiniRedis start(String... settings) {
     MiniRedis.Builder builder =
-        MiniRedis.builder().port(0).clock(clock).config("dir", directory.toString());
+        MiniRedis.builder()
+            .port(0)
+            .clock(clock)
+            .config("dir", directory.toString())
+            .config("appendonly", "no");
     for (int i = 0; i < settings.length; i += 2) {
       builder.config(settings[i], settings[i + 1]);
     }
@@ -153,6 +157,7 @@ class SaveAndLoadTest {
         MiniRedis.builder()
             .port(0)
             .config("dir", directory.toString())
+            .config("appendonly", "no")
             .onShutdown(ended::countDown)
             .start();
     TestClient client = client(server);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Running commands finish before the server ends, and nothing can prevent its end. */
@@ -140,11 +141,13 @@ class ShutdownSequenceTest {
     }
   }
 
-  @Test
-  void shutdownNosaveKillsAnyScript() {
-    MiniRedis server = server("busy-reply-threshold", "10");
+  @ParameterizedTest(name = "appendonly {0}")
+  @CsvSource({"yes, :1", "no, :0"})
+  void shutdownNosaveKillsAnyScript(String appendonly, String keepsEarlierWrite) {
+    MiniRedis server = server("busy-reply-threshold", "10", "appendonly", appendonly);
     try (TestClient client = client(server);
         TestClient other = client(server)) {
+      client.send("SET", "before", "1");
       client.write("EVAL", "redis.call('set', 'half', '1') while true do end", "0");
       Await.until("it runs long", () -> EngineAccess.of(server).busy().isOn());
       assertThat(other.send("SHUTDOWN")).startsWith("-BUSY");
@@ -155,6 +158,7 @@ class ShutdownSequenceTest {
     try (MiniRedis again = server();
         TestClient client = client(again)) {
       assertThat(client.send("EXISTS", "half")).isEqualTo(":0");
+      assertThat(client.send("EXISTS", "before")).isEqualTo(keepsEarlierWrite);
     }
   }
 
@@ -173,7 +177,7 @@ class ShutdownSequenceTest {
   @Test
   void theServerContinuesIfTheSaveFailsUnlessForced() throws IOException {
     Path gone = Files.createDirectory(directory.resolve("gone"));
-    try (MiniRedis server = server("dir", gone.toString());
+    try (MiniRedis server = server("dir", gone.toString(), "appendonly", "no");
         TestClient client = client(server)) {
       client.send("SET", "a", "1");
       Await.until("nothing of it is in use", () -> isEmptied(gone));
@@ -204,7 +208,7 @@ class ShutdownSequenceTest {
 
   @Test
   void theServerContinuesWhileItsFirstAppendOnlyFileIsWritten() {
-    try (MiniRedis server = server("rdb-key-save-delay", "10000000");
+    try (MiniRedis server = server("appendonly", "no", "rdb-key-save-delay", "10000000");
         TestClient client = client(server)) {
       client.send("SET", "a", "1");
       assertThat(client.send("CONFIG", "SET", "appendonly", "yes")).isEqualTo("+OK");
@@ -223,7 +227,7 @@ class ShutdownSequenceTest {
   @Test
   void closeThrowsIfDataIsNotSaved() throws IOException {
     Path gone = Files.createDirectory(directory.resolve("gone"));
-    MiniRedis server = server("dir", gone.toString());
+    MiniRedis server = server("dir", gone.toString(), "appendonly", "no");
     try (TestClient client = client(server)) {
       client.send("SET", "a", "1");
       Await.until("nothing of it is in use", () -> isEmptied(gone));

@@ -107,7 +107,6 @@ record MiniRedisProperties(
     return tls ? builder.tls() : builder;
   }
 
-  /** With an append-only file, since an IDE may kill the process. */
   private void keepData(MiniRedis.Builder builder) {
     if (!load.isEmpty()) {
       throw new IllegalArgumentException(
@@ -119,9 +118,6 @@ record MiniRedisProperties(
       throw new IllegalArgumentException("cannot create the directory " + dir + ": " + e, e);
     }
     builder.config("dir", dir);
-    if (!config.containsKey("appendonly")) {
-      builder.config("appendonly", "yes");
-    }
   }
 
   /** For the log. */

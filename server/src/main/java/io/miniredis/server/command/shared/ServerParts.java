@@ -43,11 +43,11 @@ public record ServerParts(
       return cluster.get().hasLogOnDisk() ? "nothing" : "everything";
     }
     Config config = engine.config();
-    if (persistence.hasWholeAppendOnlyFile()) {
-      boolean syncs =
-          config.get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
-              && !config.get(Settings.NO_APPENDFSYNC_ON_REWRITE);
-      return syncs ? "nothing" : "since-fsync";
+    if (config.hasTemporaryDirectory()) {
+      return "everything";
+    }
+    if (persistence.hasWholeAppendOnlyFile()) { // a write to a queue waits for its fsync
+      return config.get(Settings.APPENDFSYNC) == AppendFsync.NO ? "since-fsync" : "nothing";
     }
     return config.get(Settings.SAVE).isEmpty() ? "everything" : "since-snapshot";
   }

@@ -91,7 +91,7 @@ public interface PersistenceSettings {
   Setting<Boolean> RDB_SKIP_UNSUPPORTED_KEYS =
       PERSISTENCE.bool("rdb-skip-unsupported-keys", false).with(EFFECTIVE);
 
-  /** Write an append-only file. */
+  /** Write an append-only file; the default is no for a member, and for a server without files. */
   Setting<Boolean> APPENDONLY = PERSISTENCE.bool("appendonly", false).with(EFFECTIVE);
 
   /** Base name of the append-only files. */
@@ -104,7 +104,7 @@ public interface PersistenceSettings {
               SettingValidators.nonEmptyFileName("appendfilename"))
           .with(IMMUTABLE, EFFECTIVE);
 
-  /** Directory of the append-only files, inside dir. */
+  /** Directory of the append-only files, inside dir; another dbfilename may become its prefix. */
   Setting<String> APPENDDIRNAME =
       PERSISTENCE
           .text(

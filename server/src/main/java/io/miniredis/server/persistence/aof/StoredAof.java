@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolean isOurs) {
   private static final int MAX_COMMENT_BYTES = 4096;
+  private static final int BLOCK_BYTES = 64 << 10;
 
   /**
    * Finds the files that a server would load; null if there are none. Damage is left for the loader
@@ -54,31 +55,42 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
   /** The size of the incremental files. A missing one is left for the loader to report. */
   public long appendedBytes(Disk disk) throws IOException {
     long bytes = 0;
-    for (Path part : parts.subList(Math.min(1, parts.size()), parts.size())) {
+    for (Path part : changes()) {
       if (!disk.exists(part)) {
         return Long.MAX_VALUE;
       }
       try (SeekableByteChannel in = disk.read(part)) {
-        bytes += in.size();
+        bytes += lengthWithoutZeros(in);
       }
     }
     return bytes;
   }
 
-  /**
-   * Whether the last file was repaired, or has an end that the loader repairs or reports. An older
-   * copy has neither: it is empty, or ends with a checksum.
-   */
-  public boolean showsCut(Disk disk) throws IOException {
-    Path last = parts.get(parts.size() - 1);
-    if (AofTail.isKept(disk, last)) {
-      return true;
+  /** Whether the incremental files may have a command after so many of their bytes. */
+  public boolean mayHaveCommandsAfter(Disk disk, long bytes) throws IOException {
+    long skipped = bytes;
+    for (Path part : changes()) {
+      if (!disk.exists(part)) {
+        return true;
+      }
+      try (SeekableByteChannel in = disk.read(part)) {
+        long length = lengthWithoutZeros(in);
+        if (skipped < length && mayHaveCommands(in, skipped, length)) {
+          return true;
+        }
+        skipped = Math.max(0, skipped - length);
+      }
     }
-    try (SeekableByteChannel in = disk.read(last)) {
-      in.position(Math.max(0, in.size() - AofLines.CHECKSUM_LINE));
-      return !new String(Channels.newInputStream(in).readAllBytes(), ISO_8859_1)
-          .matches("|(?s).*#E\r\n|#C\\p{XDigit}{16}\r\n");
-    }
+    return false;
+  }
+
+  private List<Path> changes() {
+    return parts.subList(Math.min(1, parts.size()), parts.size());
+  }
+
+  /** Whether a repair has removed an end of the last file. */
+  public boolean showsCut(Disk disk) {
+    return AofTail.isKept(disk, parts.get(parts.size() - 1));
   }
 
   /** Whether a part is neither a snapshot, nor empty but for comments. */
@@ -87,10 +99,33 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
       return false;
     }
     try (SeekableByteChannel in = disk.read(part)) {
-      return in.size() > MAX_COMMENT_BYTES
-          || !new String(Channels.newInputStream(in).readNBytes((int) in.size()), ISO_8859_1)
-              .lines()
-              .allMatch(line -> line.startsWith("#"));
+      return mayHaveCommands(in, 0, lengthWithoutZeros(in));
     }
+  }
+
+  private static boolean mayHaveCommands(SeekableByteChannel in, long from, long to)
+      throws IOException {
+    return to - from > MAX_COMMENT_BYTES
+        || !new String(read(in, from, to), ISO_8859_1)
+            .lines()
+            .allMatch(line -> line.startsWith("#"));
+  }
+
+  /** After a crash, a file may end in zeros that were never data. */
+  private static long lengthWithoutZeros(SeekableByteChannel in) throws IOException {
+    for (long end = in.size(); end > 0; end -= BLOCK_BYTES) {
+      long start = Math.max(0, end - BLOCK_BYTES);
+      byte[] block = read(in, start, end);
+      for (int length = block.length; length > 0; length--) {
+        if (block[length - 1] != 0) {
+          return start + length;
+        }
+      }
+    }
+    return 0;
+  }
+
+  private static byte[] read(SeekableByteChannel in, long from, long to) throws IOException {
+    return Channels.newInputStream(in.position(from)).readNBytes((int) (to - from));
   }
 }

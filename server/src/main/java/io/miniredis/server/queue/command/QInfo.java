@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 /**
  * Replies with a map of a queue's options, the number of jobs in each state, counters since its
  * creation, the numbers of blocked clients, and crash-loses: the jobs that a crash would lose. That
- * is {@code everything} without files, {@code since-snapshot}, {@code since-fsync} if the machine
- * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds. With
- * GROUP the reply is the map of that group, as in Q.GROUPS. With CONSUMERS it {@linkplain
- * ConsumersReply lists those}.
+ * is {@code everything} without lasting files, {@code since-snapshot}, {@code since-fsync} if the
+ * machine crashes with {@code appendfsync no}, or {@code nothing}. A pause with an end adds
+ * resumes-in. Times are milliseconds. With GROUP the reply is the map of that group, as in
+ * Q.GROUPS. With CONSUMERS it {@linkplain ConsumersReply lists those}.
  *
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
  */

@@ -144,7 +144,7 @@ class DataFileLockTest {
   void aSecondServerFailsAndChangesNoFiles() throws IOException {
     Files.write(
         directory.resolve("dump.rdb"), "REDIS0003\377".getBytes(StandardCharsets.ISO_8859_1));
-    try (MiniRedis first = server(directory).start();
+    try (MiniRedis first = server(directory).config("appendonly", "no").start();
         TestClient client = new TestClient("127.0.0.1", first.port())) {
       assertThatThrownBy(() -> server(directory).config("appendonly", "yes").start())
           .isInstanceOf(UncheckedIOException.class)
