@@ -4,7 +4,6 @@ import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.Waivers.Subject;
-import io.miniredis.server.persistence.aof.AofImport;
 import io.miniredis.server.persistence.aof.AofTail;
 import io.miniredis.server.persistence.aof.StoredAof;
 import io.miniredis.server.persistence.backup.PendingRestore;
@@ -81,6 +80,7 @@ final class DataDirectory {
   final Path snapshotFile;
   final StoredData data;
   private final List<StrayFile> strays;
+  private final UnloadedFiles unloaded;
   final Path cleanStopFile;
   private final Waivers waivers;
   private final AppendOnlyMode mode;
@@ -118,6 +118,7 @@ final class DataDirectory {
     List<Path> parts = aof == null ? List.of() : aof.parts();
     Path backups = directory.resolve(config.get(Settings.BACKUPDIRNAME));
     strays = new StrayFile.Search(disk, snapshotFile, aofDirectory, aofName, backups, parts).run();
+    unloaded = new UnloadedFiles(config, disk, locks, waivers, data);
   }
 
   /**
@@ -176,7 +177,7 @@ final class DataDirectory {
 
   private Source chooseForServer() throws IOException {
     requireLinkTargets();
-    checkStrays(mode);
+    unloaded.checkStrays(strays, mode);
     StoredAof aof = data.aof();
     Source withoutAof = data.snapshot() == null ? Source.NOTHING : Source.SNAPSHOT;
     if (aof == null) {
@@ -185,7 +186,7 @@ final class DataDirectory {
     LoadDecision decision = LoadDecision.of(mode, data);
     return switch (decision) {
       case NOTHING, SNAPSHOT, AOF_IS_OFF, AOF_IS_NEWER -> {
-        checkIgnoredAof(decision, aof);
+        unloaded.checkAof(decision, aof, filesOf(aof), aofLock);
         yield withoutAof;
       }
       case RESTORED_SNAPSHOT -> {
@@ -204,35 +205,6 @@ final class DataDirectory {
     };
   }
 
-  /** Fails if the append-only file, which is off, has data that the start would lack. */
-  private void checkIgnoredAof(LoadDecision decision, StoredAof aof) throws IOException {
-    if (!data.hasAppendOnlyData() || isOfAnotherServer(aofLock, filesOf(aof), data)) {
-      return;
-    }
-    if (decision == LoadDecision.AOF_IS_NEWER) {
-      requireWaiver(
-          aof.path(),
-          filesOf(aof),
-          "this append-only file is newer than the snapshot "
-              + snapshotFile
-              + ", but appendonly is off. To load it, set appendonly yes; to load the snapshot");
-    } else if (decision == LoadDecision.AOF_IS_OFF) {
-      if (aof.parts().isEmpty() || !areEmpty(aof.parts())) {
-        requireWaiver(
-            aof.path(),
-            filesOf(aof),
-            "this append-only file has data, but appendonly is off and there is no snapshot. To"
-                + " load it, set appendonly yes; to start empty");
-      }
-    } else if (!aof.isOurs()) {
-      LOG.warn(
-          "Loading {} and ignoring the append-only file {}, because appendonly is off. If that"
-              + " file has the newer data, restart with appendonly yes before anything is written",
-          snapshotFile,
-          aof.path());
-    }
-  }
-
   /**
    * Checks the directory of a member, whether or not its group is bootstrapped.
    *
@@ -245,7 +217,7 @@ final class DataDirectory {
     requireLinkTargets();
     boolean isNew = !hasRaftLog();
     if (isNew || strays.stream().anyMatch(stray -> stray.kind() == StrayFile.Kind.MISPLACED)) {
-      checkStrays(AppendOnlyMode.YES);
+      unloaded.checkStrays(strays, AppendOnlyMode.YES);
     }
     boolean isAofInUse = data.hasAppendOnlyData() && isInUse(aofLock);
     if (isNew && (isAofInUse || (data.hasSnapshotData() && isSnapshotInUse()))) {
@@ -339,89 +311,6 @@ final class DataDirectory {
     }
   }
 
-  private void checkStrays(AppendOnlyMode as) throws IOException {
-    for (StrayFile stray : strays) {
-      boolean matters =
-          stray.kind() != StrayFile.Kind.SET_ASIDE
-              || (data.aof() == null && data.snapshot() == null);
-      if (!matters) {
-        continue;
-      }
-      StoredData compared = StoredData.read(disk, snapshotFile, stray.asAofOfOurs(disk), null);
-      if (isOfAnotherServer(stray.lock(), stray.files(), compared)) {
-        continue;
-      }
-      boolean fails = stopsStart(stray.kind(), as, compared);
-      // Beside other data, a misplaced file without keys may be the state after FLUSHALL.
-      boolean mayBeNewer =
-          stray.kind() == StrayFile.Kind.MISPLACED
-              && (data.aof() != null || data.hasSnapshotData());
-      if (fails && (mayBeNewer || !areEmpty(stray.files()))) {
-        String without =
-            data.snapshot() != null && data.aof() == null
-                ? "from " + snapshotFile + " instead"
-                : "without it";
-        requireWaiver(stray.path(), stray.files(), stray.problem() + "; to start " + without);
-      } else {
-        LOG.warn("Ignoring {}: {}", stray.path(), stray.problem());
-      }
-    }
-  }
-
-  /**
-   * @param compared the stray file beside this server's snapshot; without it if it is not ours
-   */
-  private boolean stopsStart(StrayFile.Kind kind, AppendOnlyMode as, StoredData compared) {
-    boolean isMisplaced = kind == StrayFile.Kind.MISPLACED;
-    if (!isMisplaced && (kind != StrayFile.Kind.OTHER_NAME || data.aof() != null)) {
-      return false;
-    }
-    if (data.snapshot() == null || as == AppendOnlyMode.YES || (isMisplaced && as.appends())) {
-      return true;
-    }
-    SnapshotHead base = compared.base();
-    return base == null
-        ? as.appends()
-        : compared.isAofNewer() && !isOfOtherSnapshot(base.owner(), compared);
-  }
-
-  /** Whether an append-only file has parts, and none has a key, a function or a command. */
-  private boolean areEmpty(List<Path> files) throws IOException {
-    List<Path> parts = files.stream().filter(it -> !AofImport.isManifest(it.toString())).toList();
-    for (Path part : parts) {
-      boolean isEmpty =
-          part.toString().endsWith(".rdb")
-              ? SnapshotHead.read(disk, part).isEmpty()
-              : disk.exists(part) && !StoredAof.mayHaveCommands(disk, part);
-      if (!isEmpty) {
-        return false;
-      }
-    }
-    return !parts.isEmpty();
-  }
-
-  /**
-   * @param compared the append-only file beside this server's snapshot
-   */
-  private boolean isOfAnotherServer(@Nullable String lock, List<Path> files, StoredData compared) {
-    SnapshotHead base = SnapshotHead.ofNewestBase(disk, files);
-    FileOwner owner = base == null ? null : base.owner();
-    if (owner != null
-        && (owner.isOtherThan(FileOwner.of(config))
-            || (owner.isByDefault() && isOfOtherSnapshot(owner, compared)))) {
-      LOG.info("Ignoring {}: it is of the server of {}", files.get(0), owner.snapshotName());
-      return true;
-    }
-    return isInUse(lock);
-  }
-
-  /** A file that continues our snapshot is ours, although {@code dbfilename} has changed. */
-  private boolean isOfOtherSnapshot(@Nullable FileOwner owner, StoredData compared) {
-    return owner != null
-        && !owner.snapshotName().equals(config.get(Settings.DBFILENAME))
-        && compared.progress() != StoredData.Progress.AHEAD;
-  }
-
   /**
    * Whether the loaded append-only file needs a rewrite, for a start after a crash to choose it.
    */
@@ -457,21 +346,6 @@ final class DataDirectory {
   }
 
   // ---- waivers
-
-  /**
-   * Fails because of a file that the settings do not load, unless it is waived.
-   *
-   * @param problem ends with the purpose of a waiver, such as "to start empty"
-   */
-  private void requireWaiver(Path path, List<Path> files, String problem) throws IOException {
-    Subject subject = new Subject(path, files, Waivers.Effect.LEAVE);
-    if (!waivers.covers(subject)) {
-      throw new DataException(
-          path,
-          problem + ", move it out of " + directory + ", or set " + waivers.settingFor(subject));
-    }
-    LOG.warn("Ignoring {}, because of ignore-data-files", path);
-  }
 
   /** A sentence, after a period, with the waiver of a source; empty if it can have none. */
   String howToStartWithout(Source source) throws IOException {
