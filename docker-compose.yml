@@ -4,7 +4,6 @@ services:
     build: .
     image: mini-redis
     environment:
-      MINI_REDIS_APPENDONLY: "yes"
       MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/guides/backup.md
       MINI_REDIS_CONSOLE_PORT: "8001"
       # MINI_REDIS_REQUIREPASS_FILE: /run/secrets/mini-redis-password

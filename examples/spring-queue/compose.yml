@@ -4,7 +4,7 @@ name: mini-redis-spring-queue
 services:
   server:
     build: ../..
-    command: --appendonly yes --appendfsync always --console-port 8001
+    command: --console-port 8001
     ports:
       - "127.0.0.1:8001:8001"      # the console: http://localhost:8001
     volumes:

@@ -158,7 +158,8 @@ backup-keep: {{ int .Values.backup.keep }}
 {{- define "mini-redis.defaultSettings" -}}
 {{- if not .Values.persistence.enabled }}
 save: ""
-{{- else if not (include "mini-redis.isGroup" .) }}
+{{- else if and (hasKey .Values.config "save") (not (include "mini-redis.isGroup" .)) }}
+{{- /* Without save points, the server would leave its volume empty. */}}
 appendonly: true
 {{- end }}
 {{- if .Values.tls.enabled }}

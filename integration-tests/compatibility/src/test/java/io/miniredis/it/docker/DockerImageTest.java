@@ -190,7 +190,7 @@ class DockerImageTest {
 
   @Test
   void itNeedsNothingWritableButItsData() {
-    try (GenericContainer<?> sealed = container("--appendonly", "yes")) {
+    try (GenericContainer<?> sealed = container()) {
       sealed.withCreateContainerCmdModifier(create -> host(create).withReadonlyRootfs(true));
       sealed.start();
       try (Jedis jedis = connect(sealed)) {
@@ -249,8 +249,8 @@ class DockerImageTest {
 
   @Test
   void aDirectoryThatIsNotWritableIsOneClearLine() {
-    assertThat(refusal(create -> create.withUser("4711:4711").withCmd("--appendonly", "yes")))
-        .contains("cannot write to /data as user 4711");
+    assertThat(refusal(create -> create.withUser("4711:4711")))
+        .contains("cannot write to /data as user 4711", "--dir", "--save \"\"");
   }
 
   @Test
@@ -390,14 +390,14 @@ class DockerImageTest {
     Consumer<CreateContainerCmd> mounted =
         create -> host(create).withBinds(new Bind(volume, new Volume("/data")));
     try {
-      try (GenericContainer<?> first = container("--appendonly", "yes")) {
+      try (GenericContainer<?> first = container()) {
         first.withCreateContainerCmdModifier(mounted).start();
         try (Jedis jedis = connect(first)) {
           jedis.set("key", "value");
         }
         first.getDockerClient().stopContainerCmd(first.getContainerId()).withTimeout(20).exec();
       }
-      try (GenericContainer<?> second = container("--appendonly", "yes")) {
+      try (GenericContainer<?> second = container()) {
         second.waitingFor(Wait.forLogMessage(".*Ready to accept.*", 1)); // LOADING is healthy too
         second.withCreateContainerCmdModifier(mounted).start();
         try (Jedis jedis = connect(second)) {

@@ -153,6 +153,14 @@ class HelmChartTest {
         .containsIgnoringWhitespaces("MINI_REDIS_SAVE value: \"\"");
   }
 
+  @Test
+  void aSingleServerWithoutSavePointsStillUsesItsVolume() {
+    assertThat(render("statefulset.yaml", "--set=replicaCount=1"))
+        .doesNotContain("MINI_REDIS_APPENDONLY");
+    assertThat(render("statefulset.yaml", "--set=replicaCount=1,config.save="))
+        .containsIgnoringWhitespaces("MINI_REDIS_APPENDONLY value: \"yes\"");
+  }
+
   /** With equal labels, each Service would also send clients to the other's pods. */
   @Test
   void twoSubchartsOfOneReleaseHaveTheirOwnNamesAndLabels(@TempDir Path parent) throws IOException {
