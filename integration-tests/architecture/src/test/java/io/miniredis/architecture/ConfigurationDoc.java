@@ -94,11 +94,18 @@ final class ConfigurationDoc {
     return "| %s | %s | %s.%s<br>*Values:* %s.%s |\n"
         .formatted(
             names,
-            setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`",
+            defaultOf(setting),
             escaped(description(setting)),
             effect(setting),
             escaped(setting.takes()),
             runTime(setting));
+  }
+
+  private static String defaultOf(Setting<?> setting) {
+    if (setting.equals(Settings.APPENDONLY)) {
+      return "`yes`, or `no` with `save \"\"`"; // see Config.applyAppendOnlyDefault
+    }
+    return setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`";
   }
 
   private static String effect(Setting<?> setting) {
