@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.Prewriter;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolean isOurs) {
   private static final int MAX_COMMENT_BYTES = 4096;
-  private static final int BLOCK_BYTES = 64 << 10;
 
   /**
    * Finds the files that a server would load; null if there are none. Damage is left for the loader
@@ -60,7 +60,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
         return Long.MAX_VALUE;
       }
       try (SeekableByteChannel in = disk.read(part)) {
-        bytes += lengthWithoutZeros(in);
+        bytes += Prewriter.sizeWithoutZeros(in);
       }
     }
     return bytes;
@@ -74,7 +74,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
         return true;
       }
       try (SeekableByteChannel in = disk.read(part)) {
-        long length = lengthWithoutZeros(in);
+        long length = Prewriter.sizeWithoutZeros(in);
         if (skipped < length && mayHaveCommands(in, skipped, length)) {
           return true;
         }
@@ -99,7 +99,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
       return false;
     }
     try (SeekableByteChannel in = disk.read(part)) {
-      return mayHaveCommands(in, 0, lengthWithoutZeros(in));
+      return mayHaveCommands(in, 0, Prewriter.sizeWithoutZeros(in));
     }
   }
 
@@ -109,20 +109,6 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
         || !new String(read(in, from, to), ISO_8859_1)
             .lines()
             .allMatch(line -> line.startsWith("#"));
-  }
-
-  /** After a crash, a file may end in zeros that were never data. */
-  private static long lengthWithoutZeros(SeekableByteChannel in) throws IOException {
-    for (long end = in.size(); end > 0; end -= BLOCK_BYTES) {
-      long start = Math.max(0, end - BLOCK_BYTES);
-      byte[] block = read(in, start, end);
-      for (int length = block.length; length > 0; length--) {
-        if (block[length - 1] != 0) {
-          return start + length;
-        }
-      }
-    }
-    return 0;
   }
 
   private static byte[] read(SeekableByteChannel in, long from, long to) throws IOException {
