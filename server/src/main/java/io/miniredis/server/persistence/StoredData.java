@@ -179,6 +179,9 @@ record StoredData(
     if (snapshot == null || aof == null || !aof.isOurs() || haveSameData()) {
       return false;
     }
+    if (snapshotFingerprint.equals(Fingerprint.NONE)) {
+      return false; // it is unreadable, which the loader reports
+    }
     if (isSnapshotSuperseded() || progress == Progress.AHEAD) {
       return true;
     }

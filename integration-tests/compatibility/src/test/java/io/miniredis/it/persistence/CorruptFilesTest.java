@@ -172,6 +172,8 @@ class CorruptFilesTest {
     write(CHANGES, other);
     assertThat(refusal(on)).startsWith(file(CHANGES) + ", byte ").contains("check-aof --fix");
     write(CHANGES, "*9999999999\r\n".getBytes(StandardCharsets.US_ASCII));
+    assertThat(refusal(on)).startsWith(file("dump.rdb") + ": this snapshot is newer");
+    Files.delete(file("dump.rdb"));
     assertThat(refusal(on))
         .startsWith(file(CHANGES) + ", byte 1: Bad file format reading the append only file: the")
         .contains("number 9999999999 is out");
