@@ -22,7 +22,8 @@ class LoadedFilesTest {
   private static Path snapshot() {
     try {
       Path directory = Files.createTempDirectory("mini-redis-junit");
-      try (MiniRedis server = MiniRedis.builder().config("dir", directory.toString()).start()) {
+      try (MiniRedis server =
+          MiniRedis.builder().config("dir", directory.toString()).config("save", "").start()) {
         RespClient.say(server, "ZADD scores 1 Ada 2 Grace");
         RespClient.say(server, "SAVE");
       }

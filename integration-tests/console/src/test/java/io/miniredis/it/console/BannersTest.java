@@ -21,10 +21,14 @@ import org.openqa.selenium.Keys;
 class BannersTest extends BrowserTestBase {
   @TempDir Path dir;
 
+  private MiniRedis.Builder withSnapshotsOnly() {
+    return MiniRedis.builder().console().config("dir", dir.toString()).config("appendonly", "no");
+  }
+
   @Test
   void onAServer() throws IOException {
     server.close();
-    server = MiniRedis.builder().console().config("dir", dir.toString()).start();
+    server = withSnapshotsOnly().start();
     server.execute("CONFIG", "SET", "save", "");
     showsEachTrouble(server, server, "");
 
@@ -43,7 +47,7 @@ class BannersTest extends BrowserTestBase {
   @Test
   void aBannerLeavesTheCommandLineInTheWindow() {
     server.close();
-    server = MiniRedis.builder().console().config("dir", dir.toString()).start();
+    server = withSnapshotsOnly().start();
     given("Q.PUT jobs one");
 
     open("terminal");
