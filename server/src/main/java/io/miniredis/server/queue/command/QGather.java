@@ -157,7 +157,7 @@ final class QGather implements Command {
    * One execution of Q.GATHER that puts children: all of them for a new gather, or only the failed
    * ones for a retry.
    */
-  private final class Gather {
+  private static final class Gather {
     private final Call call;
     private final QueueValue queue;
     private final QueueJob job;
