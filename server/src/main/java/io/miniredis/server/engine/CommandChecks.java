@@ -162,7 +162,7 @@ public final class CommandChecks {
     if (spec.runsScripts
         && call.bytes() >= MemoryBudget.LARGE
         && row.is(CommandFlag.MAY_REPLICATE, call, null)) {
-      admission.evictForScript(call.bytes());
+      admission.evictForScript(spec, call);
     }
     String noWrites = writeRefusal.line();
     if (noWrites == null && writesOnlyOnMaster(session, spec)) {

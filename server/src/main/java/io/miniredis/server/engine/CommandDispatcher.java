@@ -495,7 +495,8 @@ public final class CommandDispatcher {
    */
   private @Nullable Outcome retryWithMemory(
       CommandTable.Row row, Session session, int index, int bytes) {
-    if (waits.holdOrEvict(session)) {
+    batch.show(index, call);
+    if (waits.holdOrEvict(session, row.spec, call)) {
       return Outcome.HELD;
     }
     batch.show(index, call);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -760,6 +761,10 @@ public final class DatabaseShard {
     return !(records.objectValue(address) instanceof PinnedValue) && !isProtected(address);
   }
 
+  private boolean isEvictable(int address, @Nullable LongPredicate spared) {
+    return isEvictable(address) && (spared == null || !spared.test(records.hash(address)));
+  }
+
   /** Evicts a key. */
   public void evict(int address, long hash) {
     listener.evicted(database, removeAndName(address), hash);
@@ -777,23 +782,49 @@ public final class DatabaseShard {
   }
 
   /**
-   * Returns the address of a random {@linkplain #evictable(boolean) evictable} key. At least one
-   * must exist.
+   * Returns the address of a random {@linkplain #evictable(boolean) evictable} key, or {@link
+   * KeyTable#ABSENT} if all of them are spared. At least one must exist.
    *
    * @param expiringOnly whether to consider only keys with an expiry
+   * @param spared selects keys to skip by their hash; null for none
    */
-  public int randomEvictable(RandomGenerator random, boolean expiringOnly) {
-    int places = expiringOnly ? expiries.size() : table.slotCount();
-    for (int i = expiringOnly ? random.nextInt(places) : table.randomSlot(random); ; i++) {
-      int address = expiringOnly ? expiries.address(i % places) : table.addressAt(i % places);
-      if (address >= 0 && isEvictable(address)) {
+  public int randomEvictable(
+      RandomGenerator random, boolean expiringOnly, @Nullable LongPredicate spared) {
+    int places = places(expiringOnly);
+    int first = expiringOnly ? random.nextInt(places) : table.randomSlot(random);
+    for (int i = 0; i < places; i++) {
+      int address = addressAt((first + i) % places, expiringOnly);
+      if (address >= 0 && isEvictable(address, spared)) {
         return address;
       }
     }
+    return KeyTable.ABSENT;
   }
 
-  /** The address of the evictable key that expires first, or {@link KeyTable#ABSENT}. */
-  public int nextToExpire() {
-    return expiries.findFirst(evictable);
+  /** Adds up the sizes of the evictable keys that are not spared, until they are {@code enough}. */
+  public long measureEvictable(long enough, boolean expiringOnly, @Nullable LongPredicate spared) {
+    int places = evictable(expiringOnly) > 0 ? places(expiringOnly) : 0;
+    long sum = 0;
+    for (int i = 0; i < places && sum < enough; i++) {
+      int address = addressAt(i, expiringOnly);
+      sum += address >= 0 && isEvictable(address, spared) ? records.heapBytes(address) : 0;
+    }
+    return sum;
+  }
+
+  private int places(boolean expiringOnly) {
+    return expiringOnly ? expiries.size() : table.slotCount();
+  }
+
+  private int addressAt(int place, boolean expiringOnly) {
+    return expiringOnly ? expiries.address(place) : table.addressAt(place);
+  }
+
+  /**
+   * The address of the evictable key that expires first and is not spared, or {@link
+   * KeyTable#ABSENT}.
+   */
+  public int nextToExpire(@Nullable LongPredicate spared) {
+    return expiries.findFirst(spared == null ? evictable : address -> isEvictable(address, spared));
   }
 }

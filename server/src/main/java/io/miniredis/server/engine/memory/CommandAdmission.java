@@ -95,7 +95,7 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admitReplicated(long bytes) {
-    reservations.require(bytes, MemoryUse.REPLICATED);
+    reservations.require(bytes, bytes, MemoryUse.REPLICATED);
     reservations.reserve(bytes, MemoryUse.REPLICATED);
   }
 
@@ -108,7 +108,7 @@ public final class CommandAdmission {
   public void admitGrowth() {
     credit.renew();
     if (credit.isSpent()) {
-      reservations.require(0, MemoryUse.GROWTH);
+      reservations.require(0, 0, MemoryUse.GROWTH);
     }
   }
 
@@ -116,9 +116,10 @@ public final class CommandAdmission {
     credit.requestRecount();
     if (spec.grows) {
       long stored = storedBytes(spec, args);
-      reservations.require(
+      reservations.require( // all at once, for eviction
+          stored,
           stored + effectCopies(conditions) * args.bytes(),
-          MemoryUse.WORKING); // all at once, for eviction
+          stored < MemoryBudget.LARGE ? MemoryUse.WORKING : use);
       reservations.reserve(stored, use);
     } else if (spec.group() == CommandGroup.CONNECTION) {
       admitClientState(HeapSize.ofContent(args.bytes())); // a name, or prefixes to track
@@ -204,7 +205,7 @@ public final class CommandAdmission {
     if (nested && !unit.isEmpty() && effectCopies(conditions) > 1) {
       needed = Math.max(growth, length); // the entries are made when the old buffer is garbage
     }
-    reservations.require(needed, MemoryUse.WORKING);
+    reservations.require(0, needed, MemoryUse.WORKING);
     unit.ensureRoom(bytes + EFFECT_BYTES);
   }
 
@@ -254,21 +255,24 @@ public final class CommandAdmission {
             + logged
             - (bytes < ADMITTED ? budget.room() : budget.roomAbove(Watermark.MIN));
     long beyondGrowth = spec.grows ? budget.stored() + stored - budget.limits().growth() : 0;
-    if (beyondGrowth > 0 && !eviction.free(beyondGrowth)) {
-      return false;
+    if (beyondGrowth > 0) {
+      long needed = eviction.neededBy(beyondGrowth, missing, bytes);
+      if (!eviction.free(needed, 0, new OwnKeys(spec, args))) {
+        return false;
+      }
+      missing -= needed;
     }
-    missing -= Math.max(0, beyondGrowth);
-    return missing <= 0 || eviction.freeWorking(missing, bytes);
+    return missing <= 0 || eviction.freeWorking(missing, bytes, new OwnKeys(spec, args));
   }
 
   /**
    * Evicts to make room for the large arguments of a script, which it will probably store. No shard
    * may be locked.
    */
-  public void evictForScript(long bytes) {
-    long missing = budget.stored() + bytes - budget.heapLimit();
+  public void evictForScript(CommandSpec spec, Arguments args) {
+    long missing = budget.stored() + args.bytes() - budget.heapLimit();
     if (missing > 0) {
-      eviction.free(missing);
+      eviction.free(missing, 0, new OwnKeys(spec, args));
     }
   }
 

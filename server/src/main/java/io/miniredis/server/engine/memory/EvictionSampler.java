@@ -13,6 +13,7 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.value.Value;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ public final class EvictionSampler {
   private final EvictionPool pool = new EvictionPool();
   private MaxmemoryPolicy poolOf = MaxmemoryPolicy.NOEVICTION;
   private @Nullable Listener listener;
+  private @Nullable LongPredicate spared; // by the running eviction, by their hashes
   private int lastDatabase; // the database of the last random eviction
 
   /**
@@ -76,9 +78,11 @@ public final class EvictionSampler {
   /**
    * Evicts a key. No shard may be locked.
    *
+   * @param spared selects keys to skip by their hash; null for none
    * @return FAILED if there is no evictable key, UNFINISHED if eviction is no longer allowed
    */
-  KeyEviction.Result evictOne(MaxmemoryPolicy policy) {
+  KeyEviction.Result evictOneExcept(MaxmemoryPolicy policy, @Nullable LongPredicate spared) {
+    this.spared = spared;
     return switch (policy) {
       case NOEVICTION -> KeyEviction.Result.FAILED;
       case ALLKEYS_RANDOM -> evictRandom(false);
@@ -96,7 +100,33 @@ public final class EvictionSampler {
    */
   public boolean evictOne(MaxmemoryPolicy policy, Listener to) {
     listener = to;
-    return evictOne(policy) == KeyEviction.Result.DONE;
+    return evictOneExcept(policy, null) == KeyEviction.Result.DONE;
+  }
+
+  /**
+   * Whether the keys that may be evicted have this many bytes together. It visits only as many keys
+   * as that takes. No shard may be locked.
+   *
+   * @param expiring whether only keys with an expiry are eligible
+   */
+  boolean canFree(long bytes, boolean expiring, @Nullable LongPredicate spared) {
+    long missing = bytes;
+    for (int i = 0; i < shards.count() && missing > 0 && lock(shards.at(i)); i++) {
+      try {
+        for (int database = 0; database < databases.used(); database++) {
+          DatabaseShard k = shards.at(i).databaseIfAny(database);
+          missing -= k == null ? 0 : k.measureEvictable(missing, expiring, spared);
+        }
+      } finally {
+        shards.at(i).unlock();
+      }
+    }
+    return missing <= 0;
+  }
+
+  /** Whether further samples would be in vain, since the keys that are left are spared. */
+  private boolean areAllSpared(boolean expiring) {
+    return spared != null && !canFree(1, expiring, spared);
   }
 
   // ---- by recency or frequency
@@ -108,7 +138,7 @@ public final class EvictionSampler {
       poolOf = policy;
     }
     while (isAllowed.getAsBoolean()) {
-      if (offerSamples(expiring) == 0) {
+      if (offerSamples(expiring) == 0 || (pool.isEmpty() && areAllSpared(expiring))) {
         return KeyEviction.Result.FAILED;
       }
       while (!pool.isEmpty()) {
@@ -151,8 +181,8 @@ public final class EvictionSampler {
     }
     try {
       DatabaseShard k = shard.databaseIfAny(database);
-      if (k != null && k.evictable(expiring) > 0) {
-        int address = randomEvictable(k, expiring);
+      int address = randomEvictable(k, expiring);
+      if (k != null && address >= 0) {
         pool.offer(score(k, address), k.records.hash(address), database);
       }
     } finally {
@@ -174,7 +204,7 @@ public final class EvictionSampler {
    */
   private boolean evict(int database, long hash, long score, boolean expiring) {
     Shard shard = shards.of(hash);
-    if (!lock(shard)) {
+    if ((spared != null && spared.test(hash)) || !lock(shard)) { // the pool has earlier samples
       return false;
     }
     try {
@@ -206,7 +236,7 @@ public final class EvictionSampler {
         try {
           for (int database = 0; database < used; database++) {
             DatabaseShard k = shard.databaseIfAny(database);
-            int address = k == null ? KeyTable.ABSENT : k.nextToExpire();
+            int address = k == null ? KeyTable.ABSENT : k.nextToExpire(spared);
             if (k != null && address >= 0 && k.records.expiry(address) < nearest) {
               nearest = k.records.expiry(address);
               hash = k.records.hash(address);
@@ -260,6 +290,9 @@ public final class EvictionSampler {
       if (evictRandom(lastDatabase, size, expiring)) {
         return KeyEviction.Result.DONE;
       }
+      if (areAllSpared(expiring)) {
+        return KeyEviction.Result.FAILED;
+      }
     }
     return KeyEviction.Result.UNFINISHED;
   }
@@ -272,10 +305,10 @@ public final class EvictionSampler {
     }
     try {
       DatabaseShard k = shard.databaseIfAny(database);
-      if (k == null || k.evictable(expiring) == 0) {
+      int address = randomEvictable(k, expiring);
+      if (k == null || address < 0) {
         return false;
       }
-      int address = randomEvictable(k, expiring);
       remove(k, database, address);
       return true;
     } finally {
@@ -330,8 +363,10 @@ public final class EvictionSampler {
     return last;
   }
 
-  private int randomEvictable(DatabaseShard k, boolean expiring) {
-    return k.randomEvictable(random, expiring);
+  private int randomEvictable(@Nullable DatabaseShard k, boolean expiring) {
+    return k == null || k.evictable(expiring) == 0
+        ? KeyTable.ABSENT
+        : k.randomEvictable(random, expiring, spared);
   }
 
   /** Unlocks the shard of a hash, and serves clients that the deletion of a key wakes. */

@@ -127,7 +127,7 @@ public final class InputBufferLimiter {
     long missing = bytes - budget.room();
     return missing <= 0
         || (bytesToRun(bytes) <= budget.hardLimit()
-            && (budget.makeRoom(bytes) || eviction.freeWorking(missing, own)));
+            && (budget.makeRoom(bytes) || eviction.freeWorking(missing, own, null)));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes keys until no more memory is used than the limit, as {@code maxmemory-policy} chooses
@@ -81,21 +82,32 @@ public final class KeyEviction {
     return budget.isCache() && isAllowed();
   }
 
-  /** Evicts the given bytes for a large write, however long it takes. Returns whether it could. */
-  boolean free(long bytes) {
-    if (bytes > budget.stored() - budget.startup() || !isOn()) {
-      return false;
-    }
+  /**
+   * Evicts the bytes that a command lacks, however long it takes, and returns whether it could. If
+   * the keys that may be evicted have fewer bytes, it evicts none.
+   *
+   * @param margin further bytes to evict if there are any
+   * @param own the command's keys, which stay; null if it has not been read yet
+   */
+  boolean free(long bytes, long margin, @Nullable OwnKeys own) {
+    return bytes <= budget.stored() - budget.startup()
+        && isOn()
+        && evictionSampler.canFree(bytes, config.get(Settings.MAXMEMORY_POLICY).isVolatile(), own)
+        && evictUpTo(bytes + margin, own) >= bytes;
+  }
+
+  /** Evicts until the given bytes are freed or no key is left, and returns the bytes freed. */
+  private long evictUpTo(long bytes, @Nullable OwnKeys own) {
     MaxmemoryPolicy policy = config.get(Settings.MAXMEMORY_POLICY);
     long begin = clock.nanos();
     long freed = 0; // by this loop: other loops write meanwhile
     for (Result one = Result.DONE; freed < bytes && one == Result.DONE; ) {
       long before = budget.stored();
-      one = evictionSampler.evictOne(policy);
+      one = evictionSampler.evictOneExcept(policy, own);
       freed += Math.max(0, before - budget.stored());
     }
     slowCommandRecorder.took("eviction-cycle", clock.nanos() - begin);
-    return freed >= bytes;
+    return freed;
   }
 
   /**
@@ -112,9 +124,14 @@ public final class KeyEviction {
    * memory limit ({@link #spare}).
    */
   void freeSpare(long bytes) {
+    freeSpare(bytes, null);
+  }
+
+  /** As {@link #freeSpare(long)}, but keeps the keys of a command. */
+  void freeSpare(long bytes, @Nullable OwnKeys own) {
     long wanted = Math.min(bytes, spare());
     if (wanted > 0) {
-      free(wanted);
+      evictUpTo(wanted, own);
     }
   }
 
@@ -123,11 +140,24 @@ public final class KeyEviction {
    * evicts more than the {@link #spare} bytes only if the command would not fit even after all
    * other clients have freed their buffers.
    *
-   * @param own bytes of its client's buffers
+   * @param buffers bytes of its client's buffers
+   * @param own the command's keys, which stay; null if it has not been read yet
    */
-  boolean freeWorking(long missing, long own) {
-    boolean lacksItAlone = missing > budget.heldByOthers(own);
-    return (lacksItAlone || missing <= spare()) && free(missing);
+  boolean freeWorking(long missing, long buffers, @Nullable OwnKeys own) {
+    boolean lacksItAlone = missing > budget.heldByOthers(buffers);
+    return (lacksItAlone || missing <= spare()) && free(missing, 0, own);
+  }
+
+  /**
+   * Returns the bytes to evict for a command whose data exceeds a limit. They include its working
+   * memory if that would be lacking even after all other clients have freed their buffers.
+   *
+   * @param data the bytes beyond the limit of its data
+   * @param hard the bytes beyond the hard limit
+   * @param buffers bytes of its client's buffers
+   */
+  long neededBy(long data, long hard, long buffers) {
+    return hard - data > budget.heldByOthers(buffers) ? hard : data;
   }
 
   private Result refuse() {
@@ -147,7 +177,7 @@ public final class KeyEviction {
     long allowed = allowedNanos(config.integer(Settings.MAXMEMORY_EVICTION_TENACITY));
     long start = clock.nanos();
     for (int evicted = 1; ; evicted++) {
-      Result one = evictionSampler.evictOne(policy);
+      Result one = evictionSampler.evictOneExcept(policy, null);
       if (one != Result.DONE) {
         return one;
       }

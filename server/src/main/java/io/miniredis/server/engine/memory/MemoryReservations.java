@@ -39,7 +39,7 @@ public final class MemoryReservations {
       long forData = use == MemoryUse.WORKING ? 0 : taken;
       take(taken, forData); // first, so that two loops do not get the same room
       try {
-        require(0, use);
+        require(0, 0, use);
         probe(taken);
       } catch (CommandError | OutOfMemoryError e) {
         take(-taken, -forData);
@@ -69,16 +69,18 @@ public final class MemoryReservations {
   }
 
   /**
-   * Throws an OOM error unless this many bytes fit within the limits for the given use. Reserves
-   * nothing.
+   * Throws an OOM error unless memory fits within the limits for the given use. Reserves nothing.
+   *
+   * @param stored the bytes that will be stored
+   * @param total those and the working memory that they need
    */
-  void require(long bytes, MemoryUse use) {
+  void require(long stored, long total, MemoryUse use) {
     long data = 0;
     if (use != MemoryUse.WORKING) {
-      data = budget.stored() + budget.takenForData.get() + bytes - limitOf(use);
+      data = budget.stored() + budget.takenForData.get() + stored - limitOf(use);
     }
-    if (data > 0 || (use != MemoryUse.REPLICATED && !budget.makeRoom(bytes))) {
-      throw waits.refusal(data, bytes - budget.room());
+    if (data > 0 || (use != MemoryUse.REPLICATED && !budget.makeRoom(total))) {
+      throw waits.refusal(data, total - budget.room());
     }
   }
 

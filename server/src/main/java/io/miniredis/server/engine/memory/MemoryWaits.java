@@ -4,7 +4,9 @@ import io.miniredis.server.engine.client.MemoryWait;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -106,10 +108,10 @@ public final class MemoryWaits {
    *
    * @return whether the write was postponed
    */
-  public boolean holdOrEvict(Session session) {
+  public boolean holdOrEvict(Session session, CommandSpec spec, Arguments args) {
     boolean isHeld = paused.holdForMemory(session, () -> isWorthWaiting(session));
     if (!isHeld) {
-      evictShortfall(session);
+      evictShortfall(session, new OwnKeys(spec, args));
     }
     return isHeld;
   }
@@ -136,13 +138,15 @@ public final class MemoryWaits {
    * Evicts keys to free what the write lacks. If that fails, the write is refused, except that it
    * gets a second attempt for working memory, which another loop may just have taken.
    */
-  private void evictShortfall(Session session) {
+  private void evictShortfall(Session session, OwnKeys own) {
     MemoryWait wait = waitOf(session);
     wait.evictions++;
+    long buffers = session.buffers().total();
     if (dataShortfall > 0) {
-      wait.isHopeless = !eviction.free(dataShortfall + MemoryBudget.LARGE);
-    } else if (eviction.freeWorking(hardShortfall + MARGIN, session.buffers().total())) {
-      eviction.freeSpare(MemoryBudget.LARGE);
+      long needed = eviction.neededBy(dataShortfall, hardShortfall, buffers);
+      wait.isHopeless = !eviction.free(needed, MemoryBudget.LARGE, own);
+    } else if (eviction.freeWorking(hardShortfall + MARGIN, buffers, own)) {
+      eviction.freeSpare(MemoryBudget.LARGE, own);
     } else {
       wait.isHopeless = wait.evictions > 1;
     }

@@ -24,7 +24,7 @@ class DatabaseShardTest {
     put("cached");
     for (int slot = 0; slot < keys.table.slotCount(); slot++) {
       if (keys.table.addressAt(slot) >= 0) {
-        assertThat(keys.key(keys.randomEvictable(draws(slot), false)))
+        assertThat(keys.key(keys.randomEvictable(draws(slot), false, null)))
             .asString()
             .isEqualTo("cached");
       }

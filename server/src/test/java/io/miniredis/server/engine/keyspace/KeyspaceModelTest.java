@@ -245,7 +245,7 @@ class KeyspaceModelTest {
     assertThat(keys.size()).isEqualTo(model.size());
     assertThat(keys.entryBytes()).isEqualTo(bytes);
     assertThat(keys.evictable(true)).isEqualTo(evictable);
-    int next = keys.nextToExpire();
+    int next = keys.nextToExpire(null);
     assertThat(next < 0 ? Long.MAX_VALUE : records.expiry(next)).isEqualTo(first);
   }
 
