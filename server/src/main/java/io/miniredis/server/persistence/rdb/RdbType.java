@@ -2,7 +2,7 @@ package io.miniredis.server.persistence.rdb;
 
 /** The numbers of the value types and their encodings. */
 public final class RdbType {
-  static final int STRING = 0;
+  public static final int STRING = 0;
   static final int LIST = 1;
   static final int SET = 2;
   static final int ZSET_TEXT = 3;
