@@ -92,7 +92,7 @@ public final class Call extends Arguments {
         new DeclaredKeys(this, mode, loop, parts.shards(), conditions, parts.config(), keyChanges);
     block = new Blocking(keys, reply, loop, parts.observedKeys(), parts.errors());
     propagation = new Propagation(keys, conditions, parts.changeLog(), loop);
-    memory = new CallMemory(keys, reply, loop.memory, conditions, parts.settings());
+    memory = new CallMemory(keys, reply, loop.memory, parts.settings());
     metadata = new KeyMetadata(keys, loop.access);
     permissions = new LinkPermissions(keys, parts.authority());
     messages =
@@ -764,7 +764,7 @@ public final class Call extends Arguments {
     }
     StringValue value = findOrCreate(arg, StringValue.TYPE);
     if (parts.memory().isBorrowed(value.array())) {
-      memory.reserveWorking(value.bytes());
+      memory.reserveWorking(unlessReplayed(value.bytes()));
       value.copyArray();
     }
     value.unshare();
@@ -777,9 +777,16 @@ public final class Call extends Arguments {
    */
   private void reserveGrowth(long from, long to) {
     if (to > 0) {
-      memory.reserveWorking(from);
-      memory.reserve(to - from);
+      memory.reserve(to - from, unlessReplayed(from), 0);
     }
+  }
+
+  /**
+   * Whether a string must be copied depends on its spare capacity and on its readers. These differ
+   * on a replica, which must not refuse what its master has accepted.
+   */
+  private long unlessReplayed(long bytesOfCopy) {
+    return isReplayed() ? 0 : bytesOfCopy;
   }
 
   // ---- other values

@@ -3,12 +3,14 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.keyspace.CachedSettings;
-import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.value.HeapReservation;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a command check memory limits and reserve heap when it allocates more than the size of its
@@ -20,62 +22,105 @@ public final class CallMemory {
   private final DeclaredKeys keys;
   private final ReplyWriter reply;
   private final MemoryLimiter limiter;
-  private final ServerConditions conditions;
   private final CachedSettings settings;
 
-  CallMemory(
-      DeclaredKeys keys,
-      ReplyWriter reply,
-      MemoryLimiter limiter,
-      ServerConditions conditions,
-      CachedSettings settings) {
+  CallMemory(DeclaredKeys keys, ReplyWriter reply, MemoryLimiter limiter, CachedSettings settings) {
     this.keys = keys;
     this.reply = reply;
     this.limiter = limiter;
-    this.conditions = conditions;
     this.settings = settings;
   }
 
   /**
-   * Reserves heap for a large allocation beyond the size of the arguments; for a command that may
-   * add data, it counts as data. Call it before changing anything, since a refused write may be
-   * retried. Replayed commands can be refused only if they come from a master.
+   * Reserves all the heap that the command needs beyond the size of its arguments. Call it once,
+   * before changing anything: a cache evicts what is lacking, and then runs the command again.
+   * Replayed commands can be refused only if they come from a master.
+   *
+   * @param stored bytes by which the data grows
+   * @param working bytes that are garbage when the command has ended
+   * @param logged bytes of its effects, if it logs more than its own arguments
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void reserve(long stored, long working, long logged) {
+    if (isLimited()) {
+      limiter.admission().reserve(use(), stored, working, logged);
+    }
+  }
+
+  /** As {@link #reserve(long, long, long)}. */
+  public void reserve(MemoryNeed need) {
+    reserve(need.stored(), need.working(), need.logged());
+  }
+
+  /** As {@link #reserve(long, long, long)}, for a command that only needs memory for data. */
+  public void reserve(long bytes) {
+    reserve(bytes, 0, 0);
+  }
+
+  /** As {@link #reserve(long, long, long)}, for a command that only needs a temporary copy. */
+  public void reserveWorking(long bytes) {
+    reserve(0, bytes, 0);
+  }
+
+  /** As {@link #reserve(long, long, long)}, for a command that only logs much. */
+  public void reserveEffects(long bytes) {
+    reserve(0, 0, bytes);
+  }
+
+  /**
+   * Returns a reservation of working memory that the command extends while it learns how much it
+   * needs. Each step is rounded up as if it were one array. No key is evicted for it.
+   */
+  public HeapReservation newReservation() {
+    return new HeapReservation(bytes -> extend(limiter.admission().footprint(bytes), 0, null));
+  }
+
+  /**
+   * Returns a reservation of working memory for a result whose size the command counts exactly as
+   * it grows. If the result is then stored, call {@link #keep}.
+   *
+   * @param whole measures the command's whole need without allocating it. It is called only if the
+   *     result outgrows the room, so that a cache can evict for it. Null to evict nothing
+   */
+  public HeapReservation newReservation(@Nullable Supplier<MemoryNeed> whole) {
+    long before = limiter.reservations().reserved();
+    Supplier<MemoryNeed> ofWrite = keys.spec.writes ? whole : null; // a read never evicts
+    return new HeapReservation(
+        bytes -> extend(bytes, limiter.reservations().reserved() - before, ofWrite));
+  }
+
+  private void extend(long bytes, long before, @Nullable Supplier<MemoryNeed> whole) {
+    if (isLimited()) {
+      limiter.admission().extend(use(), bytes, before, whole);
+    }
+  }
+
+  /**
+   * Checks that the data may grow by a result that was built in working memory. Call it before
+   * changing anything.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void reserve(long bytes) {
-    reserve(bytes, MemoryUse.of(keys.spec, keys.mode.isNested()));
-  }
-
-  /**
-   * Reserves heap for a large temporary allocation that is no longer needed when the command ends.
-   * As with {@link #reserve}, call it before changing anything.
-   */
-  public void reserveWorking(long bytes) {
-    reserve(bytes, MemoryUse.WORKING);
-  }
-
-  /**
-   * Reserves memory for writing this many bytes to the change log. A command that logs more than
-   * its own arguments calls it before changing anything.
-   */
-  public void reserveEffects(long bytes) {
-    if (conditions.has(ServerConditions.LOGGED) && !keys.isReplayed()) {
-      limiter.admission().reserveEffects(bytes);
+  public void keep(long bytes) {
+    if (isLimited()) {
+      limiter.admission().keep(use(), bytes);
     }
   }
 
-  private void reserve(long bytes, MemoryUse use) {
-    if (!keys.isReplayed()) {
-      limiter.reservations().reserve(bytes, use);
-    } else if (limiter.admission().limitsReplay() && use != MemoryUse.WORKING) {
-      limiter.reservations().reserve(bytes, MemoryUse.REPLICATED);
-    }
+  /**
+   * Returns the OOM error for a command that exceeds a limit of its own, so that neither waiting
+   * nor eviction would help.
+   */
+  public CommandError tooLarge() {
+    return CommandError.of(limiter.budget().outOfHeapError());
   }
 
-  /** Returns a reservation that the command can extend while it learns how much memory it needs. */
-  public HeapReservation newReservation() {
-    return new HeapReservation(this::reserve);
+  private boolean isLimited() {
+    return !keys.isReplayed() || (limiter.admission().limitsReplay() && keys.spec.grows);
+  }
+
+  private MemoryUse use() {
+    return keys.isReplayed() ? MemoryUse.REPLICATED : MemoryUse.of(keys.spec, keys.mode.isNested());
   }
 
   /**
@@ -87,7 +132,7 @@ public final class CallMemory {
   public void admitGrowth(long bytes) {
     if (!keys.isReplayed()) {
       limiter.admission().admitGrowth();
-      limiter.reservations().reserve(bytes, MemoryUse.GROWTH);
+      limiter.admission().reserve(MemoryUse.GROWTH, bytes, 0, 0);
     }
   }
 

@@ -21,7 +21,6 @@ import io.miniredis.server.engine.memory.CommandAdmission;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryReservations;
-import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -400,9 +399,8 @@ public final class CommandRunner {
         }
         admit(call, row);
         isAdmitted = true;
-        reserveGathered(call, row.spec);
       } else if (admission.limitsReplay() && row.spec.grows) {
-        admitReplicated(call);
+        admission.admitReplicated(call.bytes());
       }
       execute(call, row);
       if (reply.hasOverflowed()) {
@@ -415,7 +413,7 @@ public final class CommandRunner {
       }
       if (e != CommandError.OUT_OF_HEAP) {
         fail(call, reply, mark, e.line(), e.code());
-      } else if (call.mayRunAgain() && loop.memory.waits().shouldRetry(call.session())) {
+      } else if (shouldRetry(call)) {
         call.fail();
         reply.rewind(mark);
         return Outcome.HELD;
@@ -440,6 +438,15 @@ public final class CommandRunner {
       loop.stats.failed(row.id);
     }
     return Outcome.DONE;
+  }
+
+  /** Whether a command that lacked memory is to run again, after a wait or an eviction. */
+  private boolean shouldRetry(Call call) {
+    if (!call.mayRunAgain()) {
+      return false;
+    }
+    reservations.releaseAll(); // it must not wait for its own memory
+    return loop.memory.waits().shouldRetry(call.session());
   }
 
   private void execute(Call call, CommandTable.Row row) {
@@ -498,23 +505,6 @@ public final class CommandRunner {
   private void admit(Call call, CommandTable.Row row) {
     boolean usesReserve = CommandAdmission.isLarge(call) && row.command.mayUseReserve(call);
     admission.admit(row.spec, call, call.isNested(), usesReserve);
-  }
-
-  /** Reserves memory for the values that a command may copy whole, or throws an OOM error. */
-  private void reserveGathered(Call call, CommandSpec spec) {
-    if (spec.gathers && budget.isTight()) {
-      reservations.reserve(bytesOfKeys(call), MemoryUse.of(spec, call.isNested()));
-    }
-  }
-
-  /**
-   * Checks that a command from the master fits this replica's heap, or throws an OOM error. The
-   * estimated size of the values that it copies is capped at the dataset size, since a key may be
-   * named several times.
-   */
-  private void admitReplicated(Call call) {
-    long gathered = call.spec().gathers ? Math.min(bytesOfKeys(call), budget.stored()) : 0;
-    admission.admitReplicated(call.bytes() + gathered);
   }
 
   private long bytesOfKeys(Call call) {

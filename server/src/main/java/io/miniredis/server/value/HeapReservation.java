@@ -44,6 +44,11 @@ public final class HeapReservation {
     }
   }
 
+  /** Sets the bytes that are in use. */
+  public void resize(long bytes) {
+    add(bytes - used);
+  }
+
   /** Counts bytes that are garbage before the next call. */
   public void borrow(long bytes) {
     add(bytes);

@@ -52,7 +52,7 @@ final class JsonArguments {
   }
 
   static JsonNode value(Call call, int arg) {
-    call.memory().reserve((long) PARSER_BYTES_PER_BYTE * call.length(arg));
+    call.memory().reserveWorking((long) PARSER_BYTES_PER_BYTE * call.length(arg));
     return JsonParser.parse(call.arg(arg), call.memory().newReservation());
   }
 
@@ -73,7 +73,7 @@ final class JsonArguments {
   static void checkGrowth(Call call, JsonNode before, JsonNode after) {
     long longest = call.memory().heapLimit() / PARSER_BYTES_PER_BYTE;
     if (after.length() > Math.max(longest, before.length()) && !call.isReplayed()) {
-      throw CommandError.OUT_OF_HEAP;
+      throw call.memory().tooLarge();
     }
   }
 
@@ -82,7 +82,7 @@ final class JsonArguments {
    */
   static JsonEditor editor(Call call, JsonNode root, List<JsonMatch> matches, long growth) {
     long added = JsonNode.checkLength(matches.size() * growth);
-    call.memory().reserve(added + (long) EDITOR_BYTES_PER_MATCH * matches.size());
+    call.memory().reserve(added, (long) EDITOR_BYTES_PER_MATCH * matches.size(), 0);
     return new JsonEditor(root, matches);
   }
 }

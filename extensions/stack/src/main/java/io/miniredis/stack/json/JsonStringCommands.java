@@ -39,7 +39,8 @@ final class JsonStringCommands {
       if (suffix.kind() != JsonKind.STRING) {
         throw JsonErrors.expected(JsonKind.STRING);
       }
-      call.memory().reserve(strings.targets().stream().mapToLong(s -> s.node().length()).sum());
+      call.memory()
+          .reserveWorking(strings.targets().stream().mapToLong(s -> s.node().length()).sum());
       strings.change(
           STRING_APPENDED, suffix.length(), (target, value) -> JsonNodes.concat(value, suffix));
     }

@@ -125,6 +125,7 @@ final class BloomCommands {
       CommandSpec.command(CommandGroup.BLOOM, "BF.MADD", -3, "key item [item ...]")
           .denyOom()
           .insertsInto(1)
+          .summarizes()
           .docs(
               "1.0.0",
               "O(K*N) for K hash functions and N items",
@@ -142,6 +143,7 @@ final class BloomCommands {
               "key [CAPACITY capacity] [ERROR error] [EXPANSION expansion] [NOCREATE] [NONSCALING] ITEMS item [item ...]")
           .denyOom()
           .insertsInto(1)
+          .summarizes()
           .docs(
               "1.0.0",
               "O(K*N) for K hash functions and N items",

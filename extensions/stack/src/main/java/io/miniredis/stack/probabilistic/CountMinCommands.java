@@ -104,6 +104,7 @@ final class CountMinCommands {
               CommandGroup.CMS, "CMS.INCRBY", -4, "key item increment [item increment ...]")
           .denyOom()
           .readsAndUpdates(1)
+          .summarizes()
           .docs(
               "2.0.0", "O(N) for N items", "Increases the counts of items in a count-min sketch.");
 

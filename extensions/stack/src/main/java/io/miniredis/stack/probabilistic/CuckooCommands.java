@@ -101,6 +101,7 @@ final class CuckooCommands {
               "key [CAPACITY capacity] [NOCREATE] ITEMS item [item ...]")
           .denyOom()
           .insertsInto(1)
+          .summarizes()
           .docs(
               "1.0.0",
               "O(K*N) for K sub-filters and N items",
@@ -127,6 +128,7 @@ final class CuckooCommands {
               "key [CAPACITY capacity] [NOCREATE] ITEMS item [item ...]")
           .denyOom()
           .insertsInto(1)
+          .summarizes()
           .docs(
               "1.0.0",
               "O(K*N) for K sub-filters and N items",

@@ -7,6 +7,7 @@ import static io.miniredis.stack.probabilistic.ProbabilisticCalls.store;
 
 import io.miniredis.backport.Lists;
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.StoredResult;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
@@ -114,10 +115,12 @@ final class TDigestCommands {
       CommandSpec.command(CommandGroup.TDIGEST, "TDIGEST.ADD", -3, "key value [value ...]")
           .denyOom()
           .insertsInto(1)
+          .summarizes()
           .docs("2.4.0", "O(N) for N values", "Adds observations to a t-digest.");
 
   static void add(Call call) {
     TDigest digest = existing(call, 1);
+    call.memory().reserve(digest.bytesFor(call.argc() - 2));
     double[] values = new double[call.argc() - 2];
     for (int i = 0; i < values.length; i++) {
       values[i] = call.doubleArg(2 + i, BAD_OBSERVATION);
@@ -162,6 +165,10 @@ final class TDigestCommands {
       inherited = target.compression();
     }
     TDigest merged = new TDigest(options.compression() > 0 ? options.compression() : inherited);
+    long centroids = inputs.stream().mapToLong(TDigest::centroidCount).sum();
+    int largest = inputs.stream().mapToInt(TDigest::centroidCount).max().orElse(0);
+    long working = TDigest.workingBytes(Math.min(centroids, (long) merged.capacity() + largest));
+    call.memory().reserve(StoredResult.need(call, 1, merged.bytesFor(centroids), working, 0));
     for (TDigest input : inputs) {
       requireRoom(merged, input.weight());
       merged.addAll(input);

@@ -12,6 +12,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.probabilistic.value.TopK;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands on top-k sketches. The key is checked before the numbers. */
 final class TopKCommands {
+  private static final int ITEM_BYTES = 24; // its Slice
   private static final KeyspaceEvent RESERVED = KeyspaceEvent.module("topk.reserve");
   private static final KeyspaceEvent ADDED = KeyspaceEvent.module("topk.add");
   private static final CommandError NO_KEY = CommandError.of("TopK: key does not exist");
@@ -72,13 +74,14 @@ final class TopKCommands {
       CommandSpec.command(CommandGroup.TOPK, "TOPK.ADD", -3, "key item [item ...]")
           .denyOom()
           .readsAndUpdates(1)
+          .summarizes()
           .docs(
               "2.0.0",
               "O(K*N) for N items",
               "Counts items in a top-k sketch, and returns those that they expel.");
 
   static void add(Call call) {
-    TopK sketch = writable(existing(call));
+    TopK sketch = writable(reserveItems(call, existing(call), /* step= */ 1));
     List<@Nullable Slice> expelled = new ArrayList<>();
     for (int i = 2; i < call.argc(); i++) {
       expelled.add(sketch.add(call.arg(i), 1));
@@ -93,6 +96,7 @@ final class TopKCommands {
               CommandGroup.TOPK, "TOPK.INCRBY", -4, "key item increment [item increment ...]")
           .denyOom()
           .readsAndUpdates(1)
+          .summarizes()
           .docs(
               "2.0.0",
               "O(K*N+I) for N items with increments of I",
@@ -103,7 +107,7 @@ final class TopKCommands {
    */
   static void increment(Call call) {
     requireArity(call, call.argc() % 2 == 0);
-    TopK sketch = writable(existing(call));
+    TopK sketch = writable(reserveItems(call, existing(call), /* step= */ 2));
     List<@Nullable Slice> expelled = new ArrayList<>();
     int at = 2;
     for (; at < call.argc() && isIncrement(call.arg(at + 1)); at += 2) {
@@ -119,6 +123,21 @@ final class TopKCommands {
     if (hasFailed) {
       call.reply().error(BAD_INCREMENT);
     }
+  }
+
+  /** Reserves memory for the items that the sketch may keep, and for those that it may expel. */
+  private static TopK reserveItems(Call call, TopK sketch, int step) {
+    long all = 0;
+    long largest = 0;
+    for (int i = 2; i < call.argc(); i += step) {
+      call.memory().admitElement(call.length(i) + (long) call.length(1));
+      long bytes = HeapSize.ofBytes(call.length(i)) + ITEM_BYTES;
+      all += bytes;
+      largest = Math.max(largest, bytes);
+    }
+    long kept = Math.min(all, largest * sketch.k());
+    call.memory().reserve(kept, all - kept, 0);
+    return sketch;
   }
 
   private static boolean isIncrement(Slice number) {

@@ -5,6 +5,7 @@ import static io.miniredis.stack.timeseries.TsArguments.require;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -17,13 +18,17 @@ import io.miniredis.stack.timeseries.value.DuplicatePolicy;
 import io.miniredis.stack.timeseries.value.Sample;
 import io.miniredis.stack.timeseries.value.SeriesOptions;
 import io.miniredis.stack.timeseries.value.TimeSeriesValue;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** TS.ADD, TS.MADD, TS.INCRBY and TS.DECRBY: add samples, and pass them to the compaction rules. */
 final class TsAdd {
-  private static final long SAMPLE_BYTES = 64; // with its share of the smallest chunk
+  private static final long SAMPLE_BYTES = 20; // at most, in a chunk
+  private static final long SAMPLE_BYTES_IN_SMALLEST_CHUNK = 64; // with its share of the chunk
+  private static final long EFFECT_BYTES = 64; // by which a sample's TS.ADD exceeds its arguments
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][-+]?\\d++)?");
   private static final String DUPLICATE =
@@ -83,13 +88,14 @@ final class TsAdd {
           .denyOom()
           .followsLinks()
           .keys(KeySpec.readWrite(1, KeySpec.Use.UPDATE).range(-1, 3, 0))
+          .summarizes()
           .docs("1.0.0", TsSpecs.BY_SAMPLES, "Adds samples to existing time series.");
 
   /** Adds samples to existing series, and replies with a timestamp or an error for each. */
   void addAll(Call call) {
     TsArguments.requireArity(call, call.argc() % 3 == 1);
     TsArguments args = new TsArguments(call, call.argc());
-    reserveCompactions(call);
+    reserveSamples(call);
     call.reply().array(call.argc() / 3);
     for (int arg = 1; arg < call.argc(); arg += 3) {
       try {
@@ -101,13 +107,44 @@ final class TsAdd {
     }
   }
 
-  /** Reserves memory for the samples that rules may add: one for each rule and sample. */
-  private static void reserveCompactions(Call call) {
-    long samples = 0;
+  /**
+   * Reserves memory for the samples, for their effects, and for what rules add: a sample each time
+   * that the series' next one lies in another bucket.
+   */
+  private static void reserveSamples(Call call) {
+    long logged = call.bytes() + call.argc() / 3 * EFFECT_BYTES;
+    long most = 0;
     for (int arg = 1; arg < call.argc(); arg += 3) {
-      samples += call.peek(arg) instanceof TimeSeriesValue series ? series.rules().size() : 0;
+      most += call.peek(arg) instanceof TimeSeriesValue series ? 1 + series.rules().size() : 0;
     }
-    call.memory().reserve(samples * SAMPLE_BYTES);
+    most *= SAMPLE_BYTES_IN_SMALLEST_CHUNK;
+    call.memory().reserve(most < MemoryBudget.LARGE ? most : bytesOfSamples(call), 0, logged);
+  }
+
+  private static long bytesOfSamples(Call call) {
+    Map<TimeSeriesValue, Long> lastTimes = new IdentityHashMap<>();
+    long bytes = 0;
+    for (int arg = 1; arg < call.argc(); arg += 3) {
+      if (call.peek(arg) instanceof TimeSeriesValue series) {
+        boolean isKnown = call.arg(arg + 1).isLong() || call.argIs(arg + 1, "*");
+        long time = call.arg(arg + 1).isLong() ? call.arg(arg + 1).asLong() : call.time();
+        Long before = lastTimes.put(series, time);
+        bytes += sampleBytes(series.options());
+        for (CompactionRule rule : series.rules()) {
+          boolean staysInBucket =
+              isKnown
+                  && before != null
+                  && rule.buckets().start(before) == rule.buckets().start(time);
+          bytes += staysInBucket ? 0 : SAMPLE_BYTES_IN_SMALLEST_CHUNK;
+        }
+      }
+    }
+    return bytes;
+  }
+
+  private static long sampleBytes(SeriesOptions options) {
+    long ofChunk = SAMPLE_BYTES_IN_SMALLEST_CHUNK - SAMPLE_BYTES;
+    return SAMPLE_BYTES + ofChunk * SeriesOptions.MIN_CHUNK_SIZE / options.chunkSize();
   }
 
   private void addToExisting(TsArguments args, int arg, Sample sample) {

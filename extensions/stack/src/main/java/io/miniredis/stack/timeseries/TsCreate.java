@@ -181,8 +181,7 @@ final class TsCreate {
 
   private static List<Label> labels(Call call, int first) {
     // A series that TS.ADD creates is logged with its labels, which are encoded again for that.
-    call.memory().reserveWorking(2L * call.bytes());
-    call.memory().reserveEffects(2L * call.bytes());
+    call.memory().reserve(0, 2L * call.bytes(), 2L * call.bytes());
     List<Label> labels = new ArrayList<>();
     for (int i = first; i + 1 < call.argc(); i += 2) {
       Label label = new Label(text(call, i), text(call, i + 1));

@@ -5,6 +5,7 @@ import static io.miniredis.server.engine.spec.KeySpec.Use.UPDATE;
 import static io.miniredis.server.engine.spec.KeySpec.overwrite;
 import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 
+import io.miniredis.server.command.shared.StoredResult;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
@@ -62,10 +63,8 @@ final class BitOp implements Command {
       }
     }
     if (longest > 0) {
-      call.memory().reserve(longest);
-      call.memory()
-          .reserveWorking(
-              operation == BitOperation.ONE ? longest : 0); // the bits of several sources
+      long working = operation == BitOperation.ONE ? longest : 0; // the bits of several sources
+      call.memory().reserve(StoredResult.need(call, 2, longest, working, 0));
       call.put(2, StringValue.owning(operation.apply(sources, longest)));
       call.changed(2, EVENT);
     } else if (call.delete(2)) {

@@ -5,8 +5,10 @@ import static io.miniredis.server.engine.spec.KeySpec.Use.UPDATE;
 import static io.miniredis.server.engine.spec.KeySpec.overwrite;
 import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 
+import io.miniredis.server.command.shared.StoredResult;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -65,7 +67,11 @@ final class Copy implements Command {
     if (taken) {
       return false;
     }
-    call.memory().reserve(call.metadata().heapBytes(1));
+    long bytes = call.metadata().heapBytes(1);
+    call.useDatabase(there);
+    MemoryNeed need = StoredResult.need(call, 2, bytes, 0, 0);
+    call.useDatabase(here);
+    call.memory().reserve(need);
     call.copy(1, 2, there);
     call.useDatabase(there);
     call.changed(2, COPIED);

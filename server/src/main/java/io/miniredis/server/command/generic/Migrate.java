@@ -15,6 +15,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
@@ -188,13 +189,22 @@ final class Migrate implements Command {
 
   private static List<DumpedKey> existing(Call call, Options options) {
     List<DumpedKey> items = new ArrayList<>();
-    HeapReservation heap = new HeapReservation(call.memory()::reserveWorking);
+    HeapReservation heap = call.memory().newReservation(() -> measure(call, options));
     for (int i = options.firstKey; i <= options.lastKey; i++) {
       if (call.exists(i)) {
         items.add(item(call, i, heap));
       }
     }
     return items;
+  }
+
+  /** The payloads take no more than the keys themselves. */
+  private static MemoryNeed measure(Call call, Options options) {
+    long bytes = 0;
+    for (int i = options.firstKey; i <= options.lastKey; i++) {
+      bytes += Math.max(0, call.metadata().heapBytes(i));
+    }
+    return MemoryNeed.working(bytes);
   }
 
   private static DumpedKey item(Call call, int arg, HeapReservation heap) {
@@ -214,7 +224,7 @@ final class Migrate implements Command {
    */
   private static List<DumpedKey> changed(Call call, KeyMigration.Outcome outcome) {
     List<DumpedKey> changed = new ArrayList<>();
-    HeapReservation heap = new HeapReservation(call.memory()::reserveWorking);
+    HeapReservation heap = call.memory().newReservation(null);
     outcome
         .taken()
         .forEach(

@@ -10,6 +10,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.keyspace.LoadingState;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -22,6 +23,7 @@ import io.miniredis.server.persistence.rdb.RdbType;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
 import io.miniredis.server.persistence.rdb.UnsupportedValueException;
 import io.miniredis.server.persistence.rdb.ValueReader;
+import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -163,13 +165,15 @@ final class Restore implements Command {
     if (in == null) {
       throw BAD_FOOTER;
     }
-    in.reserveIn(call.memory().newReservation());
     int type = -1;
     try {
       type = ValueReader.readType(in);
+      in.reserveIn(reservationFor(call, type));
       ValueReader reader = new ValueReader(call.limits(), isStrict());
       Value value = reader.read(type, in, text);
       if (in.remaining() == 0 && (value == null || !value.isEmpty())) {
+        long bytes = value == null ? text.length() : value.bytes();
+        call.memory().keep(bytes - call.length(3)); // the payload is reserved as data already
         return value;
       }
     } catch (UnsupportedValueException e) {
@@ -178,6 +182,19 @@ final class Restore implements Command {
       LOG.debug("RESTORE: {} integrity check failed: {}", RdbType.name(type), e.getMessage());
     }
     throw BAD_FORMAT;
+  }
+
+  /**
+   * A compressed string tells its whole need before it is decoded: its length, and as much for a
+   * copy. That of a collection is not known until its end.
+   */
+  private static HeapReservation reservationFor(Call call, int type) {
+    if (type != RdbType.STRING) {
+      return call.memory().newReservation();
+    }
+    HeapReservation[] heap = new HeapReservation[1];
+    heap[0] = call.memory().newReservation(() -> new MemoryNeed(heap[0].used(), heap[0].used(), 0));
+    return heap[0];
   }
 
   /** A replay is never strict: the payload was accepted once. */

@@ -1,15 +1,18 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.command.shared.ElementPicks;
 import io.miniredis.server.command.shared.StatePropagation;
+import io.miniredis.server.command.shared.StoredResult;
+import io.miniredis.server.command.shared.TopCandidates;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
-import io.miniredis.server.value.bytes.NumericSort;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
@@ -21,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,23 +44,30 @@ final class SortExecution {
 
   private final Call call;
   private final SortQuery query;
+  private final @Nullable Value source;
+  private final int first; // the index of the outcome's first element in the sorted order
+  private final int end;
   private final Slice view = new Slice();
   private final HeapReservation heap;
+  private boolean hasInvalidWeight;
 
-  private SortExecution(Call call, SortQuery query) {
+  private SortExecution(Call call, SortQuery query, @Nullable Value source) {
     this.call = call;
     this.query = query;
-    this.heap =
-        new HeapReservation(call.memory()::reserveWorking)
-            .withFree(call.metadata().heapBytes(1)); // gathered
+    this.source = source;
+    int size = size(call, source);
+    first = query.first(size);
+    end = query.end(size);
+    boolean isWorthEvicting = query.storeKey() != 0 || end - first >= size / 2;
+    heap = call.memory().newReservation(isWorthEvicting ? this::measure : null);
   }
 
   static void run(Call call, SortQuery query) {
     Value value = call.exists(1) ? value(call) : null;
     boolean seen = query.storeKey() != 0 || call.isNested(); // by replicas or a script
     boolean settled = query.sorted() || !seen || !(value instanceof SetValue);
-    SortExecution sort = new SortExecution(call, settled ? query : query.inOrderOfText());
-    List<byte[]> elements = sort.elements(value);
+    SortExecution sort = new SortExecution(call, settled ? query : query.inOrderOfText(), value);
+    List<byte[]> elements = sort.query.sorted() ? sort.sorted() : sort.unsorted();
     if (query.storeKey() == 0) {
       sort.reply(elements);
     } else {
@@ -76,71 +88,95 @@ final class SortExecution {
 
   // ---- elements
 
-  /** The elements of the reply, in its order. */
-  private List<byte[]> elements(@Nullable Value value) {
-    List<byte[]> all = new ArrayList<>();
-    boolean backwards = !query.sorted() && query.descending();
-    if (value instanceof ListValue list && list.size() > 0) {
-      ListCursor c =
-          backwards ? list.cursor(list.size() - 1, ListEnd.LEFT) : list.cursor(0, ListEnd.RIGHT);
-      while (c.next(view)) {
-        all.add(copy(view));
-      }
-    } else if (value instanceof SetValue set) {
-      long now = call.now();
-      for (int at = set.next(SetValue.NONE, now); at != SetValue.NONE; at = set.next(at, now)) {
-        all.add(copy(set.member(at, view)));
-      }
-      if (call.randomness().isSeeded()) {
-        all.sort(Arrays::compareUnsigned); // for equal weights, and BY nosort
-      }
-    } else if (value instanceof SortedSetValue set) {
-      SortedSetCursor c = set.ranks(0, set.size(), backwards);
-      while (c.next()) {
-        all.add(copy(c.member()));
-      }
+  private static int size(Call call, @Nullable Value source) {
+    if (source instanceof ListValue list) {
+      return Math.toIntExact(list.size());
     }
-    int end = query.end(all.size());
-    return (query.sorted() ? sort(all, end) : all).subList(query.first(all.size()), end);
+    if (source instanceof SetValue set) {
+      return set.size(call.now());
+    }
+    return source instanceof SortedSetValue set ? set.size() : 0;
   }
 
-  private byte[] copy(Slice element) {
-    heap.add(HeapSize.ofBytes(element.length()) + ELEMENT_BYTES);
-    return element.toBytes();
+  /** Visits the elements of the source from one index to before another, each in a reused view. */
+  private void forEach(int from, int to, Consumer<Slice> visitor) {
+    boolean backwards = !query.sorted() && query.descending();
+    Slice element = new Slice();
+    if (source instanceof ListValue list && from < to) {
+      ListCursor c =
+          backwards
+              ? list.cursor(list.size() - 1 - from, ListEnd.LEFT)
+              : list.cursor(from, ListEnd.RIGHT);
+      for (int i = from; i < to && c.next(element); i++) {
+        visitor.accept(element);
+      }
+    } else if (source instanceof SetValue set) {
+      int[] order = seededOrder(set);
+      for (int i = 0, at = SetValue.NONE; i < to; i++) {
+        at = order == null ? set.next(at, call.now()) : order[i];
+        if (i >= from) {
+          visitor.accept(set.member(at, element));
+        }
+      }
+    } else if (source instanceof SortedSetValue set) {
+      SortedSetCursor c = set.ranks(0, set.size(), backwards);
+      c.limit(from, to - from);
+      while (c.next()) {
+        visitor.accept(c.member());
+      }
+    }
   }
 
   /**
-   * Returns at least the first {@code wanted} elements of the sorted order. Candidates are cut back
-   * to that number whenever they have doubled, so a small LIMIT costs most elements one comparison.
+   * On a seeded server, the positions of a set in the order of text: for equal weights and nosort.
    */
-  private List<byte[]> sort(List<byte[]> elements, int wanted) {
+  private int @Nullable [] seededOrder(SetValue set) {
+    return call.randomness().isSeeded() ? ElementPicks.orderByName(call, set) : null;
+  }
+
+  /** The elements of the outcome, in the order of the source. */
+  private List<byte[]> unsorted() {
+    List<byte[]> elements = new ArrayList<>();
+    forEach(first, end, element -> elements.add(copy(element)));
+    return elements;
+  }
+
+  private byte[] copy(Slice element) {
+    heap.add(bytesOfCopy(element.length()));
+    return element.toBytes();
+  }
+
+  private static long bytesOfCopy(int length) {
+    return HeapSize.ofBytes(length) + ELEMENT_BYTES;
+  }
+
+  /** The elements of the outcome, in the order of their weights. */
+  private List<byte[]> sorted() {
     Comparator<Weighed> ascending = query.alpha() ? Weighed.BY_TEXT : Weighed.BY_NUMBER;
     Comparator<Weighed> order = query.descending() ? ascending.reversed() : ascending;
-    List<Weighed> candidates = new ArrayList<>();
-    Weighed firstCut = null;
-    boolean valid = true;
-    for (byte[] element : elements) {
-      Weighed weighed = weigh(element);
-      valid &= !Double.isNaN(weighed.number);
-      if (valid && (firstCut == null || order.compare(weighed, firstCut) < 0)) {
-        candidates.add(weighed);
-        if (candidates.size() > 2L * wanted) {
-          candidates.sort(order);
-          firstCut = candidates.get(wanted);
-          candidates.subList(wanted, candidates.size()).clear();
-        }
-      }
-    }
-    if (!valid) {
+    TopCandidates<Weighed> candidates = new TopCandidates<>(end, order, Weighed::bytes, heap);
+    forEach(
+        0,
+        size(call, source),
+        element -> {
+          Weighed weighed = weigh(element);
+          hasInvalidWeight |= Double.isNaN(weighed.number);
+          if (!hasInvalidWeight) {
+            candidates.offer(weighed);
+          }
+        });
+    if (hasInvalidWeight) {
       throw NO_NUMBER; // when all weights are looked up, as in Redis
     }
     int sign = query.descending() ? -1 : 1;
-    return NumericSort.sorted(candidates, weighed -> sign * weighed.number, order).stream()
+    return candidates.sorted(weighed -> sign * weighed.number).subList(first, end).stream()
         .map(Weighed::element)
         .toList();
   }
 
-  private Weighed weigh(byte[] element) {
+  private Weighed weigh(Slice member) {
+    heap.borrow(member.length());
+    byte[] element = member.toBytes();
     SortPattern by = query.by();
     boolean found = true;
     if (by == null) {
@@ -150,7 +186,8 @@ final class SortExecution {
     }
     if (query.alpha()) {
       boolean own = by == null;
-      return new Weighed(element, 0, !found ? null : own ? element : copy(view));
+      heap.borrow(found && !own ? view.length() : 0);
+      return new Weighed(element, 0, !found ? null : own ? element : view.toBytes());
     }
     double number = !found ? 0 : view.isDouble() ? view.asDouble() : Double.NaN;
     return new Weighed(element, number, null);
@@ -170,6 +207,50 @@ final class SortExecution {
 
     static final Comparator<Weighed> BY_TEXT =
         (a, b) -> Arrays.compareUnsigned(a.text, b.text); // null comes first
+
+    @SuppressWarnings("ReferenceEquality") // an element may be its own weight
+    long bytes() {
+      long ofText = text == null || text == element ? 0 : HeapSize.ofBytes(text.length);
+      return bytesOfCopy(element.length) + ofText;
+    }
+  }
+
+  // ---- memory
+
+  /** The memory of the whole command, if the elements of its outcome are of average size. */
+  private MemoryNeed measure() {
+    LongSummaryStatistics copies = new LongSummaryStatistics();
+    LongSummaryStatistics values = new LongSummaryStatistics(); // of the outcome
+    int size = size(call, source);
+    forEach(
+        query.sorted() ? 0 : first,
+        query.sorted() ? size : end,
+        member -> {
+          byte[] element = member.toBytes();
+          SortPattern by = query.sorted() && query.alpha() ? query.by() : null;
+          copies.accept(bytesOfCopy(element.length) + (by == null ? 0 : bytesFound(by, element)));
+          long found = query.gets().stream().mapToLong(get -> bytesFound(get, element)).sum();
+          values.accept(query.gets().isEmpty() ? HeapSize.ofBytes(element.length) : found);
+        });
+    long kept = query.sorted() ? TopCandidates.mostKept(size, end) : end - first;
+    long working = (long) (kept * copies.getAverage());
+    long bytes = (long) ((end - first) * values.getAverage());
+    if (query.storeKey() == 0) {
+      return MemoryNeed.working(working + bytes); // with the reply
+    }
+    long found = (long) (end - first) * query.gets().size();
+    working += found > 0 ? bytes + found * ELEMENT_BYTES : 0;
+    return needToStore(Math.max(found, end - first), bytes, working);
+  }
+
+  private long bytesFound(SortPattern pattern, byte[] element) {
+    return HeapSize.ofBytes(pattern.find(call, element, view) ? view.length() : 0);
+  }
+
+  private MemoryNeed needToStore(long size, long bytes, long working) {
+    int key = query.storeKey();
+    long logged = bytes + (size / ELEMENTS_PER_COMMAND + 2) * call.length(key);
+    return StoredResult.need(call, key, bytes, working, logged);
   }
 
   // ---- the outcome
@@ -209,9 +290,7 @@ final class SortExecution {
     for (byte[] element : outcome) {
       bytes += HeapSize.ofBytes(element.length);
     }
-    call.memory().reserve(bytes);
-    call.memory()
-        .reserveEffects(bytes + (outcome.size() / ELEMENTS_PER_COMMAND + 2L) * call.length(key));
+    call.memory().reserve(needToStore(outcome.size(), bytes, 0));
     if (!outcome.isEmpty()) {
       call.put(key, list(outcome));
       call.changed(key, STORED);

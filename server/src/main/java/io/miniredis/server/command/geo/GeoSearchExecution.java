@@ -2,9 +2,13 @@ package io.miniredis.server.command.geo;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.command.shared.StatePropagation;
+import io.miniredis.server.command.shared.StoredResult;
+import io.miniredis.server.command.shared.TopCandidates;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.bytes.NumericSort;
+import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.GeoShape;
 import io.miniredis.server.value.sortedset.ScoreRange;
@@ -12,13 +16,16 @@ import io.miniredis.server.value.sortedset.SortedSetBuilder;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 import io.miniredis.server.value.string.GeoHash;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /** Runs a {@link GeoQuery} and replies with the members found, or stores them. */
 final class GeoSearchExecution {
+  private static final int PLACE_BYTES = 68; // a GeoPoint, and its places in lists and in the sort
+
   private GeoSearchExecution() {}
 
   /**
@@ -28,7 +35,7 @@ final class GeoSearchExecution {
    */
   static void run(Call call, GeoQuery query, KeyspaceEvent event) {
     SortedSetValue set = query.set;
-    List<GeoPoint> places = set == null ? List.of() : find(set, query);
+    List<GeoPoint> places = set == null ? List.of() : find(call, set, query);
     if (query.storeKey != 0) {
       store(call, query, places, event);
     } else {
@@ -36,28 +43,71 @@ final class GeoSearchExecution {
     }
   }
 
-  private static List<GeoPoint> find(SortedSetValue set, GeoQuery query) {
+  private static List<GeoPoint> find(Call call, SortedSetValue set, GeoQuery query) {
+    boolean isWorthEvicting = query.storeKey != 0 || query.count == 0;
+    HeapReservation heap =
+        call.memory().newReservation(isWorthEvicting ? () -> measure(call, set, query) : null);
+    ToDoubleFunction<GeoPoint> rank = place -> query.order * place.distance();
+    Comparator<GeoPoint> order = Comparator.comparingDouble(rank);
+    TopCandidates<GeoPoint> places =
+        new TopCandidates<>(wanted(query), order, GeoSearchExecution::bytes, heap);
+    forEach(set, query, places::offer);
+    return query.order == 0 ? places.unsorted() : places.sorted(rank);
+  }
+
+  private static int wanted(GeoQuery query) {
+    return query.count == 0 ? Integer.MAX_VALUE : (int) Math.min(query.count, Integer.MAX_VALUE);
+  }
+
+  private static long bytes(GeoPoint place) {
+    return HeapSize.ofBytes(place.member().length) + PLACE_BYTES;
+  }
+
+  /** Visits the places in the shape; with ANY, only as many as are wanted. */
+  private static void forEach(SortedSetValue set, GeoQuery query, Consumer<GeoPoint> visitor) {
     GeoShape shape = query.shape();
-    long enough = query.any ? query.count : Long.MAX_VALUE;
-    List<GeoPoint> places = new ArrayList<>();
+    long left = query.any ? query.count : Long.MAX_VALUE;
     for (ScoreRange range : shape.ranges()) {
       SortedSetCursor c = set.scores(range, false);
-      while (places.size() < enough && c.next()) {
+      while (left > 0 && c.next()) {
         double longitude = GeoHash.longitude(c.score());
         double latitude = GeoHash.latitude(c.score());
         double distance = shape.distance(longitude, latitude);
         if (!Double.isNaN(distance)) {
           byte[] member = c.member().toBytes();
-          places.add(new GeoPoint(member, c.score(), distance, longitude, latitude));
+          visitor.accept(new GeoPoint(member, c.score(), distance, longitude, latitude));
+          left--;
         }
       }
     }
-    if (query.order != 0) {
-      ToDoubleFunction<GeoPoint> rank = place -> query.order * place.distance();
-      places = NumericSort.sorted(places, rank, Comparator.comparingDouble(rank));
+  }
+
+  /** The memory of the whole command, if the places that it returns are of average length. */
+  private static MemoryNeed measure(Call call, SortedSetValue set, GeoQuery query) {
+    IntSummaryStatistics lengths = new IntSummaryStatistics();
+    forEach(set, query, place -> lengths.accept(place.member().length));
+    int length = (int) Math.ceil(lengths.getAverage());
+    long candidates = TopCandidates.mostKept(lengths.getCount(), wanted(query));
+    long working = candidates * (HeapSize.ofBytes(length) + PLACE_BYTES);
+    if (query.storeKey == 0) {
+      return MemoryNeed.working(working + lengths.getSum()); // with the reply
     }
-    boolean tooMany = query.count != 0 && places.size() > query.count;
-    return tooMany ? places.subList(0, (int) query.count) : places;
+    long size = Math.min(lengths.getCount(), wanted(query));
+    long stored = size * SortedSetValue.memberBytes(length);
+    return needToStore(call, query.storeKey, size, size * length, stored, working);
+  }
+
+  /**
+   * Returns the memory that it takes to store places.
+   *
+   * @param length of all their names
+   * @param stored the bytes of their sorted set
+   */
+  private static MemoryNeed needToStore(
+      Call call, int key, long size, long length, long stored, long working) {
+    long logged = StatePropagation.bytesOfSortedSet(call, key, size, length);
+    return StoredResult.need(
+        call, key, stored, working + size * SortedSetBuilder.WORKING_BYTES, logged);
   }
 
   private static void reply(ReplyWriter reply, GeoQuery query, List<GeoPoint> places) {
@@ -83,8 +133,13 @@ final class GeoSearchExecution {
 
   private static void store(Call call, GeoQuery query, List<GeoPoint> places, KeyspaceEvent event) {
     int key = query.storeKey;
-    long bytes = places.stream().mapToLong(place -> place.member().length).sum();
-    StatePropagation.reserveSortedSet(call, key, places.size(), bytes);
+    long length = 0;
+    long stored = 0;
+    for (GeoPoint place : places) {
+      length += place.member().length;
+      stored += SortedSetValue.memberBytes(place.member().length);
+    }
+    call.memory().reserve(needToStore(call, key, places.size(), length, stored, 0));
     if (!places.isEmpty()) {
       SortedSetBuilder builder = new SortedSetBuilder(places.size());
       for (GeoPoint place : places) {

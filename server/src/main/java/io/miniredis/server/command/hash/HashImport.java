@@ -106,11 +106,9 @@ final class HashImport {
       long value = call.length(4 + fieldset.positions()[i]);
       call.memory().admitElement(value + fieldset.fields()[i].length + call.length(2));
     }
-    call.memory().reserve(fieldset.heapBytes());
-    if (notifiesFields) {
-      call.memory().reserveWorking(fieldset.heapBytes());
-    }
-    call.memory().reserveEffects(fieldset.heapBytes() + call.bytes() + 2L * call.length(2));
+    long bytes = fieldset.heapBytes();
+    call.memory()
+        .reserve(bytes, notifiesFields ? bytes : 0, bytes + call.bytes() + 2L * call.length(2));
   }
 
   static final CommandSpec HIMPORT_DISCARD =

@@ -3,7 +3,6 @@ package io.miniredis.server.command.hash;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.command.shared.ElementPicks;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
@@ -94,7 +93,7 @@ final class HashReply {
       bytes += hash.get(call.arg(i), call.now(), value) ? value.length() : 0;
     }
     if (!call.memory().mayDeliver(bytes, 0)) {
-      throw CommandError.OUT_OF_HEAP;
+      throw call.memory().tooLarge();
     }
   }
 }

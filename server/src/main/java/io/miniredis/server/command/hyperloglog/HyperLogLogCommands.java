@@ -99,6 +99,7 @@ public final class HyperLogLogCommands {
       CommandSpec.hyperloglog("PFADD", -2, "key [element [element ...]]")
           .flags(CommandFlag.DENYOOM, CommandFlag.FAST)
           .insertsInto(1)
+          .summarizes()
           .docs(
               "2.8.9",
               "O(1) for each element",

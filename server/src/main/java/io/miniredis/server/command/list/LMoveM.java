@@ -130,8 +130,7 @@ final class LMoveM {
     for (long i = 0; i < count && cursor.next(element); i++) {
       bytes += HeapSize.ofBytes(element.length());
     }
-    call.memory().reserveWorking(2 * bytes);
-    call.memory().reserveEffects(bytes);
+    call.memory().reserve(0, 2 * bytes, bytes);
   }
 
   /** Pushes all elements of a list, so that they keep their order. */

@@ -9,11 +9,10 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetOperationIterator;
 import io.miniredis.server.value.set.SetValue;
-import io.miniredis.server.value.string.HyperLogLog;
-import io.miniredis.server.value.string.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +44,7 @@ final class SetCardinality {
 
   static final CommandSpec SUNIONCARD =
       spec("SUNIONCARD", "numkeys key [key ...] [APPROX] [LIMIT limit]")
+          .gathers()
           .docs(
               "8.10.0", "O(N) for N members of all sets", "Counts the members of a union of sets.");
 
@@ -84,7 +84,10 @@ final class SetCardinality {
     long most = limit == 0 ? Long.MAX_VALUE : limit;
     long size =
         switch (type) {
-          case UNION -> approximate ? estimateUnion(call, sets) : countUnion(call, sets, most);
+          case UNION ->
+              approximate
+                  ? SetOperations.estimateUnion(call, sets).size()
+                  : countUnion(call, sets, most);
           case INTERSECTION -> count(SetOperations.intersection(call, sets), most);
           case DIFFERENCE -> count(SetOperations.difference(call, sets), most);
         };
@@ -107,27 +110,16 @@ final class SetCardinality {
 
   private static long countUnion(Call call, @Nullable SetValue[] sets, long most) {
     SetValue union = new SetValue(call.limits());
+    HeapReservation heap = call.memory().newReservation(null);
     Slice member = call.scratch();
     for (SetValue set : sets) {
       int p = set == null ? SetValue.NONE : set.next(SetValue.NONE, call.now());
       while (set != null && p != SetValue.NONE && union.size() < most) {
-        union.add(set.member(p, member));
+        heap.resize(union.bytes() + set.member(p, member).length());
+        union.add(member);
         p = set.next(p, call.now());
       }
     }
     return union.size();
-  }
-
-  private static long estimateUnion(Call call, @Nullable SetValue[] sets) {
-    StringValue estimate = HyperLogLog.create();
-    Slice member = call.scratch();
-    for (SetValue set : sets) {
-      int p = set == null ? SetValue.NONE : set.next(SetValue.NONE, call.now());
-      while (set != null && p != SetValue.NONE) {
-        HyperLogLog.add(estimate, set.member(p, member), 0);
-        p = set.next(p, call.now());
-      }
-    }
-    return HyperLogLog.estimate(estimate.view(call.scratch()));
   }
 }

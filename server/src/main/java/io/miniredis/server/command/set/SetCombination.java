@@ -6,10 +6,13 @@ import static io.miniredis.server.engine.spec.KeySpec.overwrite;
 import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 
 import io.miniredis.server.command.shared.StoredResult;
+import io.miniredis.server.command.shared.UnionEstimate;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetOperationIterator;
 import io.miniredis.server.value.set.SetValue;
@@ -37,6 +40,8 @@ final class SetCombination {
   private static final KeyspaceEvent SUNIONSTORE_EVENT = KeyspaceEvent.set("sunionstore");
   private static final KeyspaceEvent SINTERSTORE_EVENT = KeyspaceEvent.set("sinterstore");
   private static final KeyspaceEvent SDIFFSTORE_EVENT = KeyspaceEvent.set("sdiffstore");
+
+  private static final int EXPIRY_BYTES = 32; // of a member, in the result and in its copy
 
   private SetCombination() {}
 
@@ -109,12 +114,18 @@ final class SetCombination {
    */
   private static void replyOrStore(Call call, Type type, @Nullable KeyspaceEvent stored) {
     if (stored != null) {
-      SetValue result = result(call, SetOperations.find(call, 2), type);
-      StoredResult.store(call, result, result.size(), stored);
+      @Nullable SetValue[] sets = SetOperations.find(call, 2);
+      HeapReservation heap = call.memory().newReservation(() -> measure(call, sets, type));
+      SetValue result = combine(call, sets, type, heap);
+      if (anyExpires(sets)) {
+        copyExpiries(call, sets, result, type, heap);
+      }
+      StoredResult.keep(call, result, result.size(), stored);
     } else if (call.argc() == 2) {
       SetReply.replyAll(call, 1);
     } else if (type == Type.UNION || call.randomness().isSeeded()) {
-      SetValue result = combine(call, SetOperations.find(call, 1), type);
+      HeapReservation heap = call.memory().newReservation(null);
+      SetValue result = combine(call, SetOperations.find(call, 1), type, heap);
       call.reply().set(result.size());
       SetReply.writeAll(call, result);
     } else {
@@ -143,24 +154,43 @@ final class SetCombination {
         : SetOperations.difference(call, sets);
   }
 
-  private static SetValue result(Call call, @Nullable SetValue[] sets, Type type) {
-    SetValue result = combine(call, sets, type);
-    for (SetValue set : sets) {
-      if (set != null && set.nextExpiry() != SetValue.NEVER) {
-        copyExpiries(call, sets, result, type);
-        break;
+  /** The memory that it takes to store the result. */
+  private static MemoryNeed measure(Call call, @Nullable SetValue[] sets, Type type) {
+    long size = 0;
+    long bytes = 0;
+    if (type == Type.UNION) {
+      UnionEstimate union = SetOperations.estimateUnion(call, sets);
+      size = union.size();
+      bytes = union.bytes();
+    } else {
+      for (SetOperationIterator all = members(call, sets, type); all != null && all.next(); ) {
+        size++;
+        bytes += SetValue.memberBytes(all.member().length());
       }
     }
-    return result;
+    return anyExpires(sets)
+        ? StoredResult.need(call, 1, bytes + size * EXPIRY_BYTES, bytes + size * EXPIRY_BYTES, 0)
+        : StoredResult.need(call, 1, bytes, 0, 0);
   }
 
-  private static void copyExpiries(Call call, @Nullable SetValue[] sets, SetValue to, Type type) {
+  private static boolean anyExpires(@Nullable SetValue[] sets) {
+    for (SetValue set : sets) {
+      if (set != null && set.nextExpiry() != SetValue.NEVER) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void copyExpiries(
+      Call call, @Nullable SetValue[] sets, SetValue to, Type type, HeapReservation heap) {
     long now = call.now();
     Slice member = call.scratch();
     List<ExpiringMember> expiring = new ArrayList<>(); // as an expiry can move the members
     for (int p = to.next(SetValue.NONE, now); p != SetValue.NONE; p = to.next(p, now)) {
       long at = expiry(to.member(p, member), sets, now, type);
       if (at != SetValue.NO_EXPIRY) {
+        heap.add(SetValue.memberBytes(member.length()) + 2L * EXPIRY_BYTES);
         expiring.add(new ExpiringMember(member.toBytes(), at));
       }
     }
@@ -180,9 +210,10 @@ final class SetCombination {
     return result == SetValue.NEVER ? SetValue.NO_EXPIRY : result;
   }
 
-  private static SetValue combine(Call call, @Nullable SetValue[] sets, Type type) {
+  private static SetValue combine(
+      Call call, @Nullable SetValue[] sets, Type type, HeapReservation heap) {
     if (type == Type.UNION) {
-      return SetOperations.of(call, sets);
+      return SetOperations.union(call, sets, heap);
     }
     SetOperationIterator members = members(call, sets, type);
     SetValue result =
@@ -190,7 +221,9 @@ final class SetCombination {
             ? new SetValue(call.limits())
             : members.emptyResult(call.limits());
     while (members != null && members.next()) {
-      result.addNew(members.member());
+      Slice member = members.member();
+      heap.resize(result.bytes() + member.length());
+      result.addNew(member);
     }
     if (type == Type.INTERSECTION) {
       result.compact();

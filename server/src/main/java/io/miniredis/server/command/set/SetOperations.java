@@ -1,6 +1,8 @@
 package io.miniredis.server.command.set;
 
+import io.miniredis.server.command.shared.UnionEstimate;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetOperationIterator;
 import io.miniredis.server.value.set.SetValue;
@@ -9,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds sets and combines them, for SUNION, SINTER, SDIFF and their relatives. */
 final class SetOperations {
+  private static final int TABLE_BYTES = 18; // for each member of the largest set of a union
+
   private SetOperations() {}
 
   /**
@@ -74,23 +78,39 @@ final class SetOperations {
     return find(call, first, call.argc() - first);
   }
 
-  static SetValue of(Call call, @Nullable SetValue[] sets) {
-    SetValue union = SetValue.forUnion(call.limits(), existing(sets, 0), call.now());
-    Slice view = call.scratch();
+  /** Builds the union of sets, and counts its memory as it grows. */
+  static SetValue union(Call call, @Nullable SetValue[] inputs, HeapReservation heap) {
+    SetValue[] sets = existing(inputs, 0);
     long now = call.now();
+    for (SetValue set : sets) { // the union's table is allocated at once
+      heap.borrow((long) TABLE_BYTES * set.size(now));
+    }
+    SetValue union = SetValue.forUnion(call.limits(), sets, now);
+    Slice view = call.scratch();
     for (SetValue set : sets) {
-      if (set == null) {
-        continue;
-      }
       boolean allNew = union.isEmpty();
       for (int p = set.next(SetValue.NONE, now); p != SetValue.NONE; p = set.next(p, now)) {
+        heap.resize(union.bytes() + set.member(p, view).length());
         if (allNew) {
-          union.addNew(set.member(p, view));
+          union.addNew(view);
         } else {
-          union.add(set.member(p, view));
+          union.add(view);
         }
       }
     }
     return union;
+  }
+
+  /** Estimates the union of sets without building it. */
+  static UnionEstimate estimateUnion(Call call, @Nullable SetValue[] inputs) {
+    UnionEstimate estimate = new UnionEstimate();
+    Slice member = call.scratch();
+    long now = call.now();
+    for (SetValue set : existing(inputs, 0)) {
+      for (int p = set.next(SetValue.NONE, now); p != SetValue.NONE; p = set.next(p, now)) {
+        estimate.add(set.member(p, member), SetValue.memberBytes(member.length()));
+      }
+    }
+    return estimate;
   }
 }

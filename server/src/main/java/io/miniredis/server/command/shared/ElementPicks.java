@@ -94,16 +94,22 @@ public final class ElementPicks {
     if (!call.randomness().isSeeded()) {
       return null;
     }
-    long now = call.now();
-    IntStream all =
-        IntStream.iterate(elements.next(NONE, now), p -> p != NONE, p -> elements.next(p, now));
-    if ((elements instanceof HashValue hash && hash.isListpack())
-        || (elements instanceof SetValue set && set.isIntset())) {
-      return all.toArray();
-    }
+    boolean isOrdered =
+        (elements instanceof HashValue hash && hash.isListpack())
+            || (elements instanceof SetValue set && set.isIntset());
+    return isOrdered ? positions(call, elements).toArray() : orderByName(call, elements);
+  }
+
+  /** The positions of all elements, in the order of their names. */
+  public static int[] orderByName(Call call, ExpiringCollection<?> elements) {
     Slice a = new Slice();
     Slice b = new Slice();
     Comparator<Integer> byName = (p, q) -> elements.name(p, a).compare(elements.name(q, b));
-    return all.boxed().sorted(byName).mapToInt(Integer::intValue).toArray();
+    return positions(call, elements).boxed().sorted(byName).mapToInt(Integer::intValue).toArray();
+  }
+
+  private static IntStream positions(Call call, ExpiringCollection<?> elements) {
+    long now = call.now();
+    return IntStream.iterate(elements.next(NONE, now), p -> p != NONE, p -> elements.next(p, now));
   }
 }

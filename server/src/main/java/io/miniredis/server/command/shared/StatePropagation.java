@@ -67,13 +67,13 @@ public final class StatePropagation {
   }
 
   /**
-   * Reserves memory for {@link #ofSortedSet}, before the set is stored.
+   * Returns the bytes that {@link #ofSortedSet} logs.
    *
    * @param bytes the total length of its members
    */
-  public static void reserveSortedSet(Call call, int key, int members, long bytes) {
+  public static long bytesOfSortedSet(Call call, int key, long members, long bytes) {
     long keys = (members / MEMBERS_PER_COMMAND + 3L) * call.length(key);
-    call.memory().reserveEffects(bytes + members * SCORE_BYTES + keys);
+    return bytes + members * SCORE_BYTES + keys;
   }
 
   /** Propagates a whole sorted set: another server may compute other distances. */

@@ -10,7 +10,7 @@ import io.miniredis.server.value.sortedset.SortedSetValue;
 
 /**
  * One input of ZUNION and its relatives: a sorted set, a set whose members all have score 1, or an
- * absent key. It can be iterated once.
+ * absent key.
  */
 abstract sealed class SortedSetInput {
   /** The factor of the scores. */
@@ -43,6 +43,15 @@ abstract sealed class SortedSetInput {
   /** The unweighted score of a member, or NaN if it is absent. */
   abstract double find(Slice member);
 
+  /** A number from 0 that identifies a member within this input; negative if it is absent. */
+  abstract int positionOf(Slice member);
+
+  /** The {@linkplain #positionOf position} of the current element. */
+  abstract int position();
+
+  /** Moves to before the first element. */
+  abstract void rewind();
+
   /** Advances to the next element; false at the end. */
   abstract boolean next();
 
@@ -72,6 +81,19 @@ abstract sealed class SortedSetInput {
     }
 
     @Override
+    int positionOf(Slice member) {
+      return -1;
+    }
+
+    @Override
+    int position() {
+      return -1;
+    }
+
+    @Override
+    void rewind() {}
+
+    @Override
     boolean next() {
       return false;
     }
@@ -89,7 +111,7 @@ abstract sealed class SortedSetInput {
 
   private static final class OfSortedSet extends SortedSetInput {
     private final SortedSetValue set;
-    private final SortedSetCursor cursor;
+    private SortedSetCursor cursor;
 
     OfSortedSet(SortedSetValue set) {
       this.set = set;
@@ -104,6 +126,21 @@ abstract sealed class SortedSetInput {
     @Override
     double find(Slice member) {
       return set.score(member);
+    }
+
+    @Override
+    int positionOf(Slice member) {
+      return set.rank(member);
+    }
+
+    @Override
+    int position() {
+      return set.size() - cursor.remaining() - 1;
+    }
+
+    @Override
+    void rewind() {
+      cursor = set.all();
     }
 
     @Override
@@ -141,6 +178,21 @@ abstract sealed class SortedSetInput {
     @Override
     double find(Slice member) {
       return set.contains(member, now) ? 1 : Double.NaN;
+    }
+
+    @Override
+    int positionOf(Slice member) {
+      return set.find(member, now);
+    }
+
+    @Override
+    int position() {
+      return position;
+    }
+
+    @Override
+    void rewind() {
+      position = SetValue.NONE;
     }
 
     @Override

@@ -1,14 +1,18 @@
 package io.miniredis.server.command.sortedset;
 
 import io.miniredis.server.command.shared.StoredResult;
+import io.miniredis.server.command.shared.UnionEstimate;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.SortedSetBuilder;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.function.ObjDoubleConsumer;
 
 /**
  * The union, intersection or difference of several inputs: what ZUNION, ZINTER, ZDIFF, their STORE
@@ -64,7 +68,7 @@ final class SortedSetOperation {
     SortedSetOperation c = new SortedSetOperation(call, 2, operation);
     c.parseOptions(3 + c.inputs.length, true);
     SortedSetValue result = c.build().build(call.limits());
-    StoredResult.store(call, result, result.size(), event);
+    StoredResult.keep(call, result, result.size(), event);
   }
 
   /** Replies with the size of the intersection, counted up to a limit if asked. */
@@ -105,13 +109,31 @@ final class SortedSetOperation {
   }
 
   private SortedSetBuilder build() {
-    SortedSetBuilder result = new SortedSetBuilder();
+    SortedSetBuilder result = new SortedSetBuilder(call.memory().newReservation(this::measure));
+    forEach(
+        operation == Type.UNION
+            ? (member, score) -> result.merge(member, score, aggregate)
+            : result::add);
+    return result;
+  }
+
+  /** The memory that it takes to store the result. */
+  private MemoryNeed measure() {
+    UnionEstimate result = new UnionEstimate();
+    Arrays.stream(inputs).forEach(SortedSetInput::rewind);
+    forEach((member, score) -> result.add(member, SortedSetValue.memberBytes(member.length())));
+    long working = result.size() * SortedSetBuilder.WORKING_BYTES;
+    return StoredResult.need(call, 1, result.bytes(), working, 0);
+  }
+
+  /** Visits the elements of the result; those of a union once for each input that has them. */
+  private void forEach(ObjDoubleConsumer<Slice> result) {
     switch (operation) {
       case UNION -> {
         sortBySize();
         for (SortedSetInput input : inputs) {
           while (input.next()) {
-            result.merge(input.member(), input.weighed(aggregate), aggregate);
+            result.accept(input.member(), input.weighed(aggregate));
           }
         }
       }
@@ -121,7 +143,6 @@ final class SortedSetOperation {
       }
       case DIFFERENCE -> subtract(result);
     }
-    return result;
   }
 
   /** The smallest first: quickest, and the order in which Redis adds up scores. */
@@ -129,7 +150,7 @@ final class SortedSetOperation {
     Arrays.sort(inputs, Comparator.comparingInt(SortedSetInput::size));
   }
 
-  private void intersect(SortedSetBuilder result) {
+  private void intersect(ObjDoubleConsumer<Slice> result) {
     SortedSetInput smallest = inputs[0];
     while (smallest.next()) {
       Slice member = smallest.member();
@@ -141,7 +162,7 @@ final class SortedSetOperation {
         score = aggregate.applyAsDouble(score, aggregate.weigh(inputs[i].weight, other));
       }
       if (everywhere) {
-        result.add(member, score);
+        result.accept(member, score);
       }
     }
   }
@@ -168,25 +189,35 @@ final class SortedSetOperation {
   }
 
   /**
-   * Looks every element of the first input up in the others, or removes those of the others from a
-   * copy of the first: whichever touches fewer.
+   * Looks every element of the first input up in the others, or those of the others in the first:
+   * whichever touches fewer.
    */
-  private void subtract(SortedSetBuilder result) {
+  private void subtract(ObjDoubleConsumer<Slice> result) {
     SortedSetInput from = inputs[0];
     long others = 0;
     for (int i = 1; i < inputs.length; i++) {
       others += inputs[i].size();
     }
     boolean lookUp = (long) from.size() * (inputs.length - 1) <= from.size() + others;
+    BitSet removed = lookUp ? null : positionsOfOthers();
     while (from.next()) {
-      if (!lookUp || isMissing(from.member(), false)) {
-        result.add(from.member(), from.score());
+      if (removed == null ? isMissing(from.member(), false) : !removed.get(from.position())) {
+        result.accept(from.member(), from.score());
       }
     }
-    for (int i = 1; i < inputs.length && !lookUp && result.size() > 0; i++) {
+  }
+
+  /** The positions in the first input of the members that another input has. */
+  private BitSet positionsOfOthers() {
+    BitSet positions = new BitSet();
+    for (int i = 1; i < inputs.length; i++) {
       while (inputs[i].next()) {
-        result.remove(inputs[i].member());
+        int position = inputs[0].positionOf(inputs[i].member());
+        if (position >= 0) {
+          positions.set(position);
+        }
       }
     }
+    return positions;
   }
 }

@@ -122,9 +122,8 @@ final class ZMove {
     long mark = call.reply().mark();
     SortedSetReply.writePairs(call.reply(), source.ranks(from, to, reverse));
     long bytes = call.reply().sizeSince(mark);
-    call.memory()
-        .reserveWorking(bytes + (long) MEMBER_BYTES * (to - from)); // in both sets for a moment
-    call.memory().reserveEffects(bytes);
+    long copies = bytes + (long) MEMBER_BYTES * (to - from); // in both sets for a moment
+    call.memory().reserve(0, copies, bytes);
     SortedSetValue destination = call.findOrCreate(2, SortedSetValue.TYPE);
     Effects effect =
         call.propagation().isPropagated()

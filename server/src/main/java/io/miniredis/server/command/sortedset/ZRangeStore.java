@@ -9,6 +9,7 @@ import io.miniredis.server.command.shared.StoredResult;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
@@ -39,6 +40,9 @@ final class ZRangeStore implements Command {
     SortedSetValue source = call.find(2, SortedSetValue.TYPE);
     SortedSetCursor c = source == null ? null : query.select(source);
     int from = c == null ? 0 : c.lowestRank();
+    if (source != null && c != null) {
+      reserve(call, source, from, from + c.remaining());
+    }
     SortedSetValue stored =
         source == null || c == null
             ? new SortedSetValue(call.limits())
@@ -48,6 +52,13 @@ final class ZRangeStore implements Command {
     StoredResult.store(call, stored, stored.size(), EVENT);
     if (byRanks) { // after the store, which logs the deletion of an expired destination
       propagateRanks(call, from, stored.size());
+    }
+  }
+
+  /** A small source is not worth a pass over the range. */
+  private static void reserve(Call call, SortedSetValue source, int from, int to) {
+    if (source.bytes() >= MemoryBudget.LARGE) {
+      call.memory().reserve(StoredResult.need(call, 1, source.bytesOfRanks(from, to), 0, 0));
     }
   }
 

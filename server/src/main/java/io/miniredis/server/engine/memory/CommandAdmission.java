@@ -9,15 +9,18 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.HeapSize;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control by the {@link HeapLimits}: estimates from a command's arguments what it will
- * store and log, and reserves that or refuses the command before it changes anything. See {@link
- * MemoryLimiter}.
+ * store and log, and reserves that or refuses the command before it changes anything. It also
+ * admits what the command's body asks for. See {@link MemoryLimiter}.
  */
 public final class CommandAdmission {
   private static final long ADMITTED = 256 * 1024; // arguments that need no reservation
   private static final int ELEMENT_BYTES = 96; // around an argument that is stored
+  private static final int SUMMARY_BYTES = 16; // while an argument that is not stored is processed
   private static final int EFFECT_BYTES = 1024; // by which an effect may exceed its command
   private static final int COPIES_IN_CLUSTER = 2; // of an effect: an entry of the log, a message
 
@@ -114,7 +117,10 @@ public final class CommandAdmission {
 
   private void admitLarge(CommandSpec spec, Arguments args, boolean nested, MemoryUse use) {
     credit.requestRecount();
-    if (spec.grows) {
+    if (spec.summarizes) {
+      admitElement(args.length(1));
+      reservations.reserve((long) SUMMARY_BYTES * args.argc(), MemoryUse.WORKING);
+    } else if (spec.grows) {
       long stored = storedBytes(spec, args);
       reservations.require( // all at once, for eviction
           stored,
@@ -175,38 +181,97 @@ public final class CommandAdmission {
   }
 
   /**
-   * Makes room to log this many more bytes of changes. It must precede them, since a change that
-   * cannot be logged would be lost.
+   * Reserves all that a command's body needs in one step. It must precede the changes, since one
+   * that cannot be logged would be lost.
    *
+   * @param use of the stored bytes
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void reserveEffects(long bytes) {
-    reserveEffects(bytes, false);
+  public void reserve(MemoryUse use, long stored, long working, long logged) {
+    boolean logsMuch = use != MemoryUse.REPLICATED && logged > 0 && logsMuch(logged);
+    reservations.reserve(stored, use, working, logsMuch ? roomToLog(logged, false) : 0);
+    if (logsMuch) {
+      changeLog.unit().ensureRoom(logged + EFFECT_BYTES);
+    }
   }
 
   /**
-   * Makes room to log this many more bytes of changes, or throws an OOM error. A transaction or
-   * script ({@code nested}) that has already written needs room for fewer copies, so that it is
-   * rarely refused halfway.
+   * Reserves more working memory for a result that grows. What this step lacks is not all that the
+   * command lacks, so a refusal evicts keys only if the command can measure its whole need.
+   *
+   * @param use of the result, if it is stored
+   * @param before the bytes that are reserved for the result so far
+   * @param whole measures the need; null if that is not possible, or not worth an eviction
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
+  public void extend(MemoryUse use, long bytes, long before, @Nullable Supplier<MemoryNeed> whole) {
+    try {
+      reservations.extend(bytes, use);
+    } catch (CommandError refusal) {
+      if (whole != null && use != MemoryUse.REPLICATED) {
+        require(whole.get(), use, before);
+      }
+      waits.forbidEviction();
+      throw refusal;
+    }
+  }
+
+  /** Returns the heap that an array of this many bytes takes, if it is large enough to reserve. */
+  public long footprint(long bytes) {
+    return reservations.footprint(bytes);
+  }
+
+  /**
+   * Counts a result that was built in working memory as data.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void keep(MemoryUse use, long bytes) {
+    reservations.keep(bytes, use);
+  }
+
+  /** Throws an OOM error unless a need fits, of which some bytes are reserved already. */
+  private void require(MemoryNeed need, MemoryUse use, long reserved) {
+    long stored = reservations.footprint(need.stored());
+    long toLog = need.logged() > 0 && logsMuch(need.logged()) ? roomToLog(need.logged(), false) : 0;
+    long total = stored + reservations.footprint(need.working()) + toLog;
+    reservations.require(stored, total - reserved, stored > 0 ? use : MemoryUse.WORKING);
+  }
+
+  /** Makes room to log a command as it is, or throws an OOM error. */
   private void reserveEffects(long bytes, boolean nested) {
+    if (logsMuch(bytes)) {
+      reservations.require(0, roomToLog(bytes, nested), MemoryUse.WORKING);
+      changeLog.unit().ensureRoom(bytes + EFFECT_BYTES);
+    }
+  }
+
+  /** Whether changes are logged, and this many more bytes of them need a reservation. */
+  private boolean logsMuch(long bytes) {
+    return conditions.has(ServerConditions.LOGGED)
+        && changeLog.unit().length() + bytes + EFFECT_BYTES >= ADMITTED;
+  }
+
+  /**
+   * Returns the room that it takes to log this many more bytes of changes. A transaction or script
+   * ({@code nested}) that has already written needs room for fewer copies, so that it is rarely
+   * refused halfway.
+   *
+   * @throws CommandError OOM if they are too large for the log or the disks
+   */
+  private long roomToLog(long bytes, boolean nested) {
     Effects unit = changeLog.unit();
     long length = unit.length() + bytes + EFFECT_BYTES;
-    if (length < ADMITTED) {
-      return;
-    }
     if (length > Effects.MAX_BYTES / 2) {
       throw CommandError.of(
           "OOM the changes of one command, transaction or script are too large to be logged");
     }
     budget.disk().require(length);
     long growth = unit.growthFor(bytes + EFFECT_BYTES);
-    long needed = growth + (effectCopies(conditions) - 1) * length;
     if (nested && !unit.isEmpty() && effectCopies(conditions) > 1) {
-      needed = Math.max(growth, length); // the entries are made when the old buffer is garbage
+      return Math.max(growth, length); // the entries are made when the old buffer is garbage
     }
-    reservations.require(0, needed, MemoryUse.WORKING);
-    unit.ensureRoom(bytes + EFFECT_BYTES);
+    return growth + (effectCopies(conditions) - 1) * length;
   }
 
   /**

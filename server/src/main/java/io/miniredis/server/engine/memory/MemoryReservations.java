@@ -27,24 +27,68 @@ public final class MemoryReservations {
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void reserve(long bytes, MemoryUse use) {
+  void reserve(long bytes, MemoryUse use) {
+    reserve(bytes, use, 0, 0);
+  }
+
+  /**
+   * Reserves memory for a use and working memory in one step, so that a refusal knows all that the
+   * command lacks.
+   *
+   * @param spare the room that must be left
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  void reserve(long bytes, MemoryUse use, long working, long spare) {
+    if (bytes > MemoryCredit.LARGE || working > MemoryCredit.LARGE) {
+      credit.requestRecount();
+    }
+    long forUse = footprint(bytes);
+    long taken = forUse + footprint(working);
+    if (taken + spare > 0) {
+      long forData = use == MemoryUse.WORKING ? 0 : forUse;
+      requireDisk(forData > 0 ? bytes : 0, use);
+      takeChecked(taken, forData, use, spare);
+    }
+  }
+
+  /** Reserves exactly this much working memory, for a result that grows. */
+  void extend(long bytes, MemoryUse use) {
+    credit.requestRecount();
+    takeChecked(Math.min(bytes, budget.hardLimit()), 0, use, 0);
+  }
+
+  /**
+   * Counts memory that the command has allocated as data, and checks it against the use's limit.
+   */
+  void keep(long bytes, MemoryUse use) {
     if (bytes > MemoryCredit.LARGE) {
       credit.requestRecount();
     }
     if (bytes >= MemoryBudget.LARGE) {
-      if (use != MemoryUse.WORKING && use != MemoryUse.REPLICATED) {
-        budget.disk().require(bytes);
-      }
-      long taken = HeapSize.ofContent(Math.min(bytes, budget.hardLimit()));
-      long forData = use == MemoryUse.WORKING ? 0 : taken;
-      take(taken, forData); // first, so that two loops do not get the same room
-      try {
-        require(0, 0, use);
-        probe(taken);
-      } catch (CommandError | OutOfMemoryError e) {
-        take(-taken, -forData);
-        throw e;
-      }
+      requireDisk(bytes, use);
+      takeChecked(0, bytes, use, 0);
+    }
+  }
+
+  /** The heap that an allocation takes; 0 if it is too small to be reserved. */
+  long footprint(long bytes) {
+    return bytes < MemoryBudget.LARGE ? 0 : HeapSize.ofContent(Math.min(bytes, budget.hardLimit()));
+  }
+
+  private void requireDisk(long bytes, MemoryUse use) {
+    if (bytes > 0 && use != MemoryUse.REPLICATED) {
+      budget.disk().require(bytes);
+    }
+  }
+
+  private void takeChecked(long bytes, long forData, MemoryUse use, long spare) {
+    take(bytes, forData); // first, so that two loops do not get the same room
+    try {
+      require(0, spare, forData > 0 || use == MemoryUse.REPLICATED ? use : MemoryUse.WORKING);
+      probe(bytes);
+    } catch (CommandError | OutOfMemoryError e) {
+      take(-bytes, -forData);
+      throw e;
     }
   }
 
@@ -79,9 +123,16 @@ public final class MemoryReservations {
     if (use != MemoryUse.WORKING) {
       data = budget.stored() + budget.takenForData.get() + stored - limitOf(use);
     }
-    if (data > 0 || (use != MemoryUse.REPLICATED && !budget.makeRoom(total))) {
+    if (data > 0 || !hasRoom(total, use)) {
       throw waits.refusal(data, total - budget.room());
     }
+  }
+
+  /** A replicated write cannot wait for the buffers of others, so it ignores them. */
+  private boolean hasRoom(long bytes, MemoryUse use) {
+    return use == MemoryUse.REPLICATED
+        ? reserved + bytes <= budget.roomAtRest()
+        : budget.makeRoom(bytes);
   }
 
   private long limitOf(MemoryUse use) {
@@ -101,8 +152,8 @@ public final class MemoryReservations {
 
   /** Reduces the reservation to the given bytes. */
   public void releaseTo(long kept) {
-    if (reserved > kept) {
-      take(kept - reserved, Math.min(0, kept - reservedForData));
+    if (reserved > kept || reservedForData > kept) {
+      take(Math.min(0, kept - reserved), Math.min(0, kept - reservedForData));
     }
   }
 

@@ -33,6 +33,7 @@ public final class MemoryWaits {
   private final Ticker ticker;
   private long dataShortfall; // of the last refusal: beyond the limit of its use
   private long hardShortfall; // and beyond the hard limit
+  private boolean mayEvict; // the shortfall is all that the command lacks
   private boolean retries; // the refused command is to run again
 
   MemoryWaits(
@@ -80,7 +81,13 @@ public final class MemoryWaits {
   CommandError refusal(long data, long hard) {
     dataShortfall = data;
     hardShortfall = hard;
+    mayEvict = true;
     return CommandError.OUT_OF_HEAP;
+  }
+
+  /** Notes that the last refusal was for a part of an unknown need, which may never fit. */
+  void forbidEviction() {
+    mayEvict = false;
   }
 
   /**
@@ -117,7 +124,8 @@ public final class MemoryWaits {
   }
 
   private boolean mayEvictFor(Session session) {
-    return waitOf(session).evictions < MAX_EVICTIONS
+    return mayEvict
+        && waitOf(session).evictions < MAX_EVICTIONS
         && Math.max(dataShortfall, hardShortfall) > 0
         && eviction.isOn();
   }
@@ -129,7 +137,7 @@ public final class MemoryWaits {
   private boolean isWorthWaiting(Session session) {
     return dataShortfall <= 0
         && budget.othersWillFree(hardShortfall, session.buffers().total())
-        && (waitOf(session).evictions > 0 || eviction.spare() < hardShortfall + MARGIN)
+        && (!mayEvict || waitOf(session).evictions > 0 || eviction.spare() < hardShortfall + MARGIN)
         && session.canWait()
         && hasTimeLeft(session);
   }
@@ -142,10 +150,10 @@ public final class MemoryWaits {
     MemoryWait wait = waitOf(session);
     wait.evictions++;
     long buffers = session.buffers().total();
-    if (dataShortfall > 0) {
+    if (mayEvict && dataShortfall > 0) {
       long needed = eviction.neededBy(dataShortfall, hardShortfall, buffers);
       wait.isHopeless = !eviction.free(needed, MemoryBudget.LARGE, own);
-    } else if (eviction.freeWorking(hardShortfall + MARGIN, buffers, own)) {
+    } else if (mayEvict && eviction.freeWorking(hardShortfall + MARGIN, buffers, own)) {
       eviction.freeSpare(MemoryBudget.LARGE, own);
     } else {
       wait.isHopeless = wait.evictions > 1;

@@ -121,8 +121,11 @@ public final class CommandSpec {
   /** Whether the keys that it reads are tracked for client-side caching. */
   public final boolean remembersKeys;
 
-  /** Whether it may copy whole values, and so needs as much temporary memory as its keys take. */
+  /** Whether it builds a result from whole values, which may be much larger than its arguments. */
   public final boolean gathers;
+
+  /** Whether it adds its arguments to a summary, such as a sketch, instead of storing each. */
+  public final boolean summarizes;
 
   /** Whether it runs at once between MULTI and EXEC too. */
   public final boolean neverQueued;
@@ -172,6 +175,7 @@ public final class CommandSpec {
     complexity = b.complexity;
     neverQueued = b.neverQueued;
     gathers = b.gathers;
+    summarizes = b.summarizes;
     runsScripts = b.runsScripts;
     followsLinks = b.followsLinks;
     usesData = b.usesData;
@@ -522,6 +526,7 @@ public final class CommandSpec {
     private Locks locks = Locks.KEYS;
     private @Nullable Setting<String> derivesKeys;
     private boolean gathers;
+    private boolean summarizes;
     private boolean frees;
     private boolean neverQueued;
     private boolean allowedToListeners;
@@ -825,11 +830,20 @@ public final class CommandSpec {
     }
 
     /**
-     * Declares that it may copy whole values, and so needs as much temporary memory as its keys
-     * take.
+     * Declares that it builds a result from whole values, which may be much larger than its
+     * arguments. Its body reserves the memory of that result.
      */
     public Builder gathers() {
       gathers = true;
+      return this;
+    }
+
+    /**
+     * Declares that it adds its arguments to a summary, such as a sketch, instead of storing each.
+     * They are then not reserved as data: its body reserves what the summary grows by.
+     */
+    public Builder summarizes() {
+      summarizes = true;
       return this;
     }
 

@@ -216,8 +216,7 @@ final class QGather implements Command {
               ? former.token()
               : call.randomness().generator().nextLong() ^ job.delivery();
       if (!isLate) {
-        call.memory().reserve(overhead);
-        call.memory().reserveEffects(overhead);
+        call.memory().reserve(overhead, 0, overhead);
         putChildren(token);
       }
       ChildOutcome rest = isLate ? ChildOutcome.TIMEOUT : ChildOutcome.UNFINISHED;

@@ -226,9 +226,9 @@ final class QPutOptions {
     attributes += (group > 0 ? 1 : 0) + (ttl > 0 ? 1 : 0);
     long idBytes = id == 0 ? 0 : call.length(id);
     long each = attributes * ATTRIBUTE_OVERHEAD + headerBytes + idBytes;
-    call.memory().reserve(jobs * (each + idBytes)); // DEDUP keeps a copy of the id
+    long stored = jobs * (each + idBytes); // DEDUP keeps a copy of the id
     long logged = each + PUT_BYTES + attributes * idBytes + (group > 0 ? call.length(group) : 0);
-    call.memory().reserveEffects(call.bytes() + jobs * logged);
+    call.memory().reserve(stored, 0, call.bytes() + jobs * logged);
   }
 
   private static void checkId(Call call, int arg) {

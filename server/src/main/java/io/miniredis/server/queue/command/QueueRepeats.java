@@ -210,8 +210,7 @@ final class QueueRepeats {
     QueueJob job = repeat.pending();
     if (job == null) {
       int bytes = repeat.payload(call.scratch()).length();
-      call.memory().reserve(bytes);
-      call.memory().reserveEffects(bytes);
+      call.memory().reserve(bytes, 0, bytes);
       job = RepeatScheduler.put(call, queue, repeat);
 
       RepeatScheduler.schedule(call, queue, repeat, repeat.at(), job);

@@ -1,6 +1,7 @@
 package io.miniredis.server.value.set;
 
 import io.miniredis.server.value.ExpiringCollection;
+import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
@@ -29,6 +30,8 @@ public final class SetValue extends ExpiringCollection<SetEncoding> {
       new ValueType<>("set", SetValue.class, SetValue::new);
 
   private static final int HEAP_BYTES = 24;
+  private static final int RECORD_HEADER = 2;
+  private static final int SLOT_BYTES = 16;
   private static final int INTSET_CEILING = 1 << 30; // upper limit of the setting, as in Redis
 
   /** Receives a member. The slice is reused; its bytes stay valid until the set changes. */
@@ -67,6 +70,11 @@ public final class SetValue extends ExpiringCollection<SetEncoding> {
     // The sets may overlap: room for all their members could be many times too much.
     return new SetValue(
         limits, isTable ? new TableSet((int) Math.min(total, largest * 3 / 2)) : new IntSet());
+  }
+
+  /** The most heap that a member of this length takes, with its share of a table that grows. */
+  public static long memberBytes(int length) {
+    return HeapSize.ofBytes(length + (long) RECORD_HEADER) + SLOT_BYTES;
   }
 
   /** Returns an empty set that becomes a listpack instead of an intset, even with integers only. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.value.sortedset;
 
+import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.NumericSort;
@@ -16,18 +17,25 @@ import java.util.function.DoubleBinaryOperator;
  * faster than inserting each in order.
  */
 public final class SortedSetBuilder {
-  private final RecordTable table;
+  /** For each member: its places in the list of arrivals, and in the arrays of the sort. */
+  public static final int WORKING_BYTES = 18;
 
-  /** The records in the order of their arrival, which sorts fastest; removed ones have NaN. */
+  private final RecordTable table;
+  private final HeapReservation heap;
+
+  /** The records in the order of their arrival, which sorts fastest. */
   private final List<byte[]> arrived = new ArrayList<>();
 
-  public SortedSetBuilder() {
-    this(0);
+  /** Creates a builder that counts the memory of each member before it is allocated. */
+  public SortedSetBuilder(HeapReservation heap) {
+    table = new RecordTable(0);
+    this.heap = heap;
   }
 
-  /** Creates a builder with capacity for {@code expected} members. */
+  /** Creates a builder with capacity for {@code expected} members, whose memory is reserved. */
   public SortedSetBuilder(int expected) {
     table = new RecordTable(expected);
+    heap = HeapReservation.unlimited();
   }
 
   public int size() {
@@ -67,18 +75,10 @@ public final class SortedSetBuilder {
   }
 
   private void insert(Slice member, double score, long hash) {
+    heap.add(SortedSetValue.memberBytes(member.length()) + WORKING_BYTES);
     byte[] record = IndexedSortedSet.record(member, score);
     table.insert(record, hash);
     arrived.add(record);
-  }
-
-  /** Removes a member if it exists. */
-  public void remove(Slice member) {
-    long hash = Hashing.hash(member);
-    long token = table.locate(member.array(), member.offset(), member.length(), hash);
-    if (token != RecordTable.ABSENT) {
-      IndexedSortedSet.score((byte[]) table.removeAt(token), Double.NaN);
-    }
   }
 
   /** Returns the set. The builder must not be used afterwards. */
@@ -112,9 +112,6 @@ public final class SortedSetBuilder {
   }
 
   private List<byte[]> sorted() {
-    if (arrived.size() > table.size()) {
-      arrived.removeIf(record -> Double.isNaN(IndexedSortedSet.score(record)));
-    }
     return NumericSort.sorted(arrived, IndexedSortedSet::score, SortedSetBuilder::compare);
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.server.value.sortedset;
 
+import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.ValueType;
@@ -48,6 +49,9 @@ public final class SortedSetValue extends Value {
   public interface Visitor {
     void visit(Slice member, double score);
   }
+
+  private static final int RECORD_HEADER = 10; // with the score
+  private static final int INDEX_BYTES = 26;
 
   private final ValueLimits limits;
   private SortedSetEncoding form;
@@ -115,6 +119,20 @@ public final class SortedSetValue extends Value {
       copy.append(c.member(), c.score());
     }
     return copy;
+  }
+
+  /** The heap that a member of this length takes, with its share of the table and of the tree. */
+  public static long memberBytes(int length) {
+    return HeapSize.ofBytes(length + (long) RECORD_HEADER) + INDEX_BYTES;
+  }
+
+  /** The heap that a {@linkplain #copyRanks copy of these ranks} takes. */
+  public long bytesOfRanks(int from, int to) {
+    long sum = 0;
+    for (SortedSetCursor c = ranks(from, to, /* reverse= */ false); c.next(); ) {
+      sum += memberBytes(c.member().length());
+    }
+    return Math.min(sum, bytes());
   }
 
   /** Whether the set has the packed encoding. */

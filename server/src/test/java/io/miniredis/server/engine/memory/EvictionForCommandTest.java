@@ -7,9 +7,11 @@ import io.miniredis.server.engine.LocalEngine;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a cache evicts for one command. It has 12 MiB for data, and 4 MiB of working memory. */
 @Tag("slow")
@@ -93,5 +95,60 @@ class EvictionForCommandTest {
     fill(" EX 2000");
 
     assertRefusedWithoutEviction(command);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SADD, SUNIONSTORE result source source",
+    "SADD, SINTERSTORE result source",
+    "SADD, SDIFFSTORE result source absent",
+    "SADD, SORT source ALPHA STORE result",
+    "GEOADD, ZUNIONSTORE result 2 source source",
+    "GEOADD, ZINTERSTORE result 1 source",
+    "GEOADD, ZDIFFSTORE result 1 source",
+    "GEOADD, ZRANGESTORE result source 0 -1",
+    "GEOADD, GEORADIUS source 1 1 1 km STORE result"
+  })
+  void aResultIsStoredIfItFitsBesideItsSource(String add, String command) {
+    int members = 0;
+    for (int size : new int[] {2000, 4700}) { // within the working memory, and beyond it
+      members = addMembers(add, members, size);
+      fill("");
+      assertThat(client.send(command)).isEqualTo(":" + size);
+      assertThat(client.send("EXISTS source result")).isEqualTo(":2");
+      given("DEL result");
+    }
+
+    addMembers(add, members, 7000);
+    fill("");
+    assertRefusedWithoutEviction(command);
+  }
+
+  private int addMembers(String add, int from, int to) {
+    for (int i = from; i < to; i++) {
+      given(add + " source " + (add.equals("GEOADD") ? "1 1 " : "") + i + "m".repeat(1000));
+    }
+    return to;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SORT source ALPHA LIMIT 6000 1",
+        "SORT_RO source ALPHA",
+        "SUNIONCARD 2 source source",
+        "ZUNION 1 source"
+      })
+  void aReadEvictsNothing(String command) {
+    addMembers("SADD", 0, 7000);
+    fill("");
+    assertRefusedWithoutEviction(command);
+  }
+
+  @Test
+  void nothingIsEvictedForDataWhoseWorkingMemoryCannotFit() {
+    given("SETRANGE source 5700000 x");
+    fill("");
+    assertRefusedWithoutEviction("BITOP ONE result source source");
   }
 }

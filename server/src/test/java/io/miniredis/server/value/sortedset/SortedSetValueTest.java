@@ -292,7 +292,7 @@ class SortedSetValueTest {
       long seed = Long.getLong("seed", 1);
       System.out.println("SortedSetValueTest builder seed " + seed);
       Random random = new Random(seed);
-      SortedSetBuilder builder = new SortedSetBuilder();
+      SortedSetBuilder builder = new SortedSetBuilder(0);
       for (int i = 0; i < size; i++) {
         Slice member = Slice.of("m" + i);
         double score = random.nextInt(50);
@@ -326,18 +326,6 @@ class SortedSetValueTest {
       SortedSetInvariants.check(copy);
       assertThat(copy.encoding()).isEqualTo(inserted.encoding());
       assertThat(read(copy.all())).isEqualTo(read(inserted.all()));
-    }
-
-    @Test
-    void theBuilderRemovesElements() {
-      SortedSetBuilder builder = new SortedSetBuilder();
-      builder.add(Slice.of("x".repeat(100)), 1);
-      builder.merge(Slice.of("a"), 2, Double::sum);
-      builder.remove(Slice.of("x".repeat(100)));
-      builder.remove(Slice.of("none"));
-      SortedSetValue built = builder.build(limits);
-      assertThat(built.encoding()).isEqualTo("listpack");
-      assertThat(read(built.all())).containsExactly("a");
     }
   }
 

@@ -113,6 +113,21 @@ public final class TDigest extends ProbabilisticValue {
     return 6 * compression + 10;
   }
 
+  /** The number of centroids that it holds. */
+  public int centroidCount() {
+    return centroids.size();
+  }
+
+  /** The most heap by which it grows when this many observations or centroids are added. */
+  public long bytesFor(long added) {
+    return Math.min(added, capacity()) * CENTROID_BYTES;
+  }
+
+  /** The heap of the temporary arrays in which this many centroids are merged. */
+  public static long workingBytes(long centroids) {
+    return centroids * (Double.BYTES + Long.BYTES);
+  }
+
   /** The smallest observation; NaN if there is none. */
   public double min() {
     return weight() == 0 ? Double.NaN : min;

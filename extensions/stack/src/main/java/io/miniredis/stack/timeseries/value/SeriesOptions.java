@@ -23,7 +23,7 @@ public record SeriesOptions(
   public static final SeriesOptions DEFAULT =
       new SeriesOptions(0, true, 4096, DuplicatePolicy.BLOCK, 0, 0, List.of());
 
-  static final int MIN_CHUNK_SIZE = 48;
+  public static final int MIN_CHUNK_SIZE = 48;
   static final int MAX_CHUNK_SIZE = 1 << 20;
 
   /** The rule of {@link #isChunkSize} in words. */
