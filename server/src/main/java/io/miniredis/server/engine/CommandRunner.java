@@ -33,6 +33,7 @@ import io.miniredis.server.engine.stats.UnblockedStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.pubsub.PubSub;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +71,7 @@ public final class CommandRunner {
   private final MemoryReservations reservations;
   private final Call nested;
   private final KeyFinder keys = new KeyFinder();
+  private boolean unitLackedMemory; // a write of the running transaction met a shortage, in a group
   private long settled; // CLIENT REPLY has been applied to the replies before this mark
   private long[] overrunNanos = {}; // by command id
 
@@ -291,6 +293,7 @@ public final class CommandRunner {
   void runQueued(Session session, long now) {
     Transaction transaction = session.transaction();
     long mark = reply.mark();
+    unitLackedMemory = false;
     reply.array(transaction.size());
     suppressReply(session, mark);
     for (int i = 0; i < transaction.size(); i++) {
@@ -303,7 +306,7 @@ public final class CommandRunner {
       locks.declare(nested, command.spec());
       long begin = clock.nanos();
       mark = reply.mark();
-      String refusal = checks.refusalOfQueued(session, row, nested);
+      String refusal = refusalOfQueued(session, row);
       if (refusal == null) {
         if (monitorClients.isOn()) {
           monitorClients.begins(session, row.spec, nested);
@@ -337,7 +340,20 @@ public final class CommandRunner {
         loop.pushMessages.replace();
       }
     }
+    if (unitLackedMemory) {
+      abandonHalfUnit("EXEC"); // a script may have caught the error, and written after it
+    }
     settled = reply.mark();
+  }
+
+  /**
+   * After a shortage of memory, a transaction in a group neither writes nor publishes. If it has
+   * not written before, there is nothing to undo.
+   */
+  private @Nullable String refusalOfQueued(Session session, CommandTable.Row row) {
+    return unitLackedMemory && row.spec.publishes
+        ? budget.outOfHeapError()
+        : checks.refusalOfQueued(session, row, nested);
   }
 
   /**
@@ -390,7 +406,6 @@ public final class CommandRunner {
 
   private Outcome attempt(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     reply.bounded(!row.spec.writes); // a write must not stop half-way
-    boolean isAdmitted = false;
     try {
       if (!call.isReplayed()) {
         version.check(call.session(), call.spec(), call);
@@ -398,7 +413,6 @@ public final class CommandRunner {
           return Outcome.HELD;
         }
         admit(call, row);
-        isAdmitted = true;
       } else if (admission.limitsReplay() && row.spec.grows) {
         admission.admitReplicated(call.bytes());
       }
@@ -408,7 +422,8 @@ public final class CommandRunner {
       }
       return call.block().isRequested() ? Outcome.BLOCKED : Outcome.DONE;
     } catch (CommandError e) {
-      if (!isAdmitted && isShortage(e)) {
+      if (isShortage(call, e)) {
+        unitLackedMemory |= call.isNested() && call.spec().writes;
         abandonHalfUnit(call);
       }
       if (e != CommandError.OUT_OF_HEAP) {
@@ -442,7 +457,7 @@ public final class CommandRunner {
 
   /** Whether a command that lacked memory is to run again, after a wait or an eviction. */
   private boolean shouldRetry(Call call) {
-    if (!call.mayRunAgain()) {
+    if (!call.mayRunAgain() || !admission.hasRefused()) {
       return false;
     }
     reservations.releaseAll(); // it must not wait for its own memory
@@ -466,10 +481,11 @@ public final class CommandRunner {
    * much instead, only the refused command fails, as with any other error: a client must not be
    * able to make the leader reload its data at so little cost.
    */
-  private boolean isShortage(CommandError refusal) {
-    return (refusal == CommandError.OUT_OF_HEAP || refusal.code().equals("OOM"))
+  private boolean isShortage(Call call, CommandError refusal) {
+    return refusal.code().equals("OOM")
         && conditions.has(ServerConditions.RAFT_LOG)
-        && !credit.hadLargeEffects(changeLog.unit().length());
+        && !call.isReplayed()
+        && admission.hasRefusedOrdinaryWrite();
   }
 
   /**
@@ -478,15 +494,16 @@ public final class CommandRunner {
    * reply. Does nothing on a server without a Raft log.
    */
   private void abandonHalfUnit(Call call) {
-    if (call.isNested()
-        && call.spec().writes
-        && !call.isReplayed()
-        && conditions.has(ServerConditions.RAFT_LOG)
+    if (call.isNested() && call.spec().writes && !call.isReplayed()) {
+      abandonHalfUnit(call.spec().name());
+    }
+  }
+
+  private void abandonHalfUnit(String command) {
+    if (conditions.has(ServerConditions.RAFT_LOG)
         && !changeLog.unit().isEmpty()
         && changeLog.unit().isWhole()) {
-      LOG.warn(
-          "A transaction or script ran out of memory at {}; its writes are undone",
-          call.spec().name());
+      LOG.warn("A transaction or script ran out of memory at {}; its writes are undone", command);
       changeLog.unit().abandon();
     }
   }

@@ -186,6 +186,56 @@ class GroupMemberTest {
     assertThat(TestLogs.takeWarnings().toString()).contains("its writes are undone");
   }
 
+  /** Q.MPUT reserves the log's memory in its body, after its arguments were admitted. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void ordinaryWritesAreUndoneHoweverLateTheirMemoryIsRefused(boolean isScript) {
+    String put = "Q.MPUT {k}jobs VALUES 2000" + " twenty-bytes-of-text".repeat(2000);
+    TestClient client = server.client();
+    client.pipeline("MULTI", "SET {k}order paid");
+    for (int i = 0; i < 50; i++) {
+      client.pipeline(isScript ? "EVAL return(redis.call(unpack(ARGV))) 0 " + put : put);
+    }
+    MemoryBudget memory = server.engine().memory();
+    memory.takeAnyway(memory.room() - (14 << 20));
+
+    assertThat(client.send("EXEC")).isEqualTo("closed");
+    log.runUntil(member, () -> member.reloads() == 1 && member.serving() != null);
+    assertThat(committed("EXISTS", "{k}order", "{k}jobs")).isEqualTo(":0");
+    assertThat(TestLogs.takeWarnings().toString()).contains("its writes are undone");
+  }
+
+  @Test
+  void noWriteOfATransactionFollowsAFirstOneThatLackedMemory() {
+    TestClient client = server.client();
+    client.pipeline("MULTI", "SETRANGE {k}text 1100000 " + "x".repeat(100_000), "DEL k", "GET k");
+    MemoryBudget memory = server.engine().memory();
+    memory.takeAnyway(memory.room() - (1 << 20));
+    client.write("EXEC");
+    log.runUntil(member, client::hasInput);
+
+    assertThat(client.read()).matches("\\[-OOM .* -OOM .* old]");
+    assertThat(member.reloads()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SUNIONSTORE {k}to {k}set", "ZUNIONSTORE {k}to 1 {k}set"})
+  void aLargeResultFailsAloneThoughItsFirstStepIsRefused(String command) {
+    for (int i = 0; i < 30; i++) {
+      committed("SADD", "{k}set", i + "x".repeat(100_000));
+    }
+    MemoryBudget memory = server.engine().memory();
+    memory.takeAnyway(memory.room() - (1 << 19));
+    TestClient client = server.client();
+    client.pipeline("MULTI", "SET k new", command);
+    client.write("EXEC");
+    log.runUntil(member, client::hasInput);
+
+    assertThat(client.read()).startsWith("[+OK -OOM");
+    assertThat(member.reloads()).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {200_000, 3_000_000})
   void smallRequestsWithLargeEffectsFailAloneAndCauseNoReload(int offset) {

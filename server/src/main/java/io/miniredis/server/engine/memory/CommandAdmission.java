@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * admits what the command's body asks for. See {@link MemoryLimiter}.
  */
 public final class CommandAdmission {
+  private static final long NOT_REFUSED = -1;
   private static final long ADMITTED = 256 * 1024; // arguments that need no reservation
   private static final int ELEMENT_BYTES = 96; // around an argument that is stored
   private static final int SUMMARY_BYTES = 16; // while an argument that is not stored is processed
@@ -32,6 +33,8 @@ public final class CommandAdmission {
   private final ChangeLog changeLog;
   private final ServerConditions conditions;
   private boolean limitsReplay;
+  private long refusedBytes =
+      NOT_REFUSED; // what the running command asked for beyond its arguments
 
   CommandAdmission(
       MemoryBudget budget,
@@ -61,14 +64,44 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admit(CommandSpec spec, Arguments args, boolean nested, boolean usesReserve) {
-    if (credit.isSpent() && spec.grows) {
-      admitGrowth();
+    refusedBytes = NOT_REFUSED;
+    try {
+      if (credit.isSpent() && spec.grows) {
+        admitGrowth();
+      }
+      if (isLarge(args)) {
+        MemoryUse use = usesReserve ? MemoryUse.RESERVE : MemoryUse.of(spec, nested);
+        admitLarge(spec, args, nested, use);
+      } else if (nested && spec.writes) {
+        reserveEffects(args.bytes(), nested);
+      }
+    } catch (CommandError e) {
+      throw refused(e, 0);
     }
-    if (isLarge(args)) {
-      admitLarge(spec, args, nested, usesReserve ? MemoryUse.RESERVE : MemoryUse.of(spec, nested));
-    } else if (nested && spec.writes && conditions.has(ServerConditions.LOGGED)) {
-      reserveEffects(args.bytes(), nested);
-    }
+  }
+
+  /** Notes that the running command was refused the given bytes beyond its arguments. */
+  private CommandError refused(CommandError error, long bytes) {
+    refusedBytes = bytes;
+    return error;
+  }
+
+  private CommandError refused(CommandError error, MemoryNeed need) {
+    double bytes = (double) need.stored() + need.working() + need.logged(); // does not overflow
+    return refused(error, (long) Math.min(bytes, Long.MAX_VALUE / 2.0));
+  }
+
+  /** Whether the running command was refused memory, and has not just failed with such an error. */
+  public boolean hasRefused() {
+    return refusedBytes != NOT_REFUSED;
+  }
+
+  /**
+   * Whether the running command of a transaction or script was refused memory although the writes
+   * so far, with what it asked for, are of ordinary size for their arguments.
+   */
+  public boolean hasRefusedOrdinaryWrite() {
+    return hasRefused() && !credit.hadLargeEffects(changeLog.unit().length() + refusedBytes);
   }
 
   /** Whether arguments are so large that they need a reservation. */
@@ -110,8 +143,12 @@ public final class CommandAdmission {
    */
   public void admitGrowth() {
     credit.renew();
-    if (credit.isSpent()) {
-      reservations.require(0, 0, MemoryUse.GROWTH);
+    try {
+      if (credit.isSpent()) {
+        reservations.require(0, 0, MemoryUse.GROWTH);
+      }
+    } catch (CommandError e) {
+      throw refused(e, 0);
     }
   }
 
@@ -189,7 +226,11 @@ public final class CommandAdmission {
    */
   public void reserve(MemoryUse use, long stored, long working, long logged) {
     boolean logsMuch = use != MemoryUse.REPLICATED && logged > 0 && logsMuch(logged);
-    reservations.reserve(stored, use, working, logsMuch ? roomToLog(logged, false) : 0);
+    try {
+      reservations.reserve(stored, use, working, logsMuch ? roomToLog(logged, false) : 0);
+    } catch (CommandError e) {
+      throw refused(e, new MemoryNeed(stored, working, logged));
+    }
     if (logsMuch) {
       changeLog.unit().ensureRoom(logged + EFFECT_BYTES);
     }
@@ -212,7 +253,8 @@ public final class CommandAdmission {
         require(whole.get(), use, before);
       }
       waits.forbidEviction();
-      throw refusal;
+      long soFar = reservations.reserved() + Math.min(bytes, budget.hardLimit());
+      throw refused(refusal, soFar + MemoryBudget.LARGE); // the unknown rest counts as a step
     }
   }
 
@@ -227,15 +269,24 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void keep(MemoryUse use, long bytes) {
-    reservations.keep(bytes, use);
+    try {
+      reservations.keep(bytes, use);
+    } catch (CommandError e) {
+      throw refused(e, bytes);
+    }
   }
 
   /** Throws an OOM error unless a need fits, of which some bytes are reserved already. */
   private void require(MemoryNeed need, MemoryUse use, long reserved) {
-    long stored = reservations.footprint(need.stored());
-    long toLog = need.logged() > 0 && logsMuch(need.logged()) ? roomToLog(need.logged(), false) : 0;
-    long total = stored + reservations.footprint(need.working()) + toLog;
-    reservations.require(stored, total - reserved, stored > 0 ? use : MemoryUse.WORKING);
+    try {
+      long stored = reservations.footprint(need.stored());
+      long toLog =
+          need.logged() > 0 && logsMuch(need.logged()) ? roomToLog(need.logged(), false) : 0;
+      long total = stored + reservations.footprint(need.working()) + toLog;
+      reservations.require(stored, total - reserved, stored > 0 ? use : MemoryUse.WORKING);
+    } catch (CommandError e) {
+      throw refused(e, need);
+    }
   }
 
   /** Makes room to log a command as it is, or throws an OOM error. */

@@ -173,10 +173,10 @@ public final class MemoryCredit {
    * Whether the writes of the running transaction or script have stored or logged many times the
    * size of their arguments, as COPY or SETRANGE can.
    *
-   * @param logged the bytes of their effects
+   * @param further the bytes of their effects, and those that a refused write asked for
    */
-  public boolean hadLargeEffects(long logged) {
-    return nestedGrowth + logged > MemoryBudget.LARGE + ORDINARY_FACTOR * nestedArguments;
+  boolean hadLargeEffects(long further) {
+    return nestedGrowth + further > MemoryBudget.LARGE + ORDINARY_FACTOR * nestedArguments;
   }
 
   /**
