@@ -68,10 +68,7 @@ final class SetCombination {
   static final CommandSpec SDIFF =
       reading("SDIFF")
           .gathers()
-          .docs(
-              "1.0.0",
-              "O(N*M) for N members of the first of M sets",
-              "Returns the difference of sets.");
+          .docs("1.0.0", "O(N) for N members of all sets", "Returns the difference of sets.");
 
   static void sdiff(Call call) {
     replyOrStore(call, Type.DIFFERENCE, /* stored= */ null);
@@ -98,10 +95,7 @@ final class SetCombination {
 
   static final CommandSpec SDIFFSTORE =
       storing("SDIFFSTORE")
-          .docs(
-              "1.0.0",
-              "O(N*M) for N members of the first of M sets",
-              "Stores the difference of sets.");
+          .docs("1.0.0", "O(N) for N members of all sets", "Stores the difference of sets.");
 
   static void sdiffstore(Call call) {
     replyOrStore(call, Type.DIFFERENCE, SDIFFSTORE_EVENT);

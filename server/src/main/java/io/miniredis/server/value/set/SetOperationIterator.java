@@ -4,6 +4,7 @@ import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PositionalAccess;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 
 /**
@@ -14,7 +15,10 @@ import java.util.Comparator;
  * sets.
  */
 public abstract sealed class SetOperationIterator
-    permits SetOperationIterator.Plain, IntSetOperationIterator, TableSetOperationIterator {
+    permits SetOperationIterator.Plain,
+        SetOperationIterator.Unmarked,
+        IntSetOperationIterator,
+        TableSetOperationIterator {
   private final SetEncoding first;
 
   /** Whether a member must be in all other sets, or in none. */
@@ -49,13 +53,21 @@ public abstract sealed class SetOperationIterator
   }
 
   /**
-   * Returns the members of the first set that are in none of the others, in their order.
+   * Returns the members of the first set that are in none of the others, in their order. It looks
+   * each member up in the others, or their members in the first, whichever takes fewer steps.
    *
    * @param view shows the current member
    */
   public static SetOperationIterator difference(
       SetValue first, SetValue[] others, long now, Slice view) {
-    return of(first, others, false, now, view);
+    long members = 0;
+    for (SetValue other : others) {
+      members += other.size();
+    }
+    // A lookup ends at the first set that has the member, on average halfway.
+    return (long) first.size() * others.length / 2 <= first.size() + members
+        ? of(first, others, false, now, view)
+        : new Unmarked(first, others, now, view);
   }
 
   private static SetOperationIterator of(
@@ -85,6 +97,41 @@ public abstract sealed class SetOperationIterator
 
   /** The current member. */
   public abstract Slice member();
+
+  /** Marks the positions of the members that another set has, and then skips them. */
+  static final class Unmarked extends SetOperationIterator {
+    private final SetValue members;
+    private final BitSet marked = new BitSet();
+    private final long now;
+    private int position = PositionalAccess.NONE;
+
+    Unmarked(SetValue first, SetValue[] others, long now, Slice view) {
+      super(first.form(), false, view);
+      members = first;
+      this.now = now;
+      for (SetValue other : others) {
+        for (int p = other.next(SetValue.NONE, now); p != SetValue.NONE; p = other.next(p, now)) {
+          int found = first.find(other.member(p, view), now);
+          if (found != SetValue.NONE) {
+            marked.set(found);
+          }
+        }
+      }
+    }
+
+    @Override
+    public boolean next() {
+      do {
+        position = members.next(position, now);
+      } while (position != PositionalAccess.NONE && marked.get(position));
+      return position != PositionalAccess.NONE;
+    }
+
+    @Override
+    public Slice member() {
+      return members.member(position, view);
+    }
+  }
 
   /** Looks up each member on its own, and skips expired ones. */
   static final class Plain extends SetOperationIterator {
