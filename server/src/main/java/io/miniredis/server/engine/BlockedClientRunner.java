@@ -18,6 +18,7 @@ import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -207,13 +208,15 @@ public final class BlockedClientRunner {
     WaitQueue.Node last = queue.last(); // clients that join meanwhile are served later
     WaitQueue.Node place = queue.first();
     while (place != null) {
-      boolean right = queue.canBeServed(observedKeys.valueOf(key.whole.name, loop.millis));
+      Value value = observedKeys.valueOf(key.whole.name, loop.millis);
+      boolean right = queue.canBeServed(value);
       BlockedClient blockedClient = place.waiter;
       if (!right && !queue.wakesOnDelete() && !blockedClient.lost) {
         return; // the value is gone, for all clients in the queue
       }
       WaitQueue.Node after = place == last ? null : place.after;
       boolean wanted = right || blockedClient.wakeOnDelete || blockedClient.lost;
+      wanted &= blockedClient.filter.wakes(value, loop.millis);
       if (wanted && !blockedClient.isCompleted() && !blockedClient.session.closing()) {
         long more = blockedClient.shards & ~held;
         if (more != 0 && !shards.tryLock(more)) {

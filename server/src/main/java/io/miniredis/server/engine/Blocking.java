@@ -7,6 +7,7 @@ import io.miniredis.server.engine.blocking.ExternalEvent;
 import io.miniredis.server.engine.blocking.ObservedKeys;
 import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.blocking.WaitQueue;
+import io.miniredis.server.engine.blocking.WakeFilter;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
@@ -76,6 +77,7 @@ public final class Blocking {
     request.type = type;
     request.kind = 0;
     request.wakeOnDelete = false;
+    request.filter = WakeFilter.ALWAYS;
     request.part = null;
     request.strictFifo = false;
     request.rank = 0;
@@ -102,6 +104,12 @@ public final class Blocking {
    */
   public Blocking wakeOnDelete() {
     request.wakeOnDelete = true;
+    return this;
+  }
+
+  /** Skips the changes of a key after which the command would only block again. */
+  public Blocking filter(WakeFilter filter) {
+    request.filter = filter;
     return this;
   }
 

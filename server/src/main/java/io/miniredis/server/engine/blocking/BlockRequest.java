@@ -20,6 +20,7 @@ public final class BlockRequest {
   public ValueType<?> type = StringValue.TYPE;
   public int kind;
   public boolean wakeOnDelete;
+  public WakeFilter filter = WakeFilter.ALWAYS;
   public byte @Nullable [] part; // waits for this part of the key only
   public boolean strictFifo; // clients are served in the order in which they came
   public long rank; // clients of a lower one are served first

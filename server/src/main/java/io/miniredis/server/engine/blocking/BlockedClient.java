@@ -26,6 +26,9 @@ public final class BlockedClient implements Session.BlockingState {
   /** Whether the client also wakes when one of its keys is deleted or changes type. */
   public final boolean wakeOnDelete;
 
+  /** Selects the changes of its keys after which its command runs again. */
+  public final WakeFilter filter;
+
   /** Whether later clients must wait until this one has been served. */
   public final boolean strictFifo;
 
@@ -73,6 +76,7 @@ public final class BlockedClient implements Session.BlockingState {
     this.shards = shards;
     this.database = session.database();
     this.wakeOnDelete = blockRequest.wakeOnDelete;
+    this.filter = blockRequest.filter;
     this.strictFifo = blockRequest.strictFifo;
     this.runsAtTimeout = blockRequest.runsAtTimeout;
     this.rank = blockRequest.rank;
