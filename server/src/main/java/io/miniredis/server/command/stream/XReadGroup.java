@@ -6,15 +6,19 @@ import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.blocking.TimeoutReply;
+import io.miniredis.server.engine.blocking.WakeFilter;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.stream.PendingEntry;
 import io.miniredis.server.value.stream.StreamConsumer;
 import io.miniredis.server.value.stream.StreamGroup;
 import io.miniredis.server.value.stream.StreamId;
 import io.miniredis.server.value.stream.StreamValue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replies with entries of streams for one consumer of a group: new ones, which no consumer was
@@ -35,6 +39,9 @@ import java.util.List;
 final class XReadGroup implements Command {
   private static final CommandError LAST = meaningless("$");
   private static final CommandError LAST_ENTRY = meaningless("+");
+
+  /** How stale the seen time of a blocked consumer may be while others get the new entries. */
+  private static final long MAX_UNSEEN_MILLIS = 100;
 
   private static CommandError meaningless(String id) {
     return CommandError.of(
@@ -91,11 +98,36 @@ final class XReadGroup implements Command {
     call.block()
         .onKeys(options.firstKey, ids.length, StreamValue.TYPE)
         .wakeOnDelete()
+        .filter(options.claim < 0 ? onNewEntries(call, options) : WakeFilter.ALWAYS)
         .until(options.block, TimeoutReply.NIL_ARRAY);
     long untilDue = options.claim < 0 ? -1 : untilDue(call, options, ids.length);
     if (untilDue >= 0) {
       call.block().runAgainAfter(untilDue);
     }
+  }
+
+  /**
+   * Wakes a consumer if its group has new entries or is gone, and now and then to renew its seen
+   * time. Each run renews that in all its streams, so the first one tells it.
+   */
+  private static WakeFilter onNewEntries(Call call, XReadOptions options) {
+    Slice name = Slice.of(call.arg(options.group).toBytes());
+    StreamGroup first = groupOf(call.peek(options.firstKey), name);
+    StreamConsumer consumer = first == null ? null : first.consumer(call.arg(options.group + 1));
+    if (consumer == null) {
+      return WakeFilter.ALWAYS;
+    }
+    return (value, now) -> {
+      StreamGroup group = groupOf(value, name);
+      return group == null
+          || (value instanceof StreamValue stream
+              && stream.lastEntryId().isAfter(group.lastDelivered()))
+          || Math.abs(now - consumer.seenAt()) >= MAX_UNSEEN_MILLIS;
+    };
+  }
+
+  private static @Nullable StreamGroup groupOf(@Nullable Value value, Slice name) {
+    return value instanceof StreamValue stream ? stream.group(name) : null;
   }
 
   /** The milliseconds until the next pending entry can be claimed; -1 if there is none. */

@@ -7,6 +7,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,31 @@ class XReadTest {
     assertThat(send("XPENDING s g - + 9")).isEqualTo("[[1-1 ann :0 :2] [2-1 bob :1000 :1]]");
     assertThat(send("XACK s g 1-1")).isEqualTo(":1");
     assertThat(send("XREADGROUP GROUP g ann STREAMS s 0")).isEqualTo("[[s []]]");
+  }
+
+  @Test
+  void aBlockedConsumerRunsAgainOnlyIfItFindsAnEntryOrWasNotSeenForAWhile() {
+    send("XGROUP CREATE s g $");
+    List<TestClient> consumers = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      consumers.add(server.client());
+      consumers.get(i).write(("XREADGROUP GROUP g c" + i + " BLOCK 0 STREAMS s >").split(" "));
+      Await.until(
+          "it blocks", () -> server.engine().blockedClients().waiting() == consumers.size());
+    }
+
+    server.advance(Duration.ofMillis(99));
+    send("XADD s 3-1 a 3");
+    assertThat(consumers.get(0).read()).contains("3-1");
+    assertThat(send("XINFO CONSUMERS s g")).contains("c2 pending :0 idle :99");
+
+    server.advance(Duration.ofMillis(1));
+    send("XADD s 4-1 a 4");
+    assertThat(consumers.get(1).read()).contains("4-1");
+    assertThat(send("XINFO CONSUMERS s g")).contains("c2 pending :0 idle :0");
+
+    send("XGROUP DESTROY s g");
+    assertThat(consumers.get(2).read()).startsWith("-NOGROUP");
   }
 
   @Test
