@@ -1,6 +1,8 @@
 package io.miniredis.stack.vector;
 
 import io.miniredis.server.value.HeapSize;
+import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +94,14 @@ final class HnswGraph {
     }
   }
 
+  /** Links a node that has no links yet to distinct others. It keeps the array. */
+  void linkNew(int id, int[] others, int layer) {
+    setLinks(id, layer, others);
+    for (int other : others) {
+      setLinks(other, layer, with(links(other, layer), id));
+    }
+  }
+
   void unlink(int a, int b, int layer) {
     setLinks(a, layer, without(links(a, layer), b));
     setLinks(b, layer, without(links(b, layer), a));
@@ -109,20 +119,39 @@ final class HnswGraph {
     }
   }
 
-  /** Whether every link leads to another node of its layer, only once, and also back. */
+  /**
+   * Whether every link leads to another node of its layer, only once, and also back. To need
+   * neither a search for each link nor a copy of all, it adds up a hash of each link in one
+   * direction and subtracts it in the other. The hash has a secret seed, so that no payload can be
+   * made to cancel out.
+   */
   boolean isConsistent() {
+    long seed = Hashing.hash(Slice.of("links"));
+    long[] lastLinkedFrom = new long[upper.length];
+    long list = 0;
+    long balance = 0;
     for (int id = 0; id < upper.length; id++) {
       for (int layer = level(id); layer >= 0; layer--) {
-        int[] links = links(id, layer);
-        for (int i = 0; i < links.length; i++) {
-          int to = links[i];
-          if (to == id || level(to) < layer || indexOf(links, to) < i || !isLinked(to, id, layer)) {
+        list++;
+        long seedOfLayer = mix(seed + layer);
+        for (int to : links(id, layer)) {
+          if (to == id || level(to) < layer || lastLinkedFrom[to] == list) {
             return false;
           }
+          lastLinkedFrom[to] = list;
+          long hash = mix(mix(seedOfLayer ^ Math.min(id, to)) + Math.max(id, to));
+          balance += id < to ? hash : -hash;
         }
       }
     }
-    return true;
+    return balance == 0;
+  }
+
+  /** The finalizer of SplitMix64 (Steele, Lea and Flood, 2014). */
+  private static long mix(long bits) {
+    long z = (bits ^ (bits >>> 30)) * 0xbf58_476d_1ce4_e5b9L;
+    z = (z ^ (z >>> 27)) * 0x94d0_49bb_1331_11ebL;
+    return z ^ (z >>> 31);
   }
 
   void resize(int capacity) {

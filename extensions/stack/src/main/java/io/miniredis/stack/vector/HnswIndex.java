@@ -68,7 +68,7 @@ public final class HnswIndex extends VectorIndex {
     return new HnswIndex(this);
   }
 
-  /** The links that a new vector gets in each layer. */
+  /** The most links that a new vector gets in each layer. */
   public int m() {
     return m;
   }
@@ -125,10 +125,11 @@ public final class HnswIndex extends VectorIndex {
     int level = nextLevel();
     graph.add(id, level);
     if (entryPoint != HnswGraph.NONE) {
+      int width = Math.max(ef, Math.min(m, HnswLinker.LARGE_M));
       IntToDoubleFunction distances = store.distancesFrom(id);
       List<Neighbor> candidates = searcher.descend(distances, entryPoint, level);
       for (int layer = Math.min(level, graph.level(entryPoint)); layer >= 0; layer--) {
-        candidates = searcher.search(distances, candidates, layer, Math.max(ef, m));
+        candidates = searcher.search(distances, candidates, layer, width);
         linker.connect(id, layer, candidates);
       }
     }

@@ -2,6 +2,7 @@ package io.miniredis.stack.vector;
 
 import io.miniredis.backport.Lists;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
@@ -15,6 +16,12 @@ final class HnswLinker {
   /** Bounds the quadratic cost of a very large m. */
   private static final int MAX_OCCLUDERS = 64;
 
+  /**
+   * Beyond this m, an insertion does not widen its search to find m candidates, and a node drops
+   * links in batches. Otherwise its cost would grow with the square of m.
+   */
+  static final int LARGE_M = 200;
+
   private final HnswGraph graph;
   private final VectorStore store;
   private final int m;
@@ -27,6 +34,18 @@ final class HnswLinker {
 
   /** Links a new node to m of the candidates, which are sorted by distance. */
   void connect(int id, int layer, List<Neighbor> candidates) {
+    boolean takesAll = m > LARGE_M && candidates.size() <= m;
+    List<Neighbor> chosen = takesAll ? candidates : choose(candidates);
+    int[] ids = new int[chosen.size()];
+    Arrays.setAll(ids, i -> chosen.get(i).id());
+    graph.linkNew(id, ids, layer);
+    for (Neighbor neighbor : Lists.reversed(chosen)) {
+      prune(neighbor.id(), layer);
+    }
+  }
+
+  /** Returns m of the candidates, by distance; occluded ones only if there are too few others. */
+  private List<Neighbor> choose(List<Neighbor> candidates) {
     List<Neighbor> chosen = new ArrayList<>();
     List<Neighbor> occluded = new ArrayList<>();
     for (int i = 0; i < candidates.size() && chosen.size() < m; i++) {
@@ -35,12 +54,7 @@ final class HnswLinker {
     }
     chosen.addAll(occluded.subList(0, Math.min(occluded.size(), m - chosen.size())));
     chosen.sort(Comparator.comparingDouble(Neighbor::distance));
-    for (Neighbor neighbor : chosen) {
-      graph.link(id, neighbor.id(), layer);
-    }
-    for (Neighbor neighbor : Lists.reversed(chosen)) {
-      prune(neighbor.id(), layer);
-    }
+    return chosen;
   }
 
   /** Removes the links of a node, and links its former neighbors among themselves. */
@@ -51,7 +65,7 @@ final class HnswLinker {
     }
     linkSpanningTree(orphans.clone(), layer);
     for (int orphan : orphans) {
-      if (graph.links(orphan, layer).length < m) {
+      if (graph.links(orphan, layer).length < Math.min(m, LARGE_M)) {
         linkNearest(orphan, orphans, layer);
       }
     }
@@ -97,6 +111,9 @@ final class HnswLinker {
    * hands its farthest neighbor over to the second farthest.
    */
   private void prune(int id, int layer) {
+    if (m > LARGE_M && graph.links(id, layer).length > 2L * m) {
+      pruneBatch(id, layer);
+    }
     while (graph.links(id, layer).length > 2L * m) {
       List<Neighbor> neighbors = sortedByDistance(id, graph.links(id, layer));
       int dropped = mostDispensable(neighbors, layer);
@@ -111,12 +128,28 @@ final class HnswLinker {
     }
   }
 
+  /** Drops occluded links down to 1.5 m, the farthest first, so that one sort serves many. */
+  private void pruneBatch(int id, int layer) {
+    List<Neighbor> neighbors = sortedByDistance(id, graph.links(id, layer));
+    for (int i = neighbors.size() - 1; i > 0 && graph.links(id, layer).length > m + m / 2; i--) {
+      Neighbor neighbor = neighbors.get(i);
+      if (canSpareLink(neighbor.id(), layer) && isOccluded(neighbor, neighbors.subList(0, i))) {
+        graph.unlink(id, neighbor.id(), layer);
+      }
+    }
+  }
+
+  private boolean canSpareLink(int id, int layer) {
+    int usual = Math.min(m, LARGE_M);
+    return graph.links(id, layer).length > usual - usual / 4;
+  }
+
   /** Returns the farthest occluded neighbor that can spare a link, or else the farthest. */
   private int mostDispensable(List<Neighbor> neighbors, int layer) {
     int farthest = HnswGraph.NONE;
     for (int i = neighbors.size() - 1; i > 0; i--) {
       Neighbor neighbor = neighbors.get(i);
-      if (graph.links(neighbor.id(), layer).length <= m - m / 4) {
+      if (!canSpareLink(neighbor.id(), layer)) {
         continue;
       }
       if (isOccluded(neighbor, neighbors.subList(0, i))) {

@@ -114,6 +114,22 @@ class HnswIndexTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {256, 4096})
+  @Tag("slow")
+  void aLargeMKeepsTheRecallWithoutLinkingAllVectors(int m) {
+    HnswIndex dense = VectorIndex.hnsw(VectorStore.float32(DIMENSIONS, DistanceMetric.L2), m, 60);
+    IntStream.range(0, 1500).forEach(i -> dense.add(clustered(random)));
+    IntStream.range(0, 20).forEach(dense::remove);
+
+    IntStream links = IntStream.range(20, 1500).map(id -> dense.linkedIds(id, 0).length);
+    assertThat(links.average().orElseThrow()).isBetween(200.0, 2.0 * HnswLinker.LARGE_M);
+    for (int i = 0; i < 100; i++) {
+      double[] query = clustered(random);
+      assertThat(dense.nearest(query, 10, 10, null)).isEqualTo(dense.exactNearest(query, 10, null));
+    }
+  }
+
   @Test
   void aSavedGraphMustHaveEveryLinkOnceInBothDirections() {
     assertThat(restores(new int[][] {{1}}, new int[][] {{0}})).isTrue();
