@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
  * cluster-force-recovery}.
  */
 final class ConfigSet implements Command {
+  private static final int MAX_VALUE_BYTES = 64 * 1024;
   private static final CommandError SECRET_FIRST =
       CommandError.of(
           "ERR requirepass changes on all nodes, but cluster-secret only on this one: set the"
@@ -67,6 +68,7 @@ final class ConfigSet implements Command {
     }
     List<Config.Pair> pairs = new ArrayList<>();
     for (int i = 2; i < call.argc(); i += 2) {
+      requireShortValue(call, i);
       pairs.add(new Config.Pair(text(call, i), text(call, i + 1)));
     }
     if (cluster.get().hasLog()
@@ -85,6 +87,20 @@ final class ConfigSet implements Command {
       throw ConfigSubcommands.of(e);
     }
     call.reply().simple(SharedReplies.OK);
+  }
+
+  /** A list is parsed into many times its size, with all shards locked. */
+  private static void requireShortValue(Call call, int name) {
+    Setting<?> setting =
+        call.length(name + 1) > MAX_VALUE_BYTES ? Settings.find(text(call, name)) : null;
+    if (setting != null) {
+      throw CommandError.of(
+          "ERR CONFIG SET failed (possibly related to argument '"
+              + setting.name()
+              + "') - the value may have at most "
+              + MAX_VALUE_BYTES
+              + " bytes");
+    }
   }
 
   /** The files of an empty member may admit a stranger, whose settings would outlast it. */

@@ -31,6 +31,19 @@ class ConfigCommandsTest {
   }
 
   @Test
+  void refusesAValueOfMoreThan64Kibibytes() {
+    TestClient client = server.client();
+    String longest = "100 1000 ".repeat(7281) + "100 100";
+    assertThat(client.send("CONFIG", "SET", "hz", "20", "save", longest + "0"))
+        .isEqualTo(
+            "-ERR CONFIG SET failed (possibly related to argument 'save')"
+                + " - the value may have at most 65536 bytes");
+    assertThat(client.send("CONFIG", "GET", "hz")).isEqualTo("[hz 10]");
+    assertThat(client.send("CONFIG", "SET", "save", longest)).isEqualTo("+OK");
+    assertThat(client.send("CONFIG", "SET", "save", "")).isEqualTo("+OK");
+  }
+
+  @Test
   void changesAllOrNone() {
     TestClient client = server.client();
     assertThat(client.send("CONFIG", "SET", "hz", "20", "timeout", "9")).isEqualTo("+OK");
