@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,6 +74,20 @@ class SharedSettingsTest {
           .containsExactly("[default]", "+OK", "[app default]");
       group.reset();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void usersBeyondTheLimitAreLoadedAndChangedButNoneIsCreated(@TempDir Path directory)
+      throws IOException {
+    List<String> users = IntStream.range(0, 4096).mapToObj(i -> "user u" + i + " on").toList();
+    Path file = Files.write(directory.resolve("users.acl"), users);
+    TestClient client = nodes.client(nodes.start("aclfile " + file).node(1));
+
+    assertThat(client.send("ACL", "SETUSER", "new")).contains("at most 4096 users");
+    assertThat(client.pipeline("ACL SETUSER u0 off", "ACL DELUSER u1 u2", "ACL SETUSER new"))
+        .containsExactly("+OK", ":2", "+OK");
+    assertThat(client.send("ACL", "SETUSER", "another")).contains("at most 4096 users");
   }
 
   @Test

@@ -53,6 +53,15 @@ public final class ConfigEditor {
           "TRYAGAIN The leader is changing, or a shard with newer users does not answer. Nothing has"
               + " changed");
 
+  /** The users up to which ACL SETUSER creates more. Each change logs and saves all of them. */
+  private static final int MAX_USERS = 4096;
+
+  private static final CommandError TOO_MANY_USERS =
+      CommandError.of(
+          "ERR A replication group or cluster may have at most "
+              + MAX_USERS
+              + " users. Delete some with ACL DELUSER, or let clients share one. Nothing has changed");
+
   private static final Logger LOG = LoggerFactory.getLogger(ConfigEditor.class);
 
   /**
@@ -212,6 +221,9 @@ public final class ConfigEditor {
     switch (change.kind()) {
       case SET_USER -> {
         String key = ConfigLines.keyOf(words.get(0));
+        if (next.size() >= MAX_USERS && !next.containsKey(key)) {
+          throw TOO_MANY_USERS;
+        }
         List<String> rules = words.subList(1, words.size());
         next.put(key, syntax.changed(words.get(0), ConfigLines.get(next, key), rules));
       }
