@@ -7,6 +7,7 @@ import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,10 +83,12 @@ class SmallResultsTest {
   }
 
   static Stream<Arguments> inputs() throws IOException {
-    return paragraphs().stream()
-        .map(lines -> Named.of(lines.get(0), lines.subList(1, lines.size())))
-        .flatMap(
-            lines -> Stream.of("noeviction", "allkeys-lru").map(each -> Arguments.of(lines, each)));
+    return Sample.of(
+        paragraphs().stream()
+            .map(lines -> Named.of(lines.get(0), lines.subList(1, lines.size())))
+            .flatMap(
+                lines ->
+                    Stream.of("noeviction", "allkeys-lru").map(each -> Arguments.of(lines, each))));
   }
 
   @Test
