@@ -72,6 +72,7 @@ public final class CommandRunner {
   private final Call nested;
   private final KeyFinder keys = new KeyFinder();
   private boolean unitLackedMemory; // a write of the running transaction met a shortage, in a group
+  private long tookNanos; // by the last command that was timed; 0 if it was refused
   private long settled; // CLIENT REPLY has been applied to the replies before this mark
   private long[] overrunNanos = {}; // by command id
 
@@ -131,12 +132,16 @@ public final class CommandRunner {
 
   /** Runs a command of a client, and propagates it if it changed data. */
   Outcome run(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
-    if (!conditions.has(ServerConditions.HOT_KEYS | ServerConditions.RAFT_LOG)) {
-      return runAndPropagate(call, row, reply, mark);
-    }
+    return conditions.has(ServerConditions.HOT_KEYS | ServerConditions.RAFT_LOG)
+        ? runObserved(call, row, reply, mark)
+        : runAndPropagate(call, row, reply, mark);
+  }
+
+  /** Runs a command that HOTKEYS, the Raft log or the statistics of blocked clients observe. */
+  private Outcome runObserved(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     ClusterGate gate = call.isNested() ? null : checks.gate();
     return gate == null
-        ? runMeasured(call, row, reply, mark)
+        ? runTimed(call, row, reply, mark)
         : runInCluster(gate, call, row, reply, mark);
   }
 
@@ -157,14 +162,15 @@ public final class CommandRunner {
     if (refusal == null) {
       CommitBarrier ofEarlierReplies = call.session().cluster().barrier();
       int slot = gate.countedSlot();
-      boolean isTimed = mayReplaySlowly(row.spec);
-      long begin = slot >= 0 || isTimed ? clock.nanos() : 0;
-      outcome = runMeasured(call, row, reply, mark);
-      if (isTimed) {
-        countReplayTime(call, row, clock.nanos() - begin);
-      }
+      boolean isTimed =
+          slot >= 0
+              || mayReplaySlowly(row.spec)
+              || conditions.has(ServerConditions.HOT_KEYS)
+              || call.block().isServed();
+      outcome =
+          isTimed ? runTimed(call, row, reply, mark) : runAndPropagate(call, row, reply, mark);
       if (slot >= 0 && outcome == Outcome.DONE) {
-        gate.countUsage(slot, clock.nanos() - begin, call, reply.sizeSince(mark));
+        gate.countUsage(slot, tookNanos, call, reply.sizeSince(mark));
       }
       if (call.session().cluster().takeOverdue() && barrier != null && barrier.hasEnded()) {
         replyDiscarded(call.session(), reply, mark);
@@ -224,15 +230,22 @@ public final class CommandRunner {
     session.closeAfterReply();
   }
 
-  /** Runs a command that has passed all checks, and counts it for HOTKEYS. */
-  private Outcome runMeasured(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
-    if (!conditions.has(ServerConditions.HOT_KEYS) || !row.spec.hasKeys()) {
-      return runAndPropagate(call, row, reply, mark);
-    }
+  /**
+   * Runs a command that has passed all checks, and leaves its duration in {@link #tookNanos}.
+   * Reports that to HOTKEYS, except within a script or a replay, and to the Raft log.
+   */
+  private Outcome runTimed(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     long begin = clock.nanos();
     Outcome outcome = runAndPropagate(call, row, reply, mark);
-    if (outcome == Outcome.DONE) {
-      hotKeys.ran(row.spec, call, clock.nanos() - begin, reply.sizeSince(mark));
+    tookNanos = clock.nanos() - begin;
+    if (conditions.has(ServerConditions.HOT_KEYS)
+        && row.spec.hasKeys()
+        && outcome == Outcome.DONE
+        && (!call.isNested() || call.keys.mode == CallMode.QUEUED)) {
+      hotKeys.ran(row.spec, call, tookNanos, reply.sizeSince(mark));
+    }
+    if (mayReplaySlowly(row.spec)) {
+      countReplayTime(call, row, tookNanos);
     }
     return outcome;
   }
@@ -269,13 +282,11 @@ public final class CommandRunner {
   void runServed(Call call, CommandTable.Row row, ReplyWriter reply) {
     String refusal = checks.refusalOfServed(call.session(), row, call);
     if (refusal == null) {
-      long begin = clock.nanos();
-      run(call, row, reply, reply.mark());
+      runObserved(call, row, reply, reply.mark());
       if (!call.block().isRequested()
           && !call.block().hasTimedOut()) { // a timeout has been counted
-        long took = clock.nanos() - begin;
-        unblockedStats.ran(row.id, took);
-        slowCommandRecorder.served(call.session(), row.spec, call, took);
+        unblockedStats.ran(row.id, tookNanos);
+        slowCommandRecorder.served(call.session(), row.spec, call, tookNanos);
       }
     } else {
       refuse(row, reply, refusal);
@@ -284,6 +295,7 @@ public final class CommandRunner {
 
   /** Replies with an error to a command that may no longer run. */
   void refuse(CommandTable.Row row, ReplyWriter reply, String line) {
+    tookNanos = 0;
     reply.error(line);
     errors.count(CommandError.codeOf(line));
     loop.stats.rejected(row.id);
@@ -304,7 +316,6 @@ public final class CommandRunner {
       reply.protocol(session.protocol());
       nested.begin(session, command.spec(), now);
       locks.declare(nested, command.spec());
-      long begin = clock.nanos();
       mark = reply.mark();
       String refusal = refusalOfQueued(session, row);
       if (refusal == null) {
@@ -312,7 +323,7 @@ public final class CommandRunner {
           monitorClients.begins(session, row.spec, nested);
         }
         long reserved = beginNested(nested, transaction.shards());
-        run(nested, row, reply, mark);
+        runTimed(nested, row, reply, mark);
         releaseAfterRead(row.spec, reserved);
         if (monitorClients.isOn()) {
           monitorClients.ran(session, row.spec, nested);
@@ -323,15 +334,9 @@ public final class CommandRunner {
       }
       commandListener.ranQueued(session, reply, mark);
       slowCommandRecorder.sized(session, row.spec, nested, nested.bytes(), reply.sizeSince(mark));
-      nested.end();
-      session.counters().countCommand();
-      long took = clock.nanos() - begin;
-      loop.stats.ran(row.id, took, settings.latencyTracking);
-      if (mayReplaySlowly(row.spec)) {
-        countReplayTime(nested, row, took);
-      }
-      if (slowCommandRecorder.isLong(took)) {
-        slowCommandRecorder.ran(session, row.spec, nested, took, loop.timer);
+      endNested(nested, row, session);
+      if (slowCommandRecorder.isLong(tookNanos)) {
+        slowCommandRecorder.ran(session, row.spec, nested, tookNanos, loop.timer);
       }
       if (killed) {
         reply.rewind(mark);
@@ -377,29 +382,29 @@ public final class CommandRunner {
     return reservations.reserved();
   }
 
+  /** Ends a command of a transaction or script, and counts it. */
+  private void endNested(Call call, CommandTable.Row row, Session session) {
+    call.end();
+    session.counters().countCommand();
+    loop.stats.ran(row.id, tookNanos, settings.latencyTracking);
+  }
+
   /** Runs a command that a script calls. */
   public void runInner(
       Call call, CommandTable.Row row, ReplyWriter reply, Session session, long now) {
     call.begin(session, row.spec, now);
     locks.declare(call, row.spec);
-    long begin = clock.nanos();
     long reserved = beginNested(call, shards.all());
-    runAndPropagate(call, row, reply, reply.mark());
+    runTimed(call, row, reply, reply.mark());
     releaseAfterRead(row.spec, reserved);
     if (monitorClients.isOn() && now == Call.REPLAY_TIME) {
       monitorClients.replayed(session.database(), row.spec, call);
     } else if (monitorClients.isOn()) {
       monitorClients.ranByScript(session.database(), row.spec, call);
     }
-    call.end();
-    session.counters().countCommand();
-    long took = clock.nanos() - begin;
-    loop.stats.ran(row.id, took, settings.latencyTracking);
-    if (mayReplaySlowly(row.spec)) {
-      countReplayTime(call, row, took);
-    }
-    if (slowCommandRecorder.isLong(took)) {
-      slowCommandRecorder.ranByScript(row.spec, call, took, loop.timer.cpuNanos(took));
+    endNested(call, row, session);
+    if (slowCommandRecorder.isLong(tookNanos)) {
+      slowCommandRecorder.ranByScript(row.spec, call, tookNanos, loop.timer.cpuNanos(tookNanos));
     }
     deliverIfOverloaded();
   }
