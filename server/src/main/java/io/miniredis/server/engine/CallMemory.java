@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.keyspace.CachedSettings;
+import io.miniredis.server.engine.memory.Headroom;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.memory.MemoryUse;
@@ -221,63 +222,13 @@ public final class CallMemory {
     return limiter.budget().hasRoom(bytes);
   }
 
-  /** Whether the server refuses writes for lack of memory. */
-  public boolean isFull() {
-    return limiter.credit().isFull();
-  }
-
-  /**
-   * Whether there is room for a write that may exceed the memory limit by a margin, such as the
-   * step of a running job. True until that margin is used up too.
-   */
-  public boolean hasReserveLeft() {
-    return !isFull() || limiter.budget().hasReserveLeft();
-  }
-
-  /**
-   * Returns how many more bytes can be stored by writes that may exceed the memory limit by a
-   * margin, such as the step of a running job. Evictable keys count as free.
-   */
-  public long available() {
-    return limiter.budget().available();
-  }
-
-  /**
-   * Returns how many more bytes of data can be stored if client buffers are not counted. Those
-   * buffers hold the current request, which would otherwise count twice.
-   */
-  public long availableWithoutBuffers() {
-    return limiter.budget().availableWithoutBuffers();
-  }
-
-  /**
-   * Whether there is room for a write that may exceed the memory limit by a margin, such as the
-   * step of a running job. Unlike {@link #hasReserveLeft}, it ignores client buffers.
-   */
-  public boolean hasReserveLeftWithoutBuffers() {
-    return !isFull() || limiter.budget().hasReserveLeftWithoutBuffers();
+  /** The bytes that are left for a use; negative if there are none. Nothing is reserved. */
+  public long room(Headroom use) {
+    return limiter.credit().room(use);
   }
 
   /** The bytes that data may take: the lower one of {@code maxmemory} and {@link #heapLimit}. */
   public long limit() {
     return limiter.budget().limit();
-  }
-
-  /** Whether the server is about to refuse writes for lack of memory, or does so already. */
-  public boolean isNearlyFull() {
-    return limiter.credit().isNearlyFull();
-  }
-
-  /** Whether the data is close to the memory limit, whether or not eviction is on. */
-  public boolean isNearLimit() {
-    return limiter.credit().isNearLimit();
-  }
-
-  /**
-   * Whether the stored data exceeds the heap's growth limit, so that even writes without the {@code
-   * denyoom} flag must not add any.
-   */
-  public boolean isBeyondGrowth() {
-    return limiter.budget().isBeyondGrowth();
   }
 }

@@ -147,7 +147,9 @@ public final class CommandChecks {
     }
     if (credit.isExhausted()
         && row.is(CommandFlag.DENYOOM, call, session.transactionIfAny())
-        && (queueing || !row.command().mayUseReserve(call) || !budget.hasReserveLeft())
+        && (queueing
+            || !row.command().mayUseReserve(call)
+            || budget.reserveLeft(/* countsBuffers= */ true) < 0)
         && session.slowWork() == null) { // a resumed command was admitted when it began
       return budget.excessError();
     }

@@ -59,8 +59,8 @@ public final class CommandAdmission {
    *
    * @param nested whether a transaction or script runs it; as in Redis, these may exceed {@code
    *     maxmemory}, since no key can be evicted meanwhile
-   * @param usesReserve whether its data may use the {@linkplain MemoryBudget#hasReserveLeft margin
-   *     above the memory limit}
+   * @param usesReserve whether its data may use the {@linkplain Headroom#STEP margin above the
+   *     memory limit}
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admit(CommandSpec spec, Arguments args, boolean nested, boolean usesReserve) {

@@ -4,8 +4,9 @@ import io.miniredis.server.engine.spec.CommandError;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Working memory of a task that outlasts a command, such as the keys that are on their way to
- * another server. Safe for use by all threads.
+ * Bytes that are reserved in the {@link MemoryBudget} until they are released: by the running
+ * command of an event loop, or by a task that outlasts a command, such as the keys that are on
+ * their way to another server. Safe for use by all threads.
  */
 public final class HeapLease implements AutoCloseable {
   private final MemoryBudget budget;
@@ -47,12 +48,17 @@ public final class HeapLease implements AutoCloseable {
   /** Counts memory that is allocated already; a negative number frees it. */
   public void add(long more) {
     bytes.addAndGet(more);
-    budget.leased.addAndGet(more);
+    budget.takeAnyway(more);
+  }
+
+  /** The bytes that it holds. */
+  public long bytes() {
+    return bytes.get();
   }
 
   /** Frees all memory. The lease may be used again. */
   @Override
   public void close() {
-    budget.leased.addAndGet(-bytes.getAndSet(0));
+    budget.release(bytes.getAndSet(0));
   }
 }

@@ -90,8 +90,6 @@ public final class MemoryBudget {
   private final AtomicLong taken = new AtomicLong(); // reserved, and not counted yet
   final AtomicLong takenForData = new AtomicLong(); // the part of it that will be stored
   private final InputQueue inputQueue = new InputQueue();
-
-  final AtomicLong leased = new AtomicLong();
   private final AtomicLong relayed = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
 
@@ -114,7 +112,6 @@ public final class MemoryBudget {
     this.shards = shards.array();
     this.sessionRegistry = sessionRegistry;
     this.busy = busy;
-    includeWorking(leased::get);
   }
 
   /** Registers an event loop, so that its clients' buffers count toward the memory usage. */
@@ -423,12 +420,13 @@ public final class MemoryBudget {
   }
 
   /**
-   * Whether a full server still accepts the writes that running jobs need to finish. These may
-   * exceed the memory limit by a margin, the <em>reserve</em>: {@link HeapLimits#reserve}, but at
-   * most a sixteenth of the limit. The {@link DiskQuota} has a similar margin.
+   * The bytes for which a full server still accepts the writes that running jobs need to finish;
+   * negative if there are none. These may exceed the memory limit by a margin, the
+   * <em>reserve</em>: {@link HeapLimits#reserve}, but at most a sixteenth of the limit. The {@link
+   * DiskQuota} has a similar margin.
    */
-  public boolean hasReserveLeft() {
-    return excess() < reserve() && disk.hasReserveLeft();
+  public long reserveLeft(boolean countsBuffers) {
+    return disk.hasReserveLeft() ? reserve() - 1 - (countsBuffers ? excess() : excess(0)) : -1;
   }
 
   private long reserve() {
@@ -436,7 +434,7 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns the bytes that can be stored until the {@linkplain #hasReserveLeft reserve} is used up,
+   * Returns the bytes that can be stored until the {@linkplain #reserveLeft reserve} is used up,
    * counting evictable keys as free; negative beyond that. Client buffers count only up to the size
    * of the reserve. Otherwise, clients that keep retrying a refused write would block each other
    * with their buffers.
@@ -446,13 +444,8 @@ public final class MemoryBudget {
   }
 
   /** The bytes of data that can still be stored, ignoring the buffers of clients. */
-  public long availableWithoutBuffers() {
+  long availableWithoutBuffers() {
     return available(0);
-  }
-
-  /** Whether the reserve above the data limit still has room, ignoring the buffers of clients. */
-  public boolean hasReserveLeftWithoutBuffers() {
-    return excess(0) < reserve() && disk.hasReserveLeft();
   }
 
   private long available(long maxBuffers) {

@@ -48,21 +48,32 @@ public final class MemoryCredit {
   }
 
   /**
-   * Whether there is no room for more data: either the memory limit is exceeded and eviction is
-   * off, or the disks are full. Evicts nothing, so the caller may hold shard locks.
+   * Returns the bytes that are left for a use; negative if there are none. Evicts nothing, so the
+   * caller may hold shard locks.
    */
-  public boolean isFull() {
-    return (!isAvailable() && !eviction.isOn() && budget.excess() > 0) || budget.disk().isFull();
+  public long room(Headroom use) {
+    return switch (use) {
+      case EXPENDABLE -> -budget.excess() - budget.limit() / 8;
+      case OPTIONAL -> eviction.isOn() ? Long.MAX_VALUE : room(Headroom.EXPENDABLE);
+      case DATA -> roomForData();
+      case STEP, STEP_WITHOUT_BUFFERS -> {
+        long forData = roomForData();
+        yield forData >= 0 ? forData : budget.reserveLeft(use == Headroom.STEP);
+      }
+      case FLOW -> budget.available();
+      case FLOW_WITHOUT_BUFFERS -> budget.availableWithoutBuffers();
+      case GROWTH -> budget.limits().growth() - budget.stored();
+    };
   }
 
-  /** Whether less than an eighth of the limit is left, and no key may be evicted. */
-  public boolean isNearlyFull() {
-    return !eviction.isOn() && isNearLimit();
-  }
-
-  /** Whether less than an eighth of the limit is left, whatever the eviction policy. */
-  public boolean isNearLimit() {
-    return budget.excess() > -budget.limit() / 8;
+  private long roomForData() {
+    if (budget.disk().isFull()) {
+      return -1;
+    }
+    if (isAvailable()) {
+      return credit; // without adding the budget up
+    }
+    return eviction.isOn() ? Long.MAX_VALUE : -budget.excess();
   }
 
   /**

@@ -11,7 +11,7 @@ public final class MemoryReservations {
   private final MemoryBudget budget;
   private final MemoryCredit credit;
   private final MemoryWaits waits;
-  private long reserved; // for large allocations of the running command
+  private final HeapLease lease; // for large allocations of the running command
   private long reservedForData; // the part of it that will be stored
   private volatile byte[] probe = {}; // a field, so that the compiler keeps the allocation
 
@@ -19,6 +19,7 @@ public final class MemoryReservations {
     this.budget = budget;
     this.credit = credit;
     this.waits = waits;
+    lease = new HeapLease(budget);
   }
 
   /**
@@ -106,9 +107,8 @@ public final class MemoryReservations {
   }
 
   private void take(long bytes, long forData) {
-    budget.takeAnyway(bytes);
+    lease.add(bytes);
     budget.takenForData.addAndGet(forData);
-    reserved += bytes;
     reservedForData += forData;
   }
 
@@ -131,7 +131,7 @@ public final class MemoryReservations {
   /** A replicated write cannot wait for the buffers of others, so it ignores them. */
   private boolean hasRoom(long bytes, MemoryUse use) {
     return use == MemoryUse.REPLICATED
-        ? reserved + bytes <= budget.roomAtRest()
+        ? lease.bytes() + bytes <= budget.roomAtRest()
         : budget.makeRoom(bytes);
   }
 
@@ -147,11 +147,12 @@ public final class MemoryReservations {
 
   /** The bytes that are reserved now. */
   public long reserved() {
-    return reserved;
+    return lease.bytes();
   }
 
   /** Reduces the reservation to the given bytes. */
   public void releaseTo(long kept) {
+    long reserved = lease.bytes();
     if (reserved > kept || reservedForData > kept) {
       take(Math.min(0, kept - reserved), Math.min(0, kept - reservedForData));
     }

@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.memory.Headroom;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.DeferredGather;
 import io.miniredis.server.queue.value.FlowIndex;
@@ -137,15 +138,13 @@ final class FlowAdmission {
    * could otherwise get it refused each time that it is woken and sent again.
    */
   private static long available(Call call, Stage stage) {
-    return stage == Stage.GATHER
-        ? call.memory().availableWithoutBuffers()
-        : call.memory().available();
+    return call.memory()
+        .room(stage == Stage.GATHER ? Headroom.FLOW_WITHOUT_BUFFERS : Headroom.FLOW);
   }
 
   private static boolean hasReserveLeft(Call call, Stage stage) {
-    return stage == Stage.GATHER
-        ? call.memory().hasReserveLeftWithoutBuffers()
-        : call.memory().hasReserveLeft();
+    Headroom use = stage == Stage.GATHER ? Headroom.STEP_WITHOUT_BUFFERS : Headroom.STEP;
+    return call.memory().room(use) >= 0;
   }
 
   /**
@@ -209,7 +208,7 @@ final class FlowAdmission {
     JobParent parent = job.flow().parent();
     boolean knowsKey = parent != null || Flows.queueOrNull(call) == queue; // Q.GET has several
     if (knowsKey && stall.takeWarning(now)) {
-      long free = call.memory().available();
+      long free = call.memory().room(Headroom.FLOW);
       long largest = Math.max(stall.needed(), queue.flows().index().largestDeferredGather());
       LOG.warn(
           "The flows of queue {} have waited for memory for {} seconds without progress: they need {} bytes,"
@@ -306,7 +305,8 @@ final class FlowAdmission {
    */
   static @Nullable String neverFits(Call call, QueueJob job, long bytes) {
     long limit = call.memory().limit();
-    return job.flow().size() + bytes > limit - limit / 8 && bytes > call.memory().available()
+    return job.flow().size() + bytes > limit - limit / 8
+            && bytes > call.memory().room(Headroom.FLOW)
         ? "the flow does not fit into the server's memory of "
             + limit
             + " bytes: raise maxmemory or the heap, or store large values elsewhere"
@@ -341,7 +341,7 @@ final class FlowAdmission {
     FlowIndex flows = queue.flowIndex();
     return flows == null
         || flows.isIdle()
-        || (!queue.isShortOfMemory() && call.memory().available() >= plenty(call));
+        || (!queue.isShortOfMemory() && call.memory().room(Headroom.FLOW) >= plenty(call));
   }
 
   /**
