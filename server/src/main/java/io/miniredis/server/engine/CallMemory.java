@@ -9,7 +9,7 @@ import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,24 +69,24 @@ public final class CallMemory {
   }
 
   /**
-   * Returns a reservation of working memory that the command extends while it learns how much it
-   * needs. Each step is rounded up as if it were one array. No key is evicted for it.
+   * Returns a meter that reserves working memory while the command learns how much it needs. Each
+   * step is rounded up as if it were one array. No key is evicted for it.
    */
-  public HeapReservation newReservation() {
-    return new HeapReservation(bytes -> extend(limiter.admission().footprint(bytes), 0, null));
+  public HeapMeter newMeter() {
+    return new HeapMeter(bytes -> extend(limiter.admission().footprint(bytes), 0, null));
   }
 
   /**
-   * Returns a reservation of working memory for a result whose size the command counts exactly as
-   * it grows. If the result is then stored, call {@link #keep}.
+   * Returns a meter that reserves working memory for a result whose size the command counts exactly
+   * as it grows. If the result is then stored, call {@link #keep}.
    *
    * @param whole measures the command's whole need without allocating it. It is called only if the
    *     result outgrows the room, so that a cache can evict for it. Null to evict nothing
    */
-  public HeapReservation newReservation(@Nullable Supplier<MemoryNeed> whole) {
+  public HeapMeter newMeter(@Nullable Supplier<MemoryNeed> whole) {
     long before = limiter.reservations().reserved();
     Supplier<MemoryNeed> ofWrite = keys.spec.writes ? whole : null; // a read never evicts
-    return new HeapReservation(
+    return new HeapMeter(
         bytes -> extend(bytes, limiter.reservations().reserved() - before, ofWrite));
   }
 

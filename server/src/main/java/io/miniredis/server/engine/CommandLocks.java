@@ -5,8 +5,8 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.CommandMemory;
 import io.miniredis.server.engine.memory.MemoryCredit;
-import io.miniredis.server.engine.memory.MemoryReservations;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.value.bytes.Hashing;
@@ -20,7 +20,7 @@ final class CommandLocks {
   private final ObservedKeys observedKeys;
   private final EventLoopState loop;
   private final MemoryCredit credit;
-  private final MemoryReservations reservations;
+  private final CommandMemory reservations;
   private final ServerConditions conditions;
   private final ChangeLog changeLog;
   private final KeyFinder keys = new KeyFinder();

@@ -18,9 +18,9 @@ import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.CommandAdmission;
+import io.miniredis.server.engine.memory.CommandMemory;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryCredit;
-import io.miniredis.server.engine.memory.MemoryReservations;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -68,7 +68,7 @@ public final class CommandRunner {
   private final ReplyWriter reply;
   private final MemoryCredit credit;
   private final CommandAdmission admission;
-  private final MemoryReservations reservations;
+  private final CommandMemory reservations;
   private final Call nested;
   private final KeyFinder keys = new KeyFinder();
   private boolean unitLackedMemory; // a write of the running transaction met a shortage, in a group

@@ -1,6 +1,6 @@
 package io.miniredis.server.engine;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 
@@ -21,7 +21,7 @@ public interface DeliveryUndo {
    *
    * @param heap the reservation that is charged for the copy
    */
-  static Slice keep(Slice element, HeapReservation heap) {
+  static Slice keep(Slice element, HeapMeter heap) {
     if (element.length() >= Slice.LARGE) {
       return new Slice().wrap(element.array(), element.offset(), element.length());
     }

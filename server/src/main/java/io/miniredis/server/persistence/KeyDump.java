@@ -5,7 +5,7 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.rdb.DumpPayload;
 import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.persistence.rdb.ValueWriter;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.ModuleValue;
@@ -23,12 +23,12 @@ public final class KeyDump {
    *
    * @param heap gets the size of the result; that of a large one before it is allocated
    */
-  public static byte[] of(Call call, int arg, HeapReservation heap) {
+  public static byte[] of(Call call, int arg, HeapMeter heap) {
     return of(call, arg, call.peek(arg), heap);
   }
 
   /**
-   * As {@link #of(Call, int, HeapReservation)}, but without links to other keys: see {@link
+   * As {@link #of(Call, int, HeapMeter)}, but without links to other keys: see {@link
    * ModuleValue#forDump}.
    */
   public static byte[] unlinked(Call call, int arg) {
@@ -37,10 +37,10 @@ public final class KeyDump {
         call,
         arg,
         value instanceof ModuleValue module ? module.forDump() : value,
-        new HeapReservation(call.memory()::reserveWorking));
+        new HeapMeter(call.memory()::reserveWorking));
   }
 
-  private static byte[] of(Call call, int arg, @Nullable Value value, HeapReservation heap) {
+  private static byte[] of(Call call, int arg, @Nullable Value value, HeapMeter heap) {
     Slice text = value == null ? call.peekString(arg) : null;
     Consumer<RdbOutput> content =
         out -> {

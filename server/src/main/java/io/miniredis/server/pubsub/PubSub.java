@@ -1,7 +1,7 @@
 package io.miniredis.server.pubsub;
 
 import io.miniredis.server.pubsub.LoopSubscribers.PendingMessage;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.lang.ref.Reference;
@@ -127,7 +127,7 @@ public final class PubSub {
   public long bytesToPublish(Slice channel, Slice payload) {
     long each = 2L * (channel.length() + payload.length()); // in both protocols
     long bytes = each;
-    if (each * count(ChannelKind.PATTERN) >= HeapReservation.STEP) {
+    if (each * count(ChannelKind.PATTERN) >= HeapMeter.STEP) {
       Slice pattern = new Slice();
       for (Topic topic : patterns.all()) {
         bytes += matches(topic.name.show(pattern), channel) ? each : 0;

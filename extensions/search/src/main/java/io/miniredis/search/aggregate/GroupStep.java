@@ -5,7 +5,7 @@ import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.expression.Values;
 import io.miniredis.server.engine.Randomness;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -79,14 +79,14 @@ record GroupStep(List<String> properties, List<Reducer> reducers, int maxGroups)
   }
 
   private Stream<Row> group(RowSource input, Map<Object, Group> groups, Pipeline pipeline) {
-    HeapReservation heap = pipeline.heap();
+    HeapMeter heap = pipeline.heap();
     List<Object> key = new ArrayList<>(Collections.nCopies(properties.size(), Values.NULL));
     input.forEach(row -> addToGroups(row, key, groups, pipeline));
     pipeline.setTotal(groups.size());
     return groups.values().stream().map(group -> finish(group, heap));
   }
 
-  private Group newGroup(List<Object> key, Row member, HeapReservation heap) {
+  private Group newGroup(List<Object> key, Row member, HeapMeter heap) {
     Object[] shown = new Object[key.size()];
     long bytes = PART_BYTES * (2L + reducers.size());
     for (int i = 0; i < shown.length; i++) {
@@ -158,7 +158,7 @@ record GroupStep(List<String> properties, List<Reducer> reducers, int maxGroups)
     }
   }
 
-  private Row finish(Group group, HeapReservation heap) {
+  private Row finish(Group group, HeapMeter heap) {
     Row row = Row.ofGroup();
     for (int i = 0; i < properties.size(); i++) {
       row.put(properties.get(i), group.shown.get(i));

@@ -17,7 +17,7 @@ import io.miniredis.search.query.QueryOptions;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldOption;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -160,7 +160,7 @@ public final class Pipeline {
     return index;
   }
 
-  HeapReservation heap() {
+  HeapMeter heap() {
     return options.heap;
   }
 

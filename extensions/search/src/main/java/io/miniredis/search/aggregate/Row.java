@@ -10,7 +10,7 @@ import io.miniredis.search.expression.Bindings;
 import io.miniredis.search.expression.Expression;
 import io.miniredis.search.expression.Values;
 import io.miniredis.search.index.IndexedDocument;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -158,7 +158,7 @@ public final class Row {
   }
 
   /** Evaluates an expression, if the heap has room for its result beside this row. */
-  Object evaluate(Expression expression, HeapReservation heap, Deadline deadline) {
+  Object evaluate(Expression expression, HeapMeter heap, Deadline deadline) {
     long mark = heap.used();
     heap.add(heapBytes);
     Object result = expression.evaluate(new RowBindings(this, heap, deadline));
@@ -166,7 +166,7 @@ public final class Row {
     return result;
   }
 
-  private record RowBindings(Row row, HeapReservation heap, Deadline deadline) implements Bindings {
+  private record RowBindings(Row row, HeapMeter heap, Deadline deadline) implements Bindings {
     @Override
     public void spend(long characters) {
       row.spend(characters, deadline);

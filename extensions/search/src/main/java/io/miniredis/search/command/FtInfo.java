@@ -76,7 +76,7 @@ final class FtInfo {
     info.addDefinition(all);
     info.addSizes(all);
     info.addActivity(all, call);
-    PartCodec codec = new PartCodec(call.memory().newReservation(), steps -> {});
+    PartCodec codec = new PartCodec(call.memory().newMeter(), steps -> {});
     GatherStep step = call.session().cluster().step();
     if (step instanceof GatherStep.Part) {
       all.keySet()

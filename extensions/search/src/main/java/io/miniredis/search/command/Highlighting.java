@@ -11,7 +11,7 @@ import io.miniredis.search.text.Summarizer;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.search.text.Tokenizer.Word;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -99,7 +99,7 @@ final class Highlighting {
 
   /** Applies the options to the text of a field, which the reply has under {@code name}. */
   String apply(
-      HeapReservation heap,
+      HeapMeter heap,
       String name,
       String text,
       Language language,

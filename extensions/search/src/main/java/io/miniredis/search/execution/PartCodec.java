@@ -7,7 +7,7 @@ import io.miniredis.search.expression.Values;
 import io.miniredis.search.query.QueryOptions;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,13 +41,13 @@ public final class PartCodec {
 
   private static final List<Kind> KINDS = List.of(Kind.values());
 
-  private final HeapReservation heap;
+  private final HeapMeter heap;
   private final LongConsumer work;
 
   /**
    * @param work gets the steps, and may throw to end the query
    */
-  public PartCodec(HeapReservation heap, LongConsumer work) {
+  public PartCodec(HeapMeter heap, LongConsumer work) {
     this.heap = heap;
     this.work = work;
   }

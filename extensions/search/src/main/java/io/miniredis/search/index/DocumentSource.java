@@ -8,7 +8,7 @@ import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.text.Language;
 import io.miniredis.server.engine.keyspace.Dataset;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.table.PackedRecord;
@@ -28,11 +28,11 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
   /**
    * Accounts for the memory of loaded values, because a query can load the same field many times.
    */
-  final HeapReservation heap;
+  final HeapMeter heap;
 
   private final long expiry;
 
-  DocumentSource(IndexDefinition definition, long expiry, HeapReservation heap) {
+  DocumentSource(IndexDefinition definition, long expiry, HeapMeter heap) {
     this.heap = heap;
     this.definition = definition;
     this.expiry = expiry;
@@ -43,10 +43,7 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
    * another type than the index covers.
    */
   static @Nullable DocumentSource of(
-      IndexDefinition definition,
-      Dataset.@Nullable StoredValue stored,
-      long now,
-      HeapReservation heap) {
+      IndexDefinition definition, Dataset.@Nullable StoredValue stored, long now, HeapMeter heap) {
     if (stored == null) {
       return null;
     }

@@ -7,7 +7,7 @@ import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.schema.VectorOptions;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.stack.vector.VectorType;
@@ -23,8 +23,7 @@ final class HashSource extends DocumentSource {
   private final long now;
   private final Slice value = new Slice();
 
-  HashSource(
-      IndexDefinition definition, HashValue hash, long expiry, long now, HeapReservation heap) {
+  HashSource(IndexDefinition definition, HashValue hash, long expiry, long now, HeapMeter heap) {
     super(definition, expiry, heap);
     this.hash = hash;
     this.now = now;

@@ -8,7 +8,7 @@ import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.schema.JsonPaths;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.stack.json.path.JsonPath;
 import io.miniredis.stack.json.path.PathEvaluation;
 import io.miniredis.stack.json.value.JsonException;
@@ -34,7 +34,7 @@ final class JsonSource extends DocumentSource {
   // total work.
   private final PathEvaluation evaluation;
 
-  JsonSource(IndexDefinition definition, JsonValue value, long expiry, HeapReservation heap) {
+  JsonSource(IndexDefinition definition, JsonValue value, long expiry, HeapMeter heap) {
     super(definition, expiry, heap);
     root = value.root();
     evaluation = new PathEvaluation(heap);

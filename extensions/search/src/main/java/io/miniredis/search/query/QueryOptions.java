@@ -13,7 +13,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.GatherStep;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ public final class QueryOptions {
   public final Map<String, byte[]> params = new HashMap<>();
 
   /** The working memory of the query and of the steps after it. */
-  public final HeapReservation heap;
+  public final HeapMeter heap;
 
   public int dialect;
   public boolean verbatim;
@@ -88,7 +88,7 @@ public final class QueryOptions {
 
   /** Begins with the server's defaults. */
   public QueryOptions(Call call) {
-    heap = call.memory().newReservation().withFree(FREE_BYTES);
+    heap = call.memory().newMeter().withFree(FREE_BYTES);
     Config config = Indexes.of(call).config();
     step = call.session().cluster().step();
     dialect = config.integer(SearchSettings.SEARCH_DEFAULT_DIALECT);

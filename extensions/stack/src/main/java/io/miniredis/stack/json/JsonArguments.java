@@ -53,7 +53,7 @@ final class JsonArguments {
 
   static JsonNode value(Call call, int arg) {
     call.memory().reserveWorking((long) PARSER_BYTES_PER_BYTE * call.length(arg));
-    return JsonParser.parse(call.arg(arg), call.memory().newReservation());
+    return JsonParser.parse(call.arg(arg), call.memory().newMeter());
   }
 
   /** An integer; 0 if the argument is absent. */

@@ -5,7 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.json.path.JsonEditor;
 import io.miniredis.stack.json.path.JsonMatch;
@@ -36,7 +36,7 @@ final class JsonAssignment {
   private static final KeyspaceEvent MSET = KeyspaceEvent.module("json.mset");
 
   private final Call call;
-  private final HeapReservation heap;
+  private final HeapMeter heap;
   private final boolean merges;
   private PathEvaluation evaluation; // of the current key
   private boolean mayAdd = true;
@@ -46,7 +46,7 @@ final class JsonAssignment {
 
   JsonAssignment(Call call, boolean merges) {
     this.call = call;
-    heap = call.memory().newReservation();
+    heap = call.memory().newMeter();
     evaluation = new PathEvaluation(heap);
     this.merges = merges;
   }
@@ -94,7 +94,7 @@ final class JsonAssignment {
     final PathEvaluation evaluation;
     @Nullable JsonNode root; // null until a triplet changes it
 
-    Pending(HeapReservation heap) {
+    Pending(HeapMeter heap) {
       evaluation = new PathEvaluation(heap);
     }
   }

@@ -28,9 +28,7 @@ final class JsonClear implements Command {
     JsonArguments.requireAtMost(call, 3);
     JsonValue document = JsonArguments.require(call);
     List<JsonMatch> matches =
-        JsonArguments.path(call, 2)
-            .matches(document.root(), call.memory().newReservation())
-            .stream()
+        JsonArguments.path(call, 2).matches(document.root(), call.memory().newMeter()).stream()
             .filter(match -> !cleared(match.node()).isEquivalent(match.node(), value -> {}))
             .toList();
     JsonEditor editor = JsonArguments.editor(call, document.root(), matches, 0);

@@ -43,10 +43,7 @@ final class JsonDel {
     }
     JsonEditor editor =
         JsonArguments.editor(
-            call,
-            document.root(),
-            path.matches(document.root(), call.memory().newReservation()),
-            0);
+            call, document.root(), path.matches(document.root(), call.memory().newMeter()), 0);
     int count = editor.keepOutermost();
     document.root(editor.apply((match, value) -> null));
     if (count > 0 && document.root().size() == 0) {

@@ -5,7 +5,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.json.path.JsonPath;
 import io.miniredis.stack.json.path.PathEvaluation;
@@ -29,7 +29,7 @@ final class JsonGet {
   private static final Slice NONE = Slice.of("");
 
   private final Call call;
-  private final HeapReservation heap;
+  private final HeapMeter heap;
   private final List<String> paths = new ArrayList<>(1);
   private Slice indent = NONE;
   private Slice newline = NONE;
@@ -38,7 +38,7 @@ final class JsonGet {
 
   private JsonGet(Call call) {
     this.call = call;
-    heap = call.memory().newReservation();
+    heap = call.memory().newMeter();
     for (int i = 2; i < call.argc(); i++) {
       if (call.argIs(i, "INDENT")) {
         indent = optionValue(++i);
@@ -107,7 +107,7 @@ final class JsonGet {
     }
   }
 
-  private static JsonNode result(HeapReservation heap, List<JsonNode> matches, boolean isLegacy) {
+  private static JsonNode result(HeapMeter heap, List<JsonNode> matches, boolean isLegacy) {
     if (isLegacy) {
       if (matches.isEmpty()) {
         throw JsonErrors.NO_PATH;
@@ -160,7 +160,7 @@ final class JsonGet {
   static void getAll(Call call) {
     int last = call.argc() - 1;
     JsonPath path = parseOrNull(JsonArguments.text(call, last));
-    HeapReservation heap = call.memory().newReservation();
+    HeapMeter heap = call.memory().newMeter();
     // A key that is repeated thousands of times is evaluated twice, and its second result is kept.
     Set<JsonValue> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     Map<JsonValue, Optional<JsonNode>> repeated = new IdentityHashMap<>(0);
@@ -186,8 +186,7 @@ final class JsonGet {
     }
   }
 
-  private static Optional<JsonNode> resultIfAny(
-      HeapReservation heap, JsonPath path, JsonNode root) {
+  private static Optional<JsonNode> resultIfAny(HeapMeter heap, JsonPath path, JsonNode root) {
     List<JsonNode> matches = path.values(root, heap);
     return matches.isEmpty() && path.isLegacy()
         ? Optional.empty()

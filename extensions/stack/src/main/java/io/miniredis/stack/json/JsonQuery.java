@@ -30,7 +30,7 @@ final class JsonQuery {
     matches =
         document == null
             ? List.of()
-            : path.matches(document.root(), call.memory().newReservation()).stream()
+            : path.matches(document.root(), call.memory().newMeter()).stream()
                 .map(JsonMatch::node)
                 .toList();
   }

@@ -22,7 +22,7 @@ final class JsonResp implements Command {
       return;
     }
     JsonPath path = JsonArguments.path(call, 2);
-    List<JsonNode> values = path.values(document.root(), call.memory().newReservation());
+    List<JsonNode> values = path.values(document.root(), call.memory().newMeter());
     if (!path.isLegacy()) {
       call.reply().array(values.size());
       values.forEach(value -> JsonReply.tagged(call.reply(), value));

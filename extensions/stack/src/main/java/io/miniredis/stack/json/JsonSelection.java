@@ -35,7 +35,7 @@ final class JsonSelection {
     this.kind = kind;
     document = JsonArguments.require(call);
     path = JsonArguments.path(call, pathArg);
-    all = path.matches(document.root(), call.memory().newReservation());
+    all = path.matches(document.root(), call.memory().newMeter());
     targets = new ArrayList<>(all);
     targets.removeIf(match -> match.node().kind() != kind);
     if (path.isLegacy() && targets.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.miniredis.stack.vectorset;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonNode;
@@ -33,7 +33,7 @@ final class AttributeFilter {
     stack = new Object[postfix.size()];
   }
 
-  boolean matches(byte @Nullable [] attributes, HeapReservation heap) {
+  boolean matches(byte @Nullable [] attributes, HeapMeter heap) {
     if (attributes == null) {
       return false;
     }
@@ -59,7 +59,7 @@ final class AttributeFilter {
     return AttributeOperator.isTrue(stack[0]);
   }
 
-  private static JsonNode parse(byte[] attributes, HeapReservation heap) {
+  private static JsonNode parse(byte[] attributes, HeapMeter heap) {
     try {
       return JsonParser.parse(Slice.of(attributes), heap);
     } catch (JsonException malformed) {

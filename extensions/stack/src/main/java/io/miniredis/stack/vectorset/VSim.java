@@ -6,7 +6,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.vector.Neighbor;
 import io.miniredis.stack.vectorset.value.UnitVector;
@@ -108,7 +108,7 @@ final class VSim {
         throw INVALID_EPSILON;
       }
     } else if (options.option("FILTER")) {
-      HeapReservation heap = call.memory().newReservation();
+      HeapMeter heap = call.memory().newMeter();
       heap.add((long) BYTES_PER_FILTER_CHARACTER * call.length(options.value()));
       AttributeFilter expression =
           AttributeFilterParser.parse(call.arg(options.value()).toString());

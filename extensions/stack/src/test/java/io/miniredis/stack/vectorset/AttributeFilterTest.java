@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +52,6 @@ class AttributeFilterTest {
 
   private static boolean matches(String expression, String attributes) {
     return AttributeFilterParser.parse(expression)
-        .matches(attributes.getBytes(UTF_8), HeapReservation.unlimited());
+        .matches(attributes.getBytes(UTF_8), HeapMeter.unlimited());
   }
 }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.persistence.KeyDump;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.table.PackedRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -35,7 +35,7 @@ final class KeyBatch {
    *
    * @param key gives access to the key, as its argument 1
    */
-  long copy(String name, Call key, HeapReservation heap) {
+  long copy(String name, Call key, HeapMeter heap) {
     delete(name);
     if (!key.has(1)) {
       return 0;

@@ -24,7 +24,7 @@ import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
 import java.util.Collections;
 import java.util.Deque;
@@ -339,7 +339,7 @@ public final class SlotExporter {
       }
       lease.close();
       KeyBatch next = new KeyBatch();
-      HeapReservation heap = new HeapReservation(bytes -> reserve(bytes, next));
+      HeapMeter heap = new HeapMeter(bytes -> reserve(bytes, next));
       if (transfer == Transfer.NONE) {
         keys.requireEmpty(task.slots.first());
         isLastBatch = true;
@@ -388,7 +388,7 @@ public final class SlotExporter {
       return true;
     }
 
-    private void copySome(KeyBatch into, HeapReservation heap) {
+    private void copySome(KeyBatch into, HeapMeter heap) {
       while (!round.isEmpty() && Math.max(into.size(), into.sizes.bytes()) < BATCH_BYTES) {
         String name = round.remove();
         written.remove(name);
@@ -411,7 +411,7 @@ public final class SlotExporter {
      * function libraries, and keys that must move together, such as a job queue and its dead letter
      * queue.
      */
-    private void copyLast(KeyBatch into, HeapReservation heap) {
+    private void copyLast(KeyBatch into, HeapMeter heap) {
       written.addAll(linked);
       written.forEach(name -> into.copy(name, keys.open(name), heap));
       keyspace.functionSources().forEach(into::loadLibrary);

@@ -28,7 +28,7 @@ import io.miniredis.server.outbound.RemoteServer;
 import io.miniredis.server.outbound.RespConnection;
 import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.persistence.KeyDump;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.table.PackedRecord;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -189,7 +189,7 @@ final class Migrate implements Command {
 
   private static List<DumpedKey> existing(Call call, Options options) {
     List<DumpedKey> items = new ArrayList<>();
-    HeapReservation heap = call.memory().newReservation(() -> measure(call, options));
+    HeapMeter heap = call.memory().newMeter(() -> measure(call, options));
     for (int i = options.firstKey; i <= options.lastKey; i++) {
       if (call.exists(i)) {
         items.add(item(call, i, heap));
@@ -207,7 +207,7 @@ final class Migrate implements Command {
     return MemoryNeed.working(bytes);
   }
 
-  private static DumpedKey item(Call call, int arg, HeapReservation heap) {
+  private static DumpedKey item(Call call, int arg, HeapMeter heap) {
     heap.add(call.arg(arg).length());
     byte[] key = call.arg(arg).toBytes();
     if (!call.has(arg)) {
@@ -224,7 +224,7 @@ final class Migrate implements Command {
    */
   private static List<DumpedKey> changed(Call call, KeyMigration.Outcome outcome) {
     List<DumpedKey> changed = new ArrayList<>();
-    HeapReservation heap = call.memory().newReservation(null);
+    HeapMeter heap = call.memory().newMeter(null);
     outcome
         .taken()
         .forEach(

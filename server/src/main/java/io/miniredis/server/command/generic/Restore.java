@@ -23,7 +23,7 @@ import io.miniredis.server.persistence.rdb.RdbType;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
 import io.miniredis.server.persistence.rdb.UnsupportedValueException;
 import io.miniredis.server.persistence.rdb.ValueReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -168,7 +168,7 @@ final class Restore implements Command {
     int type = -1;
     try {
       type = ValueReader.readType(in);
-      in.reserveIn(reservationFor(call, type));
+      in.reserveIn(meterFor(call, type));
       ValueReader reader = new ValueReader(call.limits(), isStrict());
       Value value = reader.read(type, in, text);
       if (in.remaining() == 0 && (value == null || !value.isEmpty())) {
@@ -188,12 +188,12 @@ final class Restore implements Command {
    * A compressed string tells its whole need before it is decoded: its length, and as much for a
    * copy. That of a collection is not known until its end.
    */
-  private static HeapReservation reservationFor(Call call, int type) {
+  private static HeapMeter meterFor(Call call, int type) {
     if (type != RdbType.STRING) {
-      return call.memory().newReservation();
+      return call.memory().newMeter();
     }
-    HeapReservation[] heap = new HeapReservation[1];
-    heap[0] = call.memory().newReservation(() -> new MemoryNeed(heap[0].used(), heap[0].used(), 0));
+    HeapMeter[] heap = new HeapMeter[1];
+    heap[0] = call.memory().newMeter(() -> new MemoryNeed(heap[0].used(), heap[0].used(), 0));
     return heap[0];
   }
 

@@ -10,7 +10,7 @@ import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
@@ -48,7 +48,7 @@ final class SortExecution {
   private final int first; // the index of the outcome's first element in the sorted order
   private final int end;
   private final Slice view = new Slice();
-  private final HeapReservation heap;
+  private final HeapMeter heap;
   private boolean hasInvalidWeight;
 
   private SortExecution(Call call, SortQuery query, @Nullable Value source) {
@@ -59,7 +59,7 @@ final class SortExecution {
     first = query.first(size);
     end = query.end(size);
     boolean isWorthEvicting = query.storeKey() != 0 || end - first >= size / 2;
-    heap = call.memory().newReservation(isWorthEvicting ? this::measure : null);
+    heap = call.memory().newMeter(isWorthEvicting ? this::measure : null);
   }
 
   static void run(Call call, SortQuery query) {

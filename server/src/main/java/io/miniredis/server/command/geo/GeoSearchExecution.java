@@ -7,7 +7,7 @@ import io.miniredis.server.command.shared.TopCandidates;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.GeoShape;
@@ -45,8 +45,8 @@ final class GeoSearchExecution {
 
   private static List<GeoPoint> find(Call call, SortedSetValue set, GeoQuery query) {
     boolean isWorthEvicting = query.storeKey != 0 || query.count == 0;
-    HeapReservation heap =
-        call.memory().newReservation(isWorthEvicting ? () -> measure(call, set, query) : null);
+    HeapMeter heap =
+        call.memory().newMeter(isWorthEvicting ? () -> measure(call, set, query) : null);
     ToDoubleFunction<GeoPoint> rank = place -> query.order * place.distance();
     Comparator<GeoPoint> order = Comparator.comparingDouble(rank);
     TopCandidates<GeoPoint> places =

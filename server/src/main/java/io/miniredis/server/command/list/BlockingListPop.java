@@ -68,8 +68,7 @@ final class BlockingListPop {
   private static void pop(Call call, int key, ListValue list, ListEnd end) {
     Slice element = list.peek(end, call.scratch());
     if (call.block().isServed()) {
-      ListPopUndo.pushBack(
-          call, key, end, DeliveryUndo.keep(element, call.memory().newReservation()));
+      ListPopUndo.pushBack(call, key, end, DeliveryUndo.keep(element, call.memory().newMeter()));
     }
     Slice name = call.arg(key);
     call.reply().array(2);

@@ -4,7 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.DeliveryUndo;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
@@ -110,7 +110,7 @@ final class ListPop {
   }
 
   private static Slice[] keep(Call call, ListCursor cursor, int n) {
-    HeapReservation heap = call.memory().newReservation();
+    HeapMeter heap = call.memory().newMeter();
     heap.add((long) Integer.BYTES * n);
     Slice[] kept = new Slice[n];
     Slice element = new Slice();

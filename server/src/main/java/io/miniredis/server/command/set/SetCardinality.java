@@ -9,7 +9,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetOperationIterator;
 import io.miniredis.server.value.set.SetValue;
@@ -110,7 +110,7 @@ final class SetCardinality {
 
   private static long countUnion(Call call, @Nullable SetValue[] sets, long most) {
     SetValue union = new SetValue(call.limits());
-    HeapReservation heap = call.memory().newReservation(null);
+    HeapMeter heap = call.memory().newMeter(null);
     Slice member = call.scratch();
     for (SetValue set : sets) {
       int p = set == null ? SetValue.NONE : set.next(SetValue.NONE, call.now());

@@ -12,7 +12,7 @@ import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetOperationIterator;
 import io.miniredis.server.value.set.SetValue;
@@ -109,7 +109,7 @@ final class SetCombination {
   private static void replyOrStore(Call call, Type type, @Nullable KeyspaceEvent stored) {
     if (stored != null) {
       @Nullable SetValue[] sets = SetOperations.find(call, 2);
-      HeapReservation heap = call.memory().newReservation(() -> measure(call, sets, type));
+      HeapMeter heap = call.memory().newMeter(() -> measure(call, sets, type));
       SetValue result = combine(call, sets, type, heap);
       if (anyExpires(sets)) {
         copyExpiries(call, sets, result, type, heap);
@@ -118,7 +118,7 @@ final class SetCombination {
     } else if (call.argc() == 2) {
       SetReply.replyAll(call, 1);
     } else if (type == Type.UNION || call.randomness().isSeeded()) {
-      HeapReservation heap = call.memory().newReservation(null);
+      HeapMeter heap = call.memory().newMeter(null);
       SetValue result = combine(call, SetOperations.find(call, 1), type, heap);
       call.reply().set(result.size());
       SetReply.writeAll(call, result);
@@ -177,7 +177,7 @@ final class SetCombination {
   }
 
   private static void copyExpiries(
-      Call call, @Nullable SetValue[] sets, SetValue to, Type type, HeapReservation heap) {
+      Call call, @Nullable SetValue[] sets, SetValue to, Type type, HeapMeter heap) {
     long now = call.now();
     Slice member = call.scratch();
     List<ExpiringMember> expiring = new ArrayList<>(); // as an expiry can move the members
@@ -204,8 +204,7 @@ final class SetCombination {
     return result == SetValue.NEVER ? SetValue.NO_EXPIRY : result;
   }
 
-  private static SetValue combine(
-      Call call, @Nullable SetValue[] sets, Type type, HeapReservation heap) {
+  private static SetValue combine(Call call, @Nullable SetValue[] sets, Type type, HeapMeter heap) {
     if (type == Type.UNION) {
       return SetOperations.union(call, sets, heap);
     }

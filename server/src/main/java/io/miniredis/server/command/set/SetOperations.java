@@ -2,7 +2,7 @@ package io.miniredis.server.command.set;
 
 import io.miniredis.server.command.shared.UnionEstimate;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetOperationIterator;
 import io.miniredis.server.value.set.SetValue;
@@ -79,7 +79,7 @@ final class SetOperations {
   }
 
   /** Builds the union of sets, and counts its memory as it grows. */
-  static SetValue union(Call call, @Nullable SetValue[] inputs, HeapReservation heap) {
+  static SetValue union(Call call, @Nullable SetValue[] inputs, HeapMeter heap) {
     SetValue[] sets = existing(inputs, 0);
     long now = call.now();
     for (SetValue set : sets) { // the union's table is allocated at once

@@ -1,6 +1,6 @@
 package io.miniredis.server.command.shared;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.NumericSort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ public final class TopCandidates<T> {
   private final int wanted;
   private final Comparator<T> order;
   private final ToLongFunction<T> bytes;
-  private final HeapReservation heap;
+  private final HeapMeter heap;
   private final List<T> candidates = new ArrayList<>();
   private @Nullable T firstCut;
 
@@ -28,8 +28,7 @@ public final class TopCandidates<T> {
    * @param bytes the heap that a candidate takes
    * @param heap counts the candidates that are kept
    */
-  public TopCandidates(
-      int wanted, Comparator<T> order, ToLongFunction<T> bytes, HeapReservation heap) {
+  public TopCandidates(int wanted, Comparator<T> order, ToLongFunction<T> bytes, HeapMeter heap) {
     this.wanted = wanted;
     this.order = order;
     this.bytes = bytes;

@@ -109,7 +109,7 @@ final class SortedSetOperation {
   }
 
   private SortedSetBuilder build() {
-    SortedSetBuilder result = new SortedSetBuilder(call.memory().newReservation(this::measure));
+    SortedSetBuilder result = new SortedSetBuilder(call.memory().newMeter(this::measure));
     forEach(
         operation == Type.UNION
             ? (member, score) -> result.merge(member, score, aggregate)

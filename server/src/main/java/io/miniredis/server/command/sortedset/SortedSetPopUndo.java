@@ -4,7 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.DeliveryUndo;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;
@@ -21,7 +21,7 @@ final class SortedSetPopUndo {
    */
   static void addBack(Call call, int key, SortedSetCursor elements) {
     int n = elements.remaining();
-    HeapReservation heap = call.memory().newReservation();
+    HeapMeter heap = call.memory().newMeter();
     heap.add((long) (Integer.BYTES + Double.BYTES) * n);
     Slice[] members = new Slice[n];
     double[] scores = new double[n];

@@ -76,7 +76,7 @@ final class Lcs implements Command {
     }
     long maxTable = config.number(Settings.PROTO_MAX_BULK_LEN);
     LongestCommonSubsequence common =
-        new LongestCommonSubsequence(a, b, !length, maxTable, call.memory().newReservation());
+        new LongestCommonSubsequence(a, b, !length, maxTable, call.memory().newMeter());
     if (length) {
       call.reply().integer(common.length());
     } else if (indexes) {

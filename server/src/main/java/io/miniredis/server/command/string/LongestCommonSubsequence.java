@@ -1,7 +1,7 @@
 package io.miniredis.server.command.string;
 
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
@@ -36,8 +36,7 @@ final class LongestCommonSubsequence {
    * @param heap reserves the table
    * @throws CommandError if the table is larger than that, or does not fit the heap
    */
-  LongestCommonSubsequence(
-      Slice a, Slice b, boolean withPath, long maxTable, HeapReservation heap) {
+  LongestCommonSubsequence(Slice a, Slice b, boolean withPath, long maxTable, HeapMeter heap) {
     this.a = a;
     this.b = b;
     if ((a.length() + 1L) * (b.length() + 1L) > maxTable / 4) {

@@ -27,7 +27,7 @@ public final class CommandAdmission {
 
   private final MemoryBudget budget;
   private final MemoryCredit credit;
-  private final MemoryReservations reservations;
+  private final CommandMemory reservations;
   private final MemoryWaits waits;
   private final KeyEviction eviction;
   private final ChangeLog changeLog;
@@ -39,7 +39,7 @@ public final class CommandAdmission {
   CommandAdmission(
       MemoryBudget budget,
       MemoryCredit credit,
-      MemoryReservations reservations,
+      CommandMemory reservations,
       MemoryWaits waits,
       KeyEviction eviction,
       ChangeLog changeLog,

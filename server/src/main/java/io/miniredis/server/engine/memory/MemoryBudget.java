@@ -11,7 +11,7 @@ import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.pubsub.PubSub;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -71,7 +71,7 @@ public final class MemoryBudget {
    * The size in bytes from which an allocation must be reserved in advance. Smaller ones are
    * assumed to fit.
    */
-  public static final long LARGE = HeapReservation.STEP;
+  public static final long LARGE = HeapMeter.STEP;
 
   private final Shard[] shards;
   private final SessionRegistry sessionRegistry;
@@ -638,12 +638,12 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns a reservation that only checks: it throws if its total exceeds the free memory, but
-   * sets nothing aside. For short work outside a command.
+   * Returns a meter that only checks: it throws if its total exceeds the free memory, but sets
+   * nothing aside. For short work outside a command.
    */
-  public HeapReservation roomCheck() {
+  public HeapMeter roomCheck() {
     AtomicLong total = new AtomicLong();
-    return new HeapReservation(
+    return new HeapMeter(
         bytes -> {
           if (!hasRoom(total.addAndGet(bytes))) {
             throw CommandError.OUT_OF_HEAP;

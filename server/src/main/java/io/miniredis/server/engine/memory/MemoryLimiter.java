@@ -15,7 +15,7 @@ import io.miniredis.server.engine.keyspace.Shards;
  *   <li>{@link MemoryCredit} evicts keys if more than {@code maxmemory} is used.
  *   <li>{@link CommandAdmission} reserves what its arguments can become, once its keys are locked.
  *       Every command passes it: from a client, a transaction, a script or a wait.
- *   <li>{@link MemoryReservations} takes what its body allocates beyond the arguments.
+ *   <li>{@link CommandMemory} takes what its body allocates beyond the arguments.
  *   <li>{@link MemoryWaits} runs it again if 3 or 4 refused it, and eviction or a short wait can
  *       remove the shortfall. It also holds it before 3, while a snapshot lags.
  *   <li>{@link MemoryCredit} counts its changes before its shards are unlocked; then its
@@ -44,7 +44,7 @@ public record MemoryLimiter(
     InputBufferLimiter inputBuffers,
     MemoryCredit credit,
     CommandAdmission admission,
-    MemoryReservations reservations,
+    CommandMemory reservations,
     MemoryWaits waits) {
 
   /** Creates the memory limiter for one event loop, with all its components. */
@@ -59,7 +59,7 @@ public record MemoryLimiter(
       Ticker ticker) {
     MemoryCredit credit = new MemoryCredit(budget, shards, eviction);
     MemoryWaits waits = new MemoryWaits(budget, credit, eviction, snapshots, paused, ticker);
-    MemoryReservations reservations = new MemoryReservations(budget, credit, waits);
+    CommandMemory reservations = new CommandMemory(budget, credit, waits);
     return new MemoryLimiter(
         budget,
         new InputBufferLimiter(budget, eviction, snapshots, conditions, ticker),

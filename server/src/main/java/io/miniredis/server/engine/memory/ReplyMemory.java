@@ -20,7 +20,7 @@ public final class ReplyMemory implements ReplySizeLimit {
   private static final int UNCOUNTED_BYTES = 1024; // of a reply on its way to a connection
 
   private final MemoryBudget budget;
-  private final MemoryReservations reservations;
+  private final CommandMemory reservations;
   private final int copies;
   private final long maxSize;
   private final ReplyWriter writer = new ReplyWriter(this);

@@ -5,7 +5,7 @@ import io.miniredis.server.persistence.rdb.RdbException;
 import io.miniredis.server.persistence.rdb.RdbInput;
 import io.miniredis.server.persistence.rdb.RdbReader;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotDecoding implements RdbVisitor {
   private final LongPredicate fits;
   private final BooleanSupplier isCancelled;
-  private final HeapReservation heap = new HeapReservation(this::reserve);
+  private final HeapMeter heap = new HeapMeter(this::reserve);
   private long reserved;
   private boolean lacksRoom;
   private long keys;

@@ -6,7 +6,7 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_BE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class RdbInput {
   private int summed; // the checksum contains the bytes before this
   private long base; // file offset of the buffer's first byte
   private long checksum;
-  private HeapReservation heap = HeapReservation.unlimited();
+  private HeapMeter heap = HeapMeter.unlimited();
   private byte[] scratch = {};
   private boolean hasReadLarge;
   private int version = RdbOpcodes.NEWEST_VERSION;
@@ -64,7 +64,7 @@ public final class RdbInput {
   }
 
   /** Reserves the memory of decoded values from now on, before they are allocated. */
-  public void reserveIn(HeapReservation reservation) {
+  public void reserveIn(HeapMeter reservation) {
     heap = reservation;
   }
 

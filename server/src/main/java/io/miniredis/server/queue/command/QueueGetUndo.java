@@ -8,7 +8,7 @@ import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +41,7 @@ final class QueueGetUndo implements DeliveryUndo {
             job.id(view).toBytes(),
             job.deliveries() - 1,
             delivery,
-            delivery > 0
-                ? NOTHING
-                : DeliveryUndo.keep(job.payload(view), HeapReservation.unlimited()),
+            delivery > 0 ? NOTHING : DeliveryUndo.keep(job.payload(view), HeapMeter.unlimited()),
             job.priority(),
             job.putAt(),
             group == null ? NOTHING : group,

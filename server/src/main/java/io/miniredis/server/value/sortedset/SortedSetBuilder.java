@@ -1,6 +1,6 @@
 package io.miniredis.server.value.sortedset;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.NumericSort;
@@ -21,13 +21,13 @@ public final class SortedSetBuilder {
   public static final int WORKING_BYTES = 18;
 
   private final RecordTable table;
-  private final HeapReservation heap;
+  private final HeapMeter heap;
 
   /** The records in the order of their arrival, which sorts fastest. */
   private final List<byte[]> arrived = new ArrayList<>();
 
   /** Creates a builder that counts the memory of each member before it is allocated. */
-  public SortedSetBuilder(HeapReservation heap) {
+  public SortedSetBuilder(HeapMeter heap) {
     table = new RecordTable(0);
     this.heap = heap;
   }
@@ -35,7 +35,7 @@ public final class SortedSetBuilder {
   /** Creates a builder with capacity for {@code expected} members, whose memory is reserved. */
   public SortedSetBuilder(int expected) {
     table = new RecordTable(expected);
-    heap = HeapReservation.unlimited();
+    heap = HeapMeter.unlimited();
   }
 
   public int size() {

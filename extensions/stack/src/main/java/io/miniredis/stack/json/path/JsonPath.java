@@ -1,7 +1,7 @@
 package io.miniredis.stack.json.path;
 
 import io.miniredis.backport.Lists;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonNode;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class JsonPath {
   }
 
   /** The values that the path selects or computes. */
-  public List<JsonNode> values(JsonNode root, HeapReservation heap) {
+  public List<JsonNode> values(JsonNode root, HeapMeter heap) {
     return isRoot() ? List.of(root) : values(root, new PathEvaluation(heap));
   }
 
@@ -86,7 +86,7 @@ public final class JsonPath {
    *
    * @throws JsonException if it is a projection
    */
-  public List<JsonMatch> matches(JsonNode root, HeapReservation heap) {
+  public List<JsonMatch> matches(JsonNode root, HeapMeter heap) {
     return matches(root, new PathEvaluation(heap));
   }
 

@@ -1,6 +1,6 @@
 package io.miniredis.stack.json.path;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.regex.RegexPattern;
 import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonNode;
@@ -17,7 +17,7 @@ import java.util.regex.PatternSyntaxException;
  * The state of one evaluation of a path, or of all paths of a command. It bounds the work, since a
  * short path such as {@code $..*..*..*..*} can ask for more matches than any heap holds. The bounds
  * count steps and not time, so that a replay has the same outcome. Lists and new values count for a
- * {@link HeapReservation}.
+ * {@link HeapMeter}.
  */
 public final class PathEvaluation {
   private static final long BASE_STEPS = 10_000_000;
@@ -37,7 +37,7 @@ public final class PathEvaluation {
   /** A match with its view of the text, and its places in two lists. */
   private static final int MATCH_BYTES = 72;
 
-  final HeapReservation heap;
+  final HeapMeter heap;
   private JsonNode root = JsonNodes.NULL;
   private final Map<String, Optional<RegexPattern>> patterns = new HashMap<>();
   private final Map<Object, Object> invariants = new IdentityHashMap<>(0);
@@ -47,7 +47,7 @@ public final class PathEvaluation {
   private long maxSteps;
 
   /** For any number of paths, which share the bound: thousands fit into one short command. */
-  public PathEvaluation(HeapReservation heap) {
+  public PathEvaluation(HeapMeter heap) {
     this.heap = heap;
   }
 

@@ -2,7 +2,7 @@ package io.miniredis.stack.json.value;
 
 import io.miniredis.backport.Float16;
 import io.miniredis.backport.ShortestDecimal;
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
@@ -19,7 +19,7 @@ public enum FloatPrecision {
    *
    * @throws JsonException if a number is out of range
    */
-  public JsonNode roundArrays(JsonNode value, HeapReservation heap) {
+  public JsonNode roundArrays(JsonNode value, HeapMeter heap) {
     if (!value.isContainer()) {
       return value;
     }

@@ -2,7 +2,7 @@ package io.miniredis.stack.json.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,7 +49,7 @@ public final class JsonNodes {
   }
 
   /** An array of matches, which may repeat each other and so be far longer than their document. */
-  public static JsonNode array(Collection<JsonNode> matches, HeapReservation heap) {
+  public static JsonNode array(Collection<JsonNode> matches, HeapMeter heap) {
     heap.add(JsonNode.checkLength(lengthWithSeparators(matches)));
     return array(matches);
   }

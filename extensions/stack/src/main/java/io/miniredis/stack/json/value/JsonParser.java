@@ -3,7 +3,7 @@ package io.miniredis.stack.json.value;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.server.value.HeapReservation;
+import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -25,13 +25,13 @@ public final class JsonParser {
   /** More members are packed in their order: a map of them takes several times their text. */
   private static final int MAPPED_MEMBERS = 1024;
 
-  private final HeapReservation heap;
+  private final HeapMeter heap;
   private final byte[] text;
   private final int start;
   private final int end;
   private int at;
 
-  private JsonParser(Slice source, HeapReservation heap) {
+  private JsonParser(Slice source, HeapMeter heap) {
     this.heap = heap;
     text = source.array();
     start = source.offset();
@@ -45,11 +45,11 @@ public final class JsonParser {
    * @throws JsonException if it is malformed, too deep or too long
    */
   public static JsonNode parse(Slice text) {
-    return parse(text, HeapReservation.unlimited());
+    return parse(text, HeapMeter.unlimited());
   }
 
   /** As {@link #parse(Slice)}, and counts the working memory for large objects. */
-  public static JsonNode parse(Slice text, HeapReservation heap) {
+  public static JsonNode parse(Slice text, HeapMeter heap) {
     JsonNode.checkLength(text.length());
     checkUtf8(text);
     JsonParser parser = new JsonParser(text, heap);

@@ -1,6 +1,6 @@
 package io.miniredis.stack.json.path;
 
-import static io.miniredis.server.value.HeapReservation.unlimited;
+import static io.miniredis.server.value.HeapMeter.unlimited;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

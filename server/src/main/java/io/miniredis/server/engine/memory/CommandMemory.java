@@ -7,7 +7,7 @@ import io.miniredis.server.value.HeapSize;
  * The memory that the running command of one event loop has reserved for large allocations. Other
  * loops see it as taken until the command's changes are counted. See {@link MemoryLimiter}.
  */
-public final class MemoryReservations {
+public final class CommandMemory {
   private final MemoryBudget budget;
   private final MemoryCredit credit;
   private final MemoryWaits waits;
@@ -15,7 +15,7 @@ public final class MemoryReservations {
   private long reservedForData; // the part of it that will be stored
   private volatile byte[] probe = {}; // a field, so that the compiler keeps the allocation
 
-  MemoryReservations(MemoryBudget budget, MemoryCredit credit, MemoryWaits waits) {
+  CommandMemory(MemoryBudget budget, MemoryCredit credit, MemoryWaits waits) {
     this.budget = budget;
     this.credit = credit;
     this.waits = waits;

@@ -3,11 +3,11 @@ package io.miniredis.server.value;
 import java.util.function.LongConsumer;
 
 /**
- * Estimates the working memory of one command as it grows, and reserves it in steps. A short query
- * can ask for more rows or matches than the heap holds, and must fail before the JVM does. Memory
- * that has become garbage is reserved only once.
+ * Estimates the working memory of one command as it grows, and has it reserved in steps. A short
+ * query can ask for more rows or matches than the heap holds, and must fail before the JVM does.
+ * Memory that has become garbage is reserved only once.
  */
-public final class HeapReservation {
+public final class HeapMeter {
   /** The smallest reservation; the heap has room for less. */
   public static final long STEP = 1 << 20;
 
@@ -19,17 +19,17 @@ public final class HeapReservation {
   /**
    * @param reserve takes further bytes, and throws if the heap has no room for them
    */
-  public HeapReservation(LongConsumer reserve) {
+  public HeapMeter(LongConsumer reserve) {
     this.reserve = reserve;
   }
 
-  /** A reservation that never fails. */
-  public static HeapReservation unlimited() {
-    return new HeapReservation(bytes -> {});
+  /** A meter that reserves nothing, and so never fails. */
+  public static HeapMeter unlimited() {
+    return new HeapMeter(bytes -> {});
   }
 
   /** Allows this many bytes without a reservation, also when the server is full. */
-  public HeapReservation withFree(long bytes) {
+  public HeapMeter withFree(long bytes) {
     free = bytes;
     return this;
   }
