@@ -41,7 +41,7 @@ final class XReadGroup implements Command {
   private static final CommandError LAST_ENTRY = meaningless("+");
 
   /** How stale the seen time of a blocked consumer may be while others get the new entries. */
-  private static final long MAX_UNSEEN_MILLIS = 100;
+  private static final long MAX_UNSEEN_MILLIS = 1000;
 
   private static CommandError meaningless(String id) {
     return CommandError.of(

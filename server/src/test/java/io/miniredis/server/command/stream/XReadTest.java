@@ -134,10 +134,10 @@ class XReadTest {
           "it blocks", () -> server.engine().blockedClients().waiting() == consumers.size());
     }
 
-    server.advance(Duration.ofMillis(99));
+    server.advance(Duration.ofMillis(999));
     send("XADD s 3-1 a 3");
     assertThat(consumers.get(0).read()).contains("3-1");
-    assertThat(send("XINFO CONSUMERS s g")).contains("c2 pending :0 idle :99");
+    assertThat(send("XINFO CONSUMERS s g")).contains("c2 pending :0 idle :999");
 
     server.advance(Duration.ofMillis(1));
     send("XADD s 4-1 a 4");
