@@ -37,9 +37,15 @@ class AbortedSnapshotTest {
     startSlow();
     assertThat(client.sendAndResume(command)).startsWith("+");
 
-    overwriteUntilAborted();
+    SnapshotMemory aborted = overwriteUntilAborted();
     awaitInfo(status + ":err");
-    assertThat(client.send("DEL 1")).isEqualTo(":1");
+    String reply = client.send("DEL 1");
+    // The tick that aborts a rewrite may also begin its retry, for which writes wait.
+    if (aborted.equals(local.engine.snapshotLimiter().current())) {
+      assertThat(reply).isEqualTo(":1");
+    } else {
+      assertThat(reply).isIn(":1", LocalEngine.Client.HELD);
+    }
 
     client.send("CONFIG SET rdb-key-save-delay 0");
     Await.until("the end", () -> persistence.jobs.current() == PersistenceJobs.Kind.NONE);
