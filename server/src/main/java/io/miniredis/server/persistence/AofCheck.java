@@ -193,6 +193,9 @@ public final class AofCheck {
             + lineNumber(channel, start, outcome.end())
             + ", diff="
             + (channel.size() - outcome.end()));
+    if (damage == null && !outcome.isLater() && outcome.end() < channel.size()) {
+      lines.accept("The rest of " + name + " is prewritten zeros, which the next start removes");
+    }
   }
 
   private static long lineNumber(FileChannel channel, long start, long end) throws IOException {

@@ -112,6 +112,7 @@ record SnapshotJobs(
         status.rewriteAborted();
       } else {
         status.rewriteFailed();
+        aof.rewriteFailed(e);
         LOG.warn("Background AOF rewrite terminated with error: {}", FileErrors.describe(e));
       }
       return false;

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The append-only file of a server: loads it, appends all changes, and rewrites it when it has
@@ -64,6 +66,7 @@ public final class AppendOnlyFile {
     default void recovered() {}
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFile.class);
   private static final int PERCENT = 100;
 
   private final Engine engine;
@@ -84,6 +87,7 @@ public final class AppendOnlyFile {
   private final AtomicBoolean serverIsEnding = new AtomicBoolean();
   private final FsyncWaiters fsyncWaiters = new FsyncWaiters();
   private volatile long lastPosition; // where the next writer begins
+  private volatile long checkedPosition; // at which all files last existed
   private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), false);
 
   public AppendOnlyFile(Engine engine, Disk disk, Bases bases, Owner owner, Path directory) {
@@ -292,12 +296,16 @@ public final class AppendOnlyFile {
   /** Rewrites the file: writes all data as a new base, and appends later changes to a new file. */
   public void rewrite() throws IOException {
     AofWriter current = writer;
-    if (current == null || current.fatalFailure() != null) {
+    boolean isDeleted = current != null && lacksFile();
+    if (isDeleted) {
+      LOG.warn("Files in {} were deleted. Writing a new append-only file", files.directory());
+    }
+    if (current == null || current.fatalFailure() != null || isDeleted) {
       stop();
       if (serverIsEnding.get()) {
         throw new IOException("the server is exiting because changes could not be made durable");
       }
-      startAgain();
+      startFromScratch();
       return;
     }
     Disk.Appender file = openNext();
@@ -308,15 +316,13 @@ public final class AppendOnlyFile {
     current.dropFilesBefore(number.get());
   }
 
-  /** Starts from scratch. If replies wait for that, a failure ends their wait, and stops writes. */
-  private void startAgain() throws IOException {
-    try {
-      startFromScratch();
-    } catch (IOException | RuntimeException | Error e) {
-      if (engine.durability().isUsed() && isWanted() && failure == null) {
-        stopUntilNewBase(e instanceof IOException io ? io : new IOException(e.toString(), e));
-      }
-      throw e;
+  /**
+   * Notes a failed rewrite. If replies wait for its base, that ends their wait, and stops writes.
+   */
+  public void rewriteFailed(Throwable cause) {
+    if (!isOn() && isWanted() && failure == null && engine.durability().isUsed()) {
+      stopUntilNewBase(
+          cause instanceof IOException e ? e : new IOException(cause.toString(), cause));
     }
   }
 
@@ -506,8 +512,29 @@ public final class AppendOnlyFile {
     return engine.config().get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS;
   }
 
-  /** Whether the files have grown enough for an automatic rewrite. */
+  private boolean lacksFile() {
+    return !disk.exists(files.manifestFile())
+        || !manifest.parts().stream().map(files::path).allMatch(disk::exists);
+  }
+
+  /** Whether changes have gone to files that somebody has deleted, which only a rewrite mends. */
+  private boolean appendsInVain() {
+    long position = position();
+    if (position == checkedPosition || !complete) {
+      return false;
+    }
+    if (!lacksFile()) {
+      checkedPosition = position;
+      return false;
+    }
+    return true;
+  }
+
+  /** Whether the files have grown enough for an automatic rewrite, or one of them is gone. */
   public boolean isToBeRewritten() {
+    if (isOn() && appendsInVain()) {
+      return true;
+    }
     int percentage = engine.config().integer(Settings.AUTO_AOF_REWRITE_PERCENTAGE);
     long size = size();
     if (writer == null
