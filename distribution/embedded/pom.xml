@@ -269,6 +269,17 @@
                     <exclude>**</exclude>
                   </excludes>
                 </filter>
+                <!-- Nothing refers to blocking sockets, client pools, traffic shaping or packet captures. -->
+                <filter>
+                  <artifact>io.netty:*</artifact>
+                  <excludes>
+                    <exclude>io/netty/channel/oio/**</exclude>
+                    <exclude>io/netty/channel/socket/oio/**</exclude>
+                    <exclude>io/netty/channel/pool/**</exclude>
+                    <exclude>io/netty/handler/traffic/**</exclude>
+                    <exclude>io/netty/handler/pcap/**</exclude>
+                  </excludes>
+                </filter>
                 <!-- Search uses only Double Metaphone. -->
                 <filter>
                   <artifact>commons-codec:commons-codec</artifact>
