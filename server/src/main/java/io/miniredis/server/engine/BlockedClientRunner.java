@@ -261,7 +261,7 @@ public final class BlockedClientRunner {
       } else {
         runner.runServed(call, commands.row(blockedClient.command.id()), reply);
       }
-      blockedClient.need = loop.takeNeed();
+      blockedClient.hasWritten = loop.takeNeed() != Durability.Need.NONE;
       if (hasTimedOut) {
         sendReply(blockedClient);
       } else if (call.block().isRequested()) {

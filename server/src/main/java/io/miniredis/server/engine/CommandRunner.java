@@ -253,7 +253,7 @@ public final class CommandRunner {
   private Outcome runAndPropagate(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     Outcome outcome = attempt(call, row, reply, mark);
     if (row.spec.writes && outcome == Outcome.DONE) {
-      loop.require(row.spec.writesQueue() ? Durability.Need.FSYNC : Durability.Need.WRITE);
+      loop.require(Durability.Need.ofWrite(row.spec));
     }
     if (call.propagation().isPropagatedVerbatim()
         && conditions.has(ServerConditions.LOGGED)

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
+import io.miniredis.server.engine.spec.CommandSpec;
 import io.netty.channel.Channel;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -235,7 +236,10 @@ final class DurableReplies {
    */
   void beforeAnswer() {
     if (durability.isUsed() || session.cluster().barrier() != null) {
-      require(blockedClients.awaitLogged(session));
+      CommandSpec write = blockedClients.awaitLogged(session);
+      if (write != null) {
+        require(Durability.Need.ofWrite(write));
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package io.miniredis.server.engine.blocking;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.TimerQueue;
@@ -50,8 +49,8 @@ public final class BlockedClient implements Session.BlockingState {
   /** The client that was next in line when this one gave up its wait. It may be servable now. */
   @Nullable BlockedClient next;
 
-  /** What its reply needs of the append-only file. */
-  public Durability.Need need = Durability.Need.NONE;
+  /** Whether its reply acknowledges a write, unlike that of a timeout or a refusal. */
+  public boolean hasWritten;
 
   public TimeoutReply onTimeout; // of the command's last run
 

@@ -3,7 +3,6 @@ package io.miniredis.server.engine.blocking;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.miniredis.protocol.SharedReplies;
-import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
@@ -13,6 +12,7 @@ import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.DatabaseKey;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Hashing;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -241,16 +241,16 @@ public final class BlockedClients {
    * Waits until the thread that ran this client's blocked command has logged its changes, by
    * briefly taking the same shard locks. Only then can the reply wait for their fsync or commit.
    *
-   * @return what that reply needs of the append-only file
+   * @return the command, if that reply acknowledges a write
    */
-  public Durability.Need awaitLogged(Session session) {
+  public @Nullable CommandSpec awaitLogged(Session session) {
     if (!(session.waiter() instanceof BlockedClient served)) {
-      return Durability.Need.NONE;
+      return null;
     }
     if (shards.lockUnless(busy, served.shards)) {
       shards.unlock(served.shards);
     }
-    return served.need;
+    return served.hasWritten ? served.command.spec() : null;
   }
 
   /** Cancels the blocking command, if any, of a client that has disconnected. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.changelog;
 
+import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -20,6 +21,11 @@ public final class Durability {
     WRITE,
     /** Onto the disk, where they survive a power failure. */
     FSYNC;
+
+    /** Returns what the reply to a write command needs. */
+    public static Need ofWrite(CommandSpec command) {
+      return command.writesQueue() ? FSYNC : WRITE;
+    }
 
     /** Returns the stronger of the two. */
     public Need and(Need other) {
