@@ -42,7 +42,7 @@ interface Replies
     Record<ElementsCommand, (Stored | null)[]>,
     Record<LengthCommand, number> {
   'COMMAND DOCS': Record<string, CommandDoc>;
-  'FT.SEARCH': { total_results: number; results: SearchResult[] };
+  'FT.SEARCH': { total_results: number; results: SearchResult[]; warning?: string[] };
   COPY: number;
   EXISTS: number;
   GET: Stored | null;

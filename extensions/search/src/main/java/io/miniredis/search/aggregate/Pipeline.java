@@ -226,7 +226,7 @@ public final class Pipeline {
   /** RESP2 has no place for a warning, and an empty reply would pass for a result. */
   private static Page noGroups(QueryContext reader) {
     if (reader.reply().protocol() == 2) {
-      throw SearchError.TIMEOUT.of(Deadline.MESSAGE);
+      throw Deadline.error();
     }
     return new Page(List.of(), 0, 0, true);
   }

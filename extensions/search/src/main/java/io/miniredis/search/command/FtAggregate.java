@@ -75,7 +75,7 @@ final class FtAggregate implements Query, Pipeline.Rows, Cursors.Pages {
     query = SearchQuery.parse(index, SearchCommands.text(call, queryArg), options);
     pipeline = new Pipeline(index, options, countsAll, "Index", this);
     if (cursor.isWanted() && options.isPart()) {
-      options.timeoutMillis = 0; // a cursor must reach every hit
+      options.setTimeout(0); // a cursor must reach every hit
     } else if (cursor.isWanted()) {
       pipeline.keepForCursor();
     }

@@ -37,14 +37,14 @@ public interface SearchSettings {
       SEARCH.integer("search-bm25std-tanh-factor", 4, 1, 10_000).with(EFFECTIVE);
 
   /** Milliseconds that a query without TIMEOUT may take; 0 means no limit. */
-  Setting<Long> SEARCH_TIMEOUT = SEARCH.number("search-timeout", 500, 0).with(EFFECTIVE);
+  Setting<Long> SEARCH_TIMEOUT = SEARCH.number("search-timeout", 10_000, 0).with(EFFECTIVE);
 
-  /** Reply at a timeout: the results so far, or an error. */
+  /** Reply at a timeout: an error, or with return the results so far. */
   Setting<String> SEARCH_ON_TIMEOUT =
-      SEARCH.choice("search-on-timeout", "return", "return", "fail").with(EFFECTIVE);
+      SEARCH.choice("search-on-timeout", "fail", "return", "fail").with(EFFECTIVE);
 
   /** Minimum length of a prefix, suffix or infix in a query. */
-  Setting<Long> SEARCH_MIN_PREFIX = SEARCH.number("search-min-prefix", 2, 1).with(EFFECTIVE);
+  Setting<Long> SEARCH_MIN_PREFIX = SEARCH.number("search-min-prefix", 1, 1).with(EFFECTIVE);
 
   /** Maximum number of terms that a pattern or a fuzzy word stands for. */
   Setting<Long> SEARCH_MAX_PREFIX_EXPANSIONS =

@@ -1,6 +1,8 @@
 package io.miniredis.search.execution;
 
+import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.spec.CommandError;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -46,6 +48,11 @@ public final class Deadline {
     this.start = start;
     this.atEachCheck = atEachCheck;
     nanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  /** The error of a query that has timed out. */
+  public static CommandError error() {
+    return SearchError.TIMEOUT.of(MESSAGE + "; narrow the query, or raise its TIMEOUT");
   }
 
   /** Counts work, in steps of about one posting, at a place where the query cannot end. */

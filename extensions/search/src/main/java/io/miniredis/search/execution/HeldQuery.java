@@ -197,7 +197,7 @@ final class HeldQuery implements Callable<HeldQuery> {
     } catch (CancellationException e) {
       // The command restarts, if it is still there.
     } catch (Deadline.Exceeded e) {
-      throw SearchError.TIMEOUT.of(Deadline.MESSAGE);
+      throw Deadline.error();
     } catch (OutOfMemoryError e) {
       throw CommandError.OUT_OF_HEAP;
     } finally {

@@ -1,7 +1,6 @@
 package io.miniredis.search.execution;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.index.DocumentSource;
 import io.miniredis.search.index.IndexView;
 import io.miniredis.search.index.IndexedDocument;
@@ -94,7 +93,7 @@ public final class QueryContext {
    */
   public void timedOut() {
     if (options.failsAtTimeout) {
-      throw SearchError.TIMEOUT.of(Deadline.MESSAGE);
+      throw Deadline.error();
     }
     hasTimedOut = true;
   }

@@ -281,10 +281,7 @@ final class QueryPlanner {
     List<QueryIterator> any = new ArrayList<>();
     BitSet further = new BitSet();
     for (String term : terms) {
-      // Redis documents that words with characters beyond U+FFFF match only as a whole.
-      if (scope != null
-          && (!term.codePoints().allMatch(Character::isBmpCodePoint)
-              || !occurs(field, term, scope))) {
+      if (scope != null && !occurs(field, term, scope)) {
         continue;
       }
       if (any.size() < maxExpansions) {

@@ -1,6 +1,5 @@
 package io.miniredis.search.execution;
 
-import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.index.IndexView;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
@@ -80,12 +79,12 @@ public final class QueryRunner {
     }
     Deadline deadline =
         new Deadline(
-            Indexes.of(call).clock(), start, query.options().timeoutMillis, this::handOver);
+            Indexes.of(call).clock(), start, query.options().timeoutMillis(call), this::handOver);
     try {
       return runInPlace(index, query, deadline);
     } catch (UnfinishedIndexException e) {
       if (mayWait) {
-        return new HeldQuery(call, index, query.options().timeoutMillis, start);
+        return new HeldQuery(call, index, query.options().timeoutMillis(call), start);
       }
     }
     try {
@@ -120,7 +119,7 @@ public final class QueryRunner {
       return null;
     } catch (TooLong e) {
       call.reply().rewind(mark);
-      HeldQuery held = new HeldQuery(call, index, query.options().timeoutMillis, start);
+      HeldQuery held = new HeldQuery(call, index, query.options().timeoutMillis(call), start);
       if (query.needsView() && view == null) {
         return held.expiring();
       }
@@ -131,7 +130,7 @@ public final class QueryRunner {
       call.reply().rewind(mark);
       throw e;
     } catch (Deadline.Exceeded e) {
-      throw SearchError.TIMEOUT.of(Deadline.MESSAGE);
+      throw Deadline.error();
     } finally {
       if (view != null) {
         view.close();

@@ -118,7 +118,7 @@ final class BufferedDocument {
             pairs[2 * i] = ofTerm.get(i).position();
             pairs[2 * i + 1] = ofTerm.get(i).field();
           }
-          terms.put(TermDictionary.encode(term), pairs);
+          terms.put(TermBytes.encode(term), pairs);
         });
     return terms;
   }

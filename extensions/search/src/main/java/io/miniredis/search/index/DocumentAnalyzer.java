@@ -308,7 +308,7 @@ final class DocumentAnalyzer {
   }
 
   private static IndexableField keyword(String field, String term) {
-    return new StringField(field, TermDictionary.encode(term), StringField.Store.NO);
+    return new StringField(field, TermBytes.encode(term), StringField.Store.NO);
   }
 
   private void addNumber(Field field, double number) {

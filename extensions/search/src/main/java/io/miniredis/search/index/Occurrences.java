@@ -67,7 +67,7 @@ public final class Occurrences extends TokenStream {
       return false;
     }
     Occurrence next = occurrences.next();
-    term.setBytesRef(TermDictionary.encode(next.term));
+    term.setBytesRef(TermBytes.encode(next.term));
     increment.setPositionIncrement(next.position - position);
     position = next.position;
     payload.setPayload(payload(next.field, fieldNumber));

@@ -3,22 +3,17 @@ package io.miniredis.search.index;
 import static io.miniredis.search.index.InvertedIndex.unchecked;
 
 import io.miniredis.search.argument.SearchError;
-import io.miniredis.search.argument.Utf8;
-import io.miniredis.server.value.bytes.Hashing;
-import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.index.Terms;
@@ -70,20 +65,6 @@ public final class TermDictionary {
     }
   }
 
-  /**
-   * Encodes a term as bytes. A term that is too long for Lucene is truncated, and ends with a hash
-   * of the whole term.
-   */
-  static BytesRef encode(String term) {
-    byte[] bytes = Utf8.encode(term);
-    if (bytes.length > IndexWriter.MAX_TERM_LENGTH) {
-      byte[] hash = Utf8.encode(HexFormat.of().toHexDigits(Hashing.hash(Slice.of(bytes))));
-      bytes = Arrays.copyOf(bytes, IndexWriter.MAX_TERM_LENGTH);
-      System.arraycopy(hash, 0, bytes, bytes.length - hash.length, hash.length);
-    }
-    return new BytesRef(bytes);
-  }
-
   /** The number of documents with a term. */
   public int documentFrequency(String term) {
     return unchecked(
@@ -100,7 +81,7 @@ public final class TermDictionary {
 
   private boolean find(String term) throws IOException {
     view.work().accept((long) SEEK_STEPS * view.segments() + buffer.size() / 2);
-    BytesRef bytes = encode(term);
+    BytesRef bytes = TermBytes.encode(term);
     inBuffer = new ArrayList<>();
     for (int i = 0; i < buffer.size(); i++) {
       int[] occurrences = buffer.get(i).get(bytes);
@@ -173,7 +154,7 @@ public final class TermDictionary {
     try {
       visit(
           WildcardQuery.toAutomaton(
-              new Term("", pattern), Operations.DEFAULT_DETERMINIZE_WORK_LIMIT),
+              new Term("", TermBytes.escape(pattern)), Operations.DEFAULT_DETERMINIZE_WORK_LIMIT),
           term -> true,
           visitor);
     } catch (TooComplexToDeterminizeException e) {
@@ -188,7 +169,10 @@ public final class TermDictionary {
     if (view.numbers() > 1
         && distance <= LevenshteinAutomata.MAXIMUM_SUPPORTED_DISTANCE
         && word.length() <= MAX_AUTOMATON_LENGTH) {
-      visit(new LevenshteinAutomata(word, false).toAutomaton(distance), term -> true, visitor);
+      visit(
+          new LevenshteinAutomata(TermBytes.escape(word), false).toAutomaton(distance),
+          term -> true,
+          visitor);
       return;
     }
     visit(null, term -> isWithin(word, term, distance), visitor);
@@ -233,7 +217,7 @@ public final class TermDictionary {
     NavigableSet<BytesRef> buffered = bufferedTerms(compiled);
     Consumer<BytesRef> offer =
         bytes -> {
-          String term = Utf8.decode(new Slice().wrap(bytes.bytes, bytes.offset, bytes.length));
+          String term = TermBytes.decode(bytes);
           if (filter.test(term)) {
             visitor.accept(term);
           }

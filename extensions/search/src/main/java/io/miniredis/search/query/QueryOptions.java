@@ -33,6 +33,9 @@ public final class QueryOptions {
   /** Few queries run at a time, so even a full server has room for a small one. */
   private static final int FREE_BYTES = 4 << 20;
 
+  /** The default timeout in a transaction or script, which keeps all other clients waiting. */
+  private static final long NESTED_TIMEOUT_MILLIS = 500;
+
   public final Map<String, byte[]> params = new HashMap<>();
 
   /** The working memory of the query and of the steps after it. */
@@ -53,9 +56,6 @@ public final class QueryOptions {
   /** FORMAT EXPAND: replies have JSON values and numbers as types of RESP3, not as texts. */
   public boolean expandsJson;
 
-  /** 0 for no limit. */
-  public long timeoutMillis;
-
   /** Whether a timeout is an error. Otherwise the hits so far are the result. */
   public final boolean failsAtTimeout;
 
@@ -73,6 +73,8 @@ public final class QueryOptions {
   List<String> inFields = List.of();
   Expander expander = Expander.DEFAULT;
   @Nullable Language language;
+  private long timeoutMillis; // 0 for no limit
+  private boolean hasDefaultTimeout;
   private boolean hasDialect;
   private GatherStep step;
   private boolean hasEmptyFilterValue;
@@ -95,7 +97,19 @@ public final class QueryOptions {
     scorer = config.get(SearchSettings.SEARCH_DEFAULT_SCORER);
     tanhFactor = config.number(SearchSettings.SEARCH_BM25STD_TANH_FACTOR);
     timeoutMillis = config.number(SearchSettings.SEARCH_TIMEOUT);
+    hasDefaultTimeout = config.isDefault(SearchSettings.SEARCH_TIMEOUT);
     failsAtTimeout = config.get(SearchSettings.SEARCH_ON_TIMEOUT).equals("fail") || isPart();
+  }
+
+  /** Sets the timeout of the query, and of each read of its cursor; 0 for no limit. */
+  public void setTimeout(long millis) {
+    timeoutMillis = millis;
+    hasDefaultTimeout = false;
+  }
+
+  /** The timeout of a command that runs the query or reads its cursor; 0 for no limit. */
+  public long timeoutMillis(Call call) {
+    return hasDefaultTimeout && call.isNested() ? NESTED_TIMEOUT_MILLIS : timeoutMillis;
   }
 
   /** Reads the next option; false if it is none of these. */
@@ -105,12 +119,12 @@ public final class QueryOptions {
     } else if (args.accept("DIALECT")) {
       readDialect(args);
     } else if (args.accept("TIMEOUT")) {
-      timeoutMillis =
+      setTimeout(
           SearchOptions.natural(
               args,
               args.hasNext()
                   ? "TIMEOUT requires a non negative integer"
-                  : "Need argument for TIMEOUT");
+                  : "Need argument for TIMEOUT"));
     } else if (args.accept("FORMAT")) {
       readFormat(args);
     } else if (args.accept("SCORER")) {

@@ -46,7 +46,7 @@ class FtSpellCheckTest extends SearchTestBase {
       assertThat(
               other.send("FT.SPELLCHECK", "idx", query.toString(), "DISTANCE", "4", "TIMEOUT", "1"))
           .startsWith("-")
-          .endsWith("Timeout limit was reached");
+          .contains("Timeout limit was reached");
     }
   }
 

@@ -31,6 +31,8 @@ class QueryRunnerTest extends SearchTestBase {
   private static final String WORD_COUNT =
       "FT.AGGREGATE idx * LOAD 1 t APPLY split(@t,'x') AS w GROUPBY 1 @w REDUCE COUNT 0 AS c";
 
+  private static final String RETURN_PARTS = "CONFIG SET search-on-timeout return";
+
   @BeforeEach
   void indexDocuments() {
     givenDocuments(DOCUMENTS);
@@ -262,6 +264,7 @@ class QueryRunnerTest extends SearchTestBase {
       })
   void aTimeoutBoundsEveryQuery(String query) {
     String limited = query + " TIMEOUT 100";
+    given(RETURN_PARTS);
     time.slowQueriesDown();
     resp3();
 
@@ -288,6 +291,7 @@ class QueryRunnerTest extends SearchTestBase {
     given("EVAL \"for i=1000,1600 do redis.call('HSET','v'..i,'v',string.rep(i,2048)) end\" 0");
     String[] words = (query + " TIMEOUT 100 PARAMS 2 q " + "x".repeat(8192)).split(" ");
     Arrays.setAll(words, i -> words[i].replace('~', ' '));
+    given(RETURN_PARTS);
     time.slowQueriesDown();
     resp3();
 
@@ -298,6 +302,7 @@ class QueryRunnerTest extends SearchTestBase {
 
   @Test
   void aTimeoutWhileSegmentsAreSortedStillReturnsRows() {
+    given(RETURN_PARTS);
     time.slowQueriesDown();
 
     assertThat(send("FT.SEARCH idx * SORTBY n NOCONTENT LIMIT 0 2 TIMEOUT 1"))
@@ -306,6 +311,7 @@ class QueryRunnerTest extends SearchTestBase {
 
   @Test
   void groupsThatLackRowsAreNeverReturned() {
+    given(RETURN_PARTS);
     String[] query = (WORD_COUNT + " TIMEOUT 100").split(" ");
     time.slowQueriesDown();
 
@@ -321,6 +327,7 @@ class QueryRunnerTest extends SearchTestBase {
     "LOAD * LIMIT 5 2500, \\[t , 2500"
   })
   void aCursorGoesOnAfterATimeout(String steps, String row, int rows) {
+    given(RETURN_PARTS);
     time.slowQueriesDown();
 
     String page = send("FT.AGGREGATE idx * " + steps + " WITHCURSOR COUNT 3000 TIMEOUT 100");
@@ -332,5 +339,35 @@ class QueryRunnerTest extends SearchTestBase {
 
     assertThat(pages).hasSizeGreaterThan(1);
     assertThat(String.join("", pages).split(row, -1)).hasSize(rows + 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9900, [:1000 p3", "10100, -SEARCH_TIMEOUT"})
+  void byDefaultAQueryFailsAfterTenSeconds(long millis, String reply) {
+    try (TestClient other = stoppedIn(LONG.replace(" TIMEOUT 0", ""))) {
+      time.advance(Duration.ofMillis(millis));
+      time.open();
+      assertThat(other.read()).startsWith(reply);
+    }
+  }
+
+  @Test
+  void inATransactionOrScriptTheDefaultTimeoutIsHalfASecond() {
+    String query = "FT.AGGREGATE idx * LOAD * GROUPBY 1 @g REDUCE TOLIST 1 @t SORTBY 1 @g";
+    String script = "return redis.call('" + query.replace(" ", "','") + "')";
+    time.slowQueriesDown();
+
+    assertThat(send(query)).startsWith("[:3 ");
+    assertThat(inTransaction(query)).startsWith("[-SEARCH_TIMEOUT");
+    assertThat(send("EVAL", script, "0")).startsWith("-SEARCH_TIMEOUT");
+
+    assertThat(inTransaction(query + " TIMEOUT 9000")).startsWith("[[:3 ");
+    given("CONFIG SET search-timeout 9000");
+    assertThat(inTransaction(query)).startsWith("[[:3 ");
+  }
+
+  private String inTransaction(String command) {
+    given("MULTI", command);
+    return send("EXEC");
   }
 }

@@ -92,7 +92,7 @@ class QuerySyntaxTest extends SearchTestBase {
         jon                     c
         jon=>{$phonetic:false}  none
         sho*                    a b
-        s*                      none
+        s*                      a b
         *ing                    a b
         *erman*                 c
         w'?berm*l'              c

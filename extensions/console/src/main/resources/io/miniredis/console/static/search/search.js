@@ -5,7 +5,7 @@ import { h, onSubmit, tags } from '../core/dom.js';
 import { count, percent, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, href, hrefWith } from '../core/router.js';
-import { Badge, Card, Empty, Field, Loaded, mono, PageHead } from '../ui/parts.js';
+import { Badge, Card, Empty, Field, Loaded, mono, Notice, PageHead } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 
 const { a, button, div, form, p, progress, span } = tags;
@@ -116,10 +116,12 @@ function Results({ index, query, start }) {
     () => run('FT.SEARCH', index, query, 'LIMIT', start, PAGE, 'DIALECT', 2),
     [index, query, start],
   );
-  return h(Loaded, { from: reply }, ({ total_results: total, results }) => {
-    if (total === 0)
+  return h(Loaded, { from: reply }, ({ total_results: total, results, warning = [] }) => {
+    const isPartial = warning.length > 0;
+    if (total === 0 && !isPartial)
       return h(Empty, { title: 'No documents match' }, 'The query * finds all documents.');
     return [
+      isPartial && h(Notice, null, `This result is incomplete: ${warning.join('; ')}.`),
       p({ class: 'muted', role: 'status' }, plural(total, 'document')),
       h(Table, { label: 'Results', rows: results, columns: resultColumns(results) }),
       h(Pager, { start, total }),
