@@ -1,6 +1,10 @@
 package io.miniredis.client;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Objects;
 
 /**
@@ -45,18 +49,23 @@ public interface Codec<T> {
     };
   }
 
-  /** Returns a codec for text in UTF-8. */
+  /**
+   * Returns a codec for text in UTF-8. It replaces nothing: it fails for bytes that are not UTF-8,
+   * which need {@link #bytes}, and for a string with half of a surrogate pair.
+   */
   static Codec<String> string() {
     return new Codec<>() {
       @Override
-      public byte[] encode(String payload) {
-        return Objects.requireNonNull(payload, "it is null, which needs a JsonCodec")
-            .getBytes(StandardCharsets.UTF_8);
+      public byte[] encode(String payload) throws CharacterCodingException {
+        Objects.requireNonNull(payload, "it is null, which needs a JsonCodec");
+        CharBuffer text = CharBuffer.wrap(payload.toCharArray());
+        ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(text);
+        return Arrays.copyOf(bytes.array(), bytes.limit());
       }
 
       @Override
-      public String decode(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
+      public String decode(byte[] bytes) throws CharacterCodingException {
+        return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       }
     };
   }

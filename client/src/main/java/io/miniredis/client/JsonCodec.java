@@ -16,10 +16,11 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>A job may be older or newer than the program that reads it. So unknown fields are ignored, and
- * missing ones are null, 0 or false, whatever the mapper says. The default mapper writes the values
- * of {@code java.time} as text of ISO 8601. A client in the Spring Boot starter uses the
- * application's mapper in its place. Other modules of Jackson, such as that for {@code Optional} in
- * Jackson 2, need {@link #withMapper}. An interface or a base class needs {@code @JsonTypeInfo}.
+ * missing ones are null, 0 or false, whatever the mapper says. A number with a decimal point or an
+ * exponent is never read into an integer. The default mapper writes the values of {@code java.time}
+ * as text of ISO 8601. A client in the Spring Boot starter uses the application's mapper in its
+ * place. Other modules of Jackson, such as that for {@code Optional} in Jackson 2, need {@link
+ * #withMapper}. An interface or a base class needs {@code @JsonTypeInfo}.
  *
  * @param <T> the type of the values
  */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +26,14 @@ class CodecTest {
     byte[] bytes = {(byte) 0xc3, (byte) 0xa4, '!'};
     assertThat(Codec.string().encode("ä!")).isEqualTo(bytes);
     assertThat(Codec.string().decode(bytes)).isEqualTo("ä!");
+  }
+
+  @Test
+  void textIsNeverRepaired() {
+    assertThatThrownBy(() -> Codec.string().decode(new byte[] {'c', (byte) 0xe9}))
+        .isInstanceOf(CharacterCodingException.class);
+    assertThatThrownBy(() -> Codec.string().encode("half \ud83d"))
+        .isInstanceOf(CharacterCodingException.class);
   }
 
   @Test

@@ -53,6 +53,7 @@ record Jackson2Codec<T>(ObjectWriter writer, ObjectReader reader) implements Cod
         mapper
             .readerFor(resolved)
             .withoutFeatures(
+                DeserializationFeature.ACCEPT_FLOAT_AS_INT, // it would drop the fraction
                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
                 DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,

@@ -2,6 +2,7 @@ package io.miniredis.spring.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
@@ -48,5 +49,15 @@ class PayloadsTest {
     Payloads payloads = new Payloads(new StaticListableBeanFactory(beans));
     assertThat(payloads.<Print>codec(Print.class).decode(other))
         .isEqualTo(new Print("a", 0, null, List.of(new Page(7, false))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("beans")
+  void noMapperDropsAFraction(Map<String, Object> beans) throws Exception {
+    Payloads payloads = new Payloads(new StaticListableBeanFactory(beans));
+    assertThatThrownBy(
+            () -> payloads.<Print>codec(Print.class).decode("{\"copies\":19.99}".getBytes(UTF_8)))
+        .hasMessageContaining("19.99");
+    assertThat(payloads.<Double>codec(Double.class).decode("19".getBytes(UTF_8))).isEqualTo(19.0);
   }
 }
