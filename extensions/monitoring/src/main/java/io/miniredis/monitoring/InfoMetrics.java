@@ -171,7 +171,8 @@ final class InfoMetrics {
 
   private static final Pattern FIELD = Pattern.compile("\\$(\\w+)");
   private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
-  private static final Pattern QUEUE = Pattern.compile("queue(?:\\d+|_others):(.*),key=(.*)");
+  private static final Pattern QUEUE =
+      Pattern.compile("queue(?:\\d+|_others):(.*?),key=(.*)", Pattern.DOTALL); // any name
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
   private static final Pattern DURATION =
       Pattern.compile("(?:cmdstat|latency_percentiles_usec)_(.+?)\\.(calls|usec|p([0-9.]+))");

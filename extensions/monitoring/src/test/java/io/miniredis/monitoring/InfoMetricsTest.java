@@ -55,6 +55,16 @@ class InfoMetricsTest {
   }
 
   @Test
+  void theKeyOfAQueueIsNeverReadAsFigures() {
+    String info = "queue0:db=0,ready=1,key=b\nqueue1:db=0,ready=2,key=a,ready=7,key=b\n";
+    assertThat(InfoMetrics.of(info + "queue2:db=0,ready=3,key=c\u2028d\n"))
+        .contains(
+            "{db=\"0\",queue=\"b\",state=\"ready\"} 1\n",
+            "{db=\"0\",queue=\"a,ready=7,key=b\",state=\"ready\"} 2\n",
+            "{db=\"0\",queue=\"c\u2028d\",state=\"ready\"} 3\n");
+  }
+
+  @Test
   void theFiguresOfAQueueHaveItsDatabaseAndKeyAsLabels() {
     String figures =
         "ready=3,oldest_ready_ms=1500,delayed=0,leased=1,suspended=0,dead=2,total_put=9,total_done=3,"
