@@ -179,6 +179,10 @@ public final class CommandChecks {
     if (noReads != null && !allHave(CommandFlag.STALE, session, spec, call)) {
       return noReads;
     }
+    String noKeys = spec.readOnly ? writeRefusal.lineForKeys() : null;
+    if (noKeys != null && !spec.is(CommandFlag.STALE, call)) {
+      return noKeys;
+    }
     if (session.subscriptions() != null && session.isListening() && !spec.allowedToListeners()) {
       return "ERR Can't execute '"
           + spec.fullName()

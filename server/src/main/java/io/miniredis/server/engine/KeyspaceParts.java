@@ -72,6 +72,7 @@ final class KeyspaceParts {
             base.commands::keyReaders);
     keyChanges.observe(shards, observedKeys, clientSideCaching);
     databases = new Databases(shards.array(), databaseCount, keyChanges);
+    base.writeRefusal.follow(databases);
     dataset = new Dataset(shards, databases, base.settings, base.environment);
     blockedClients =
         new BlockedClients(

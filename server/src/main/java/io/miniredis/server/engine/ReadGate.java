@@ -37,7 +37,8 @@ public final class ReadGate {
     }
     ClusterRouting group = cluster.get();
     if (group == null) {
-      return writeRefusal.lineForReads();
+      String stale = writeRefusal.lineForReads();
+      return stale == null ? writeRefusal.lineForKeys() : stale;
     }
     return group.isBehind() ? LoadingState.REPLY : null;
   }

@@ -181,6 +181,10 @@ final class RedisLibrary {
     if (!calls.is(CommandFlag.STALE) && runner.isStale()) {
       return "ERR Can not execute the command on a stale replica";
     }
+    String noKeys = spec.readOnly && !calls.is(CommandFlag.STALE) ? runner.refusalOfKeys() : null;
+    if (noKeys != null) {
+      return noKeys;
+    }
     Denial denial = calls.denial(runner.session());
     if (denial != null) {
       return "ERR ACL failure in script: "

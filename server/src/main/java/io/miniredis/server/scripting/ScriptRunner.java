@@ -199,6 +199,11 @@ final class ScriptRunner {
     return refusalOfReads(running()) != null;
   }
 
+  /** The error line for a read of keys on a replica that has no data yet, or null. */
+  @Nullable String refusalOfKeys() {
+    return running().isReplayed() ? null : writeRefusal.lineForKeys();
+  }
+
   private @Nullable String refusalOfReads(Call script) {
     return script.isReplayed() ? null : writeRefusal.lineForReads();
   }

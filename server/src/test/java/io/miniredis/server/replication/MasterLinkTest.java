@@ -91,14 +91,14 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
-  void aReplicaCachesAnEstimateAndKeepsThatOutOfTheStream() {
+  void aReplicaCachesNoEstimateOfItsOwn() {
     run(master, "PFADD visitors a b c");
     MiniRedis replica = replicaOf(master);
     MiniRedis chained = replicaOf(replica);
 
     assertThat(run(replica, "PFCOUNT visitors")).isEqualTo(":3");
 
-    assertThat(digest(replica)).isNotEqualTo(digest(master));
+    assertThat(digest(replica)).isEqualTo(digest(master));
     run(master, "PFADD visitors d", "PFCOUNT visitors");
     awaitInStep(replica, master);
     awaitInStep(chained, master);
@@ -344,6 +344,38 @@ class MasterLinkTest extends ReplicationTestBase {
     run(master, "SELECT 4", "SET b 2");
 
     awaitInStep(second, master);
+  }
+
+  @Test
+  void aReplicaThatHasNeverHadDataRefusesReadsOfKeys() {
+    master.takeDown();
+    MiniRedis replica = server("replicaof 127.0.0.1 " + master.port());
+
+    for (String read :
+        List.of("GET k", "SCAN 0", "DBSIZE", "Q.INFO q", "EVAL redis.call('get','k') 0")) {
+      assertThat(run(replica, read)).as(read).startsWith("-MASTERDOWN This replica has no data");
+    }
+    assertThat(run(replica, "MULTI", "GET k", "EXEC")).startsWith("-EXECABORT");
+    for (String other : List.of("PING", "INFO", "INFO keyspace", "ROLE", "EVAL return(1) 0")) {
+      assertThat(run(replica, other)).as(other).doesNotStartWith("-");
+    }
+
+    master.bringUp();
+    awaitInfo(replica, "master_link_status", "up");
+    master.takeDown();
+    awaitInfo(replica, "master_link_status", "down");
+    assertThat(run(replica, "GET k")).isEqualTo("nil"); // as on its master
+  }
+
+  @Test
+  void aReplicaWithKeysOfItsOwnServesThemBeforeItsFirstSynchronization() {
+    master.takeDown();
+    String follow = "REPLICAOF 127.0.0.1 " + master.port();
+    MiniRedis replica = server();
+
+    assertThat(run(replica, "GET k", follow, "GET k")).startsWith("-MASTERDOWN");
+    assertThat(run(replica, "REPLICAOF NO ONE", "GET k")).isEqualTo("nil");
+    assertThat(run(replica, "SET k v", follow, "GET k")).isEqualTo("v");
   }
 
   @Test

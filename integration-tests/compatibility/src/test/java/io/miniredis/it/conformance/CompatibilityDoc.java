@@ -79,7 +79,7 @@ final class CompatibilityDoc {
 
             ## RediSearch's test suite
 
-            The flow tests of RediSearch 8.10 were run against one server on 2026-12-27, without those that need internal commands, replicas or a cluster.
+            The flow tests of RediSearch 8.10 were run against one server on 2026-12-27, with the search settings of Redis, and without those that need internal commands, replicas or a cluster.
             Of 1,027 tests, %d fail:
 
             """,

@@ -140,7 +140,8 @@ public final class HyperLogLogCommands {
 
   /**
    * Estimates the number of distinct elements of one or several HyperLogLogs. The estimate of a
-   * single one is cached in its value: a change for WATCH, but no keyspace event.
+   * single one is cached in its value: a change for WATCH, but no keyspace event. A replica caches
+   * only what its master has, so that their values stay equal.
    *
    * <p>Checked in this order, key by key: the type, that it is a HyperLogLog, that it is not
    * corrupt.
@@ -158,7 +159,7 @@ public final class HyperLogLogCommands {
     if (estimate < 0) {
       estimate = HyperLogLog.estimate(hll);
       check(estimate >= 0);
-      if (call.isReplayed() || !conditions.followsGroup()) {
+      if (call.isReplayed() || !conditions.has(ServerConditions.REPLICA)) {
         HyperLogLog.keepEstimate(writable(call, 1), estimate);
         call.changed(1, KeyspaceEvent.UNNAMED);
       }

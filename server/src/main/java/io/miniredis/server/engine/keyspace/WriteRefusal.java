@@ -2,6 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ public final class WriteRefusal {
       "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
   private static final String HALF_TRANSACTION =
       "MASTERDOWN Link with MASTER is down, and only a part of its last transaction was applied.";
+  private static final String NO_DATA_YET =
+      "MASTERDOWN This replica has no data yet, since it has never synchronized with its master."
+          + " Wait for master_link_status:up, or read from the master.";
 
   private final Config config;
   private final ServerConditions conditions;
@@ -30,6 +34,8 @@ public final class WriteRefusal {
   private volatile int goodReplicas;
   private volatile int goodMembers = Integer.MAX_VALUE;
   private volatile boolean linkIsUp;
+  private volatile boolean hasSynchronized;
+  private volatile BooleanSupplier hasKeys = () -> true;
   private volatile boolean holdsHalfTransaction;
 
   public WriteRefusal(Config config, ServerConditions conditions) {
@@ -70,8 +76,16 @@ public final class WriteRefusal {
     }
   }
 
+  /** Sets the databases whose keys decide {@link #lineForKeys}. */
+  public void follow(Databases databases) {
+    hasKeys = () -> !databases.counts().isEmpty();
+  }
+
   void linkIsUp(boolean isUp) {
     linkIsUp = isUp;
+    if (isUp) {
+      hasSynchronized = true;
+    }
     conditions.revokeAdmissions();
   }
 
@@ -128,6 +142,14 @@ public final class WriteRefusal {
     return followsMaster() && !linkIsUp && !config.isOn(Settings.REPLICA_SERVE_STALE_DATA)
         ? MASTER_DOWN
         : null;
+  }
+
+  /**
+   * The error line for reads of keys on a replica that would answer nil for each, since it has
+   * never had its master's data; null if they are allowed.
+   */
+  public @Nullable String lineForKeys() {
+    return !hasSynchronized && followsMaster() && !hasKeys.getAsBoolean() ? NO_DATA_YET : null;
   }
 
   private boolean lacksReplicas() {
