@@ -753,12 +753,12 @@ public final class Call extends Arguments {
   public StringValue findOrCreateGrowing(int arg, long length) {
     Slice text = peekString(arg);
     if (text != null) {
-      memory.reserveWorking(text.length());
-      reserveGrowth(text.length(), length > text.length() ? StringValue.roomy(length) : 0);
+      long grown = length > text.length() ? StringValue.roomy(length) : 0;
+      reserveGrowth(text.length(), grown, text.length());
       keys.keyspace(arg).unpack(keys.locate(arg), keys.key(arg), keys.hash(arg));
       keys.forgetAddress();
     } else if (peek(arg) instanceof StringValue growing) {
-      reserveGrowth(growing.array().length, growing.growth(length));
+      reserveGrowth(growing.array().length, growing.growth(length), 0);
     } else if (!has(arg)) {
       memory.reserve(StringValue.roomy(length));
     }
@@ -772,13 +772,12 @@ public final class Call extends Arguments {
   }
 
   /**
-   * Reserves memory for growing an array from one length to another. Does nothing if {@code to} is
-   * 0.
+   * Reserves memory for growing an array from one length to another, and further working memory.
+   *
+   * @param to 0 if the array stays
    */
-  private void reserveGrowth(long from, long to) {
-    if (to > 0) {
-      memory.reserve(to - from, unlessReplayed(from), 0);
-    }
+  private void reserveGrowth(long from, long to, long working) {
+    memory.reserve(to > 0 ? to - from : 0, working + (to > 0 ? unlessReplayed(from) : 0), 0);
   }
 
   /**

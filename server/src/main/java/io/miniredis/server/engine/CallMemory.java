@@ -10,6 +10,8 @@ import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.value.HeapMeter;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +107,17 @@ public final class CallMemory {
   public void keep(long bytes) {
     if (isLimited()) {
       limiter.admission().keep(use(), bytes);
+    }
+  }
+
+  /**
+   * After a refusal, keeps a cache from evicting keys that the command uses but does not name.
+   *
+   * @param visit passes those keys to its argument
+   */
+  public void spare(Consumer<Consumer<Slice>> visit) {
+    if (keys.mode == CallMode.DIRECT && keys.spec.writes && limiter.budget().isCache()) {
+      visit.accept(limiter.waits()::spare);
     }
   }
 
@@ -217,8 +230,8 @@ public final class CallMemory {
     return limiter.budget().heapLimit();
   }
 
-  /** Whether the given bytes fit the heap. Nothing is reserved. */
-  public boolean hasRoom(long bytes) {
+  /** Frees heap for a copy, at worst by aborting a snapshot; false if it cannot fit. */
+  public boolean makeRoom(long bytes) {
     return limiter.budget().hasRoom(bytes);
   }
 

@@ -32,7 +32,11 @@ import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.engine.stats.UnblockedStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.pubsub.PubSub;
+import io.miniredis.server.value.PinnedValue;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.Slice;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -466,7 +470,20 @@ public final class CommandRunner {
       return false;
     }
     reservations.releaseAll(); // it must not wait for its own memory
+    if (call.spec().followsLinks) {
+      call.memory().spare(visitor -> forEachLink(call, visitor));
+    }
     return loop.memory.waits().shouldRetry(call.session());
+  }
+
+  private void forEachLink(Call call, Consumer<Slice> visitor) {
+    keys.find(call.spec(), call);
+    for (int i = 0; i < keys.count(); i++) {
+      Value value = call.peek(keys.index(i));
+      if (value != null && !(value instanceof PinnedValue)) { // a queue links only to queues
+        value.forEachLink((key, reads) -> visitor.accept(key));
+      }
+    }
   }
 
   private void execute(Call call, CommandTable.Row row) {

@@ -29,6 +29,7 @@ final class JsonSet {
       JsonSpecs.json("JSON.MSET", -4, "key path json [key path json ...]")
           .flags(CommandFlag.WRITE)
           .denyOom()
+          .reservesMore()
           .keys(KeySpec.readWrite(1, KeySpec.Use.ACCESS, KeySpec.Use.UPDATE).range(-1, 3, 0))
           .docs("2.6.0", JsonSpecs.COMPLEXITY, "Sets values in several JSON documents.");
 

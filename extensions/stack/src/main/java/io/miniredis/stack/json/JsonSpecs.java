@@ -23,6 +23,6 @@ final class JsonSpecs {
   }
 
   static CommandSpec.Builder growing(String name, int arity, String usage) {
-    return writing(name, arity, usage).denyOom();
+    return writing(name, arity, usage).denyOom().reservesMore();
   }
 }

@@ -78,6 +78,7 @@ final class Restore implements Command {
           .denyOom()
           .acl(AclCategory.DANGEROUS, AclCategory.KEYSPACE)
           .overwrites(1)
+          .reservesMore()
           .docs(
               "2.6.0",
               "O(N) for N bytes of the value",
@@ -90,6 +91,7 @@ final class Restore implements Command {
           .flags(CommandFlag.ASKING)
           .acl(AclCategory.DANGEROUS, AclCategory.KEYSPACE)
           .overwrites(1)
+          .reservesMore()
           .docs(
               "3.0.0",
               "O(N) for N bytes of the value",

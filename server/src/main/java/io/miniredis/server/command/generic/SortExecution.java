@@ -1,5 +1,7 @@
 package io.miniredis.server.command.generic;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.command.shared.ElementPicks;
 import io.miniredis.server.command.shared.StatePropagation;
@@ -26,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,11 +70,18 @@ final class SortExecution {
     boolean seen = query.storeKey() != 0 || call.isNested(); // by replicas or a script
     boolean settled = query.sorted() || !seen || !(value instanceof SetValue);
     SortExecution sort = new SortExecution(call, settled ? query : query.inOrderOfText(), value);
-    List<byte[]> elements = sort.query.sorted() ? sort.sorted() : sort.unsorted();
-    if (query.storeKey() == 0) {
-      sort.reply(elements);
-    } else {
-      sort.store(elements);
+    try {
+      List<byte[]> elements = sort.query.sorted() ? sort.sorted() : sort.unsorted();
+      if (query.storeKey() == 0) {
+        sort.reply(elements);
+      } else {
+        sort.store(elements);
+      }
+    } catch (CommandError e) {
+      if (e == CommandError.OUT_OF_HEAP) {
+        call.memory().spare(sort::forEachKeyOfPatterns);
+      }
+      throw e;
     }
   }
 
@@ -241,6 +251,18 @@ final class SortExecution {
     long found = (long) (end - first) * query.gets().size();
     working += found > 0 ? bytes + found * ELEMENT_BYTES : 0;
     return needToStore(Math.max(found, end - first), bytes, working);
+  }
+
+  /** Visits the names of the keys that BY and GET may read. */
+  private void forEachKeyOfPatterns(Consumer<Slice> visitor) {
+    Stream.concat(Stream.ofNullable(query.by()), query.gets().stream())
+        .filter(SortPattern::isPattern)
+        .forEach(
+            pattern ->
+                forEach(
+                    0,
+                    size(call, source),
+                    member -> visitor.accept(requireNonNull(pattern.keyOf(member.toBytes())))));
   }
 
   private long bytesFound(SortPattern pattern, byte[] element) {

@@ -54,6 +54,19 @@ final class SortPattern {
     return prefix != null;
   }
 
+  /** The name of the key that an element leads to; null unless this {@link #isPattern}. */
+  @Nullable Slice keyOf(byte[] element) {
+    byte[] before = prefix;
+    if (before == null) {
+      return null;
+    }
+    byte[] name = new byte[before.length + element.length + suffix.length];
+    System.arraycopy(before, 0, name, 0, before.length);
+    System.arraycopy(element, 0, name, before.length, element.length);
+    System.arraycopy(suffix, 0, name, before.length + element.length, suffix.length);
+    return Slice.of(name);
+  }
+
   /**
    * Points {@code into} at the value that the pattern leads to; false if it is missing or has
    * another type.
@@ -63,15 +76,10 @@ final class SortPattern {
       into.wrap(element, 0, element.length);
       return true;
     }
-    byte[] before = prefix;
-    if (before == null) {
+    Slice key = keyOf(element);
+    if (key == null) {
       return false;
     }
-    byte[] name = new byte[before.length + element.length + suffix.length];
-    System.arraycopy(before, 0, name, 0, before.length);
-    System.arraycopy(element, 0, name, before.length, element.length);
-    System.arraycopy(suffix, 0, name, before.length + element.length, suffix.length);
-    Slice key = Slice.of(name);
     Slice wanted = field;
     if (wanted == null) {
       return call.databases().findString(call.database(), key, call.now(), into);

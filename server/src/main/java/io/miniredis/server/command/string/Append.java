@@ -20,6 +20,7 @@ final class Append implements Command {
       CommandSpec.string("APPEND", 3, "key value")
           .flags(CommandFlag.DENYOOM, CommandFlag.FAST)
           .insertsInto(1)
+          .reservesMore()
           .docs(
               "2.0.0",
               "O(1) for each byte appended",
@@ -30,6 +31,7 @@ final class Append implements Command {
     Slice tail = call.arg(2);
     Slice old = call.findString(1);
     if (old == null) {
+      call.memory().reserve(0); // no more than its arguments
       call.setString(1, tail);
       call.reply().integer(tail.length());
     } else {

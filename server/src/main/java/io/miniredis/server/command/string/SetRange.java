@@ -23,6 +23,7 @@ final class SetRange implements Command {
       CommandSpec.string("SETRANGE", 4, "key offset value")
           .denyOom()
           .updates(1)
+          .reservesMore()
           .docs(
               "2.2.0",
               "O(N) for N bytes written",

@@ -35,6 +35,7 @@ public final class CommandAdmission {
   private boolean limitsReplay;
   private long refusedBytes =
       NOT_REFUSED; // what the running command asked for beyond its arguments
+  private @Nullable MemoryNeed postponed; // of its arguments, until its body reserves
 
   CommandAdmission(
       MemoryBudget budget,
@@ -65,6 +66,9 @@ public final class CommandAdmission {
    */
   public void admit(CommandSpec spec, Arguments args, boolean nested, boolean usesReserve) {
     refusedBytes = NOT_REFUSED;
+    if (postponed != null) { // spares a write barrier
+      postponed = null;
+    }
     try {
       if (credit.isSpent() && spec.grows) {
         admitGrowth();
@@ -159,10 +163,18 @@ public final class CommandAdmission {
       reservations.reserve((long) SUMMARY_BYTES * args.argc(), MemoryUse.WORKING);
     } else if (spec.grows) {
       long stored = storedBytes(spec, args);
-      reservations.require( // all at once, for eviction
-          stored,
-          stored + effectCopies(conditions) * args.bytes(),
-          stored < MemoryBudget.LARGE ? MemoryUse.WORKING : use);
+      try {
+        reservations.require( // all at once, for eviction
+            stored,
+            stored + effectCopies(conditions) * args.bytes(),
+            stored < MemoryBudget.LARGE ? MemoryUse.WORKING : use);
+      } catch (CommandError refusal) {
+        if (!spec.reservesMore || use != MemoryUse.DATA || !eviction.isOn()) {
+          throw refusal;
+        }
+        postponed = new MemoryNeed(stored, 0, args.bytes());
+        return;
+      }
       reservations.reserve(stored, use);
     } else if (spec.group() == CommandGroup.CONNECTION) {
       admitClientState(HeapSize.ofContent(args.bytes())); // a name, or prefixes to track
@@ -225,6 +237,12 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void reserve(MemoryUse use, long stored, long working, long logged) {
+    MemoryNeed arguments = postponed;
+    if (arguments != null && use != MemoryUse.REPLICATED) {
+      postponed = null;
+      reserve(use, stored + arguments.stored(), working, Math.max(logged, arguments.logged()));
+      return;
+    }
     boolean logsMuch = use != MemoryUse.REPLICATED && logged > 0 && logsMuch(logged);
     try {
       reservations.reserve(stored, use, working, logsMuch ? roomToLog(logged, false) : 0);
@@ -269,6 +287,12 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void keep(MemoryUse use, long bytes) {
+    MemoryNeed arguments = postponed;
+    if (arguments != null && use != MemoryUse.REPLICATED) {
+      long built = Math.max(0, bytes);
+      require(new MemoryNeed(built + arguments.stored(), 0, arguments.logged()), use, built);
+      reserve(use, 0, 0, 0);
+    }
     try {
       reservations.keep(bytes, use);
     } catch (CommandError e) {
@@ -373,12 +397,12 @@ public final class CommandAdmission {
     long beyondGrowth = spec.grows ? budget.stored() + stored - budget.limits().growth() : 0;
     if (beyondGrowth > 0) {
       long needed = eviction.neededBy(beyondGrowth, missing, bytes);
-      if (!eviction.free(needed, 0, new OwnKeys(spec, args))) {
+      if (!eviction.free(needed, 0, new OwnKeys().named(spec, args))) {
         return false;
       }
       missing -= needed;
     }
-    return missing <= 0 || eviction.freeWorking(missing, bytes, new OwnKeys(spec, args));
+    return missing <= 0 || eviction.freeWorking(missing, bytes, new OwnKeys().named(spec, args));
   }
 
   /**
@@ -388,7 +412,7 @@ public final class CommandAdmission {
   public void evictForScript(CommandSpec spec, Arguments args) {
     long missing = budget.stored() + args.bytes() - budget.heapLimit();
     if (missing > 0) {
-      eviction.free(missing, 0, new OwnKeys(spec, args));
+      eviction.free(missing, 0, new OwnKeys().named(spec, args));
     }
   }
 

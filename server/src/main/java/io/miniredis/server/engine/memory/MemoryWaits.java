@@ -7,7 +7,9 @@ import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.bytes.Slice;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the writes of one event loop while there is no memory for their data, or for the copies
@@ -35,6 +37,7 @@ public final class MemoryWaits {
   private long hardShortfall; // and beyond the hard limit
   private boolean mayEvict; // the shortfall is all that the command lacks
   private boolean retries; // the refused command is to run again
+  private @Nullable OwnKeys reached; // by the refused command, which does not name them
 
   MemoryWaits(
       MemoryBudget budget,
@@ -90,12 +93,21 @@ public final class MemoryWaits {
     mayEvict = false;
   }
 
+  /** Keeps a key from being evicted for the command that was just refused. */
+  public void spare(Slice key) {
+    if (reached == null) {
+      reached = new OwnKeys();
+    }
+    reached.reach(key);
+  }
+
   /**
    * Decides whether to retry a write that was refused for memory before it changed anything. It is
    * retried if eviction or waiting may free enough.
    */
   public boolean shouldRetry(Session session) {
     retries = !waitOf(session).isHopeless && (isWorthWaiting(session) || mayEvictFor(session));
+    reached = retries ? reached : null;
     return retries;
   }
 
@@ -116,9 +128,11 @@ public final class MemoryWaits {
    * @return whether the write was postponed
    */
   public boolean holdOrEvict(Session session, CommandSpec spec, Arguments args) {
+    OwnKeys own = reached == null ? new OwnKeys() : reached;
+    reached = null;
     boolean isHeld = paused.holdForMemory(session, () -> isWorthWaiting(session));
     if (!isHeld) {
-      evictShortfall(session, new OwnKeys(spec, args));
+      evictShortfall(session, own.named(spec, args));
     }
     return isHeld;
   }

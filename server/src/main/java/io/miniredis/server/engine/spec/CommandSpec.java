@@ -127,6 +127,9 @@ public final class CommandSpec {
   /** Whether it adds its arguments to a summary, such as a sketch, instead of storing each. */
   public final boolean summarizes;
 
+  /** Whether its body reserves more than its arguments take, before it changes anything. */
+  public final boolean reservesMore;
+
   /** Whether it runs at once between MULTI and EXEC too. */
   public final boolean neverQueued;
 
@@ -176,6 +179,7 @@ public final class CommandSpec {
     neverQueued = b.neverQueued;
     gathers = b.gathers;
     summarizes = b.summarizes;
+    reservesMore = b.reservesMore;
     runsScripts = b.runsScripts;
     followsLinks = b.followsLinks;
     usesData = b.usesData;
@@ -527,6 +531,7 @@ public final class CommandSpec {
     private @Nullable Setting<String> derivesKeys;
     private boolean gathers;
     private boolean summarizes;
+    private boolean reservesMore;
     private boolean frees;
     private boolean neverQueued;
     private boolean allowedToListeners;
@@ -844,6 +849,16 @@ public final class CommandSpec {
      */
     public Builder summarizes() {
       summarizes = true;
+      return this;
+    }
+
+    /**
+     * Declares that it stores its arguments and needs more besides. Its body must call {@code
+     * reserve} or {@code keep} before any change, even for 0 bytes: a cache postpones the eviction
+     * for large arguments until then, when the whole need is known.
+     */
+    public Builder reservesMore() {
+      reservesMore = true;
       return this;
     }
 

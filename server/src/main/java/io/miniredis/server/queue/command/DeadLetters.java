@@ -131,7 +131,7 @@ final class DeadLetters {
   /** Whether the heap has room to copy a payload into another job, and into the change log. */
   static boolean hasRoomForCopy(Call call, long bytes) {
     long copies = call.propagation().isPropagated() ? 2 : 1;
-    return call.memory().room(Headroom.GROWTH) >= 0 && call.memory().hasRoom(copies * bytes);
+    return call.memory().room(Headroom.GROWTH) >= 0 && call.memory().makeRoom(copies * bytes);
   }
 
   /**

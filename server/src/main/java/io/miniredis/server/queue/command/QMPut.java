@@ -38,6 +38,7 @@ final class QMPut implements Command {
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [FORCE]"
                   + " [TIMEOUT ms | NOWAIT | DRYRUN] VALUES n payload [payload ...]")
           .insertsInto(1)
+          .reservesMore()
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING)
           .docs(
               "0.1.0",

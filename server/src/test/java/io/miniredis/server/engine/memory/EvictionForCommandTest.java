@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.config.type.MaxmemoryPolicy;
 import io.miniredis.server.engine.LocalEngine;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a cache evicts for one command. It has 12 MiB for data, and 4 MiB of working memory. */
@@ -150,5 +152,53 @@ class EvictionForCommandTest {
     given("SETRANGE source 5700000 x");
     fill("");
     assertRefusedWithoutEviction("BITOP ONE result source source");
+  }
+
+  static Stream<String> largeArgumentsThatNeedMore() {
+    String large = "v".repeat(1_500_000);
+    return Stream.of(
+        "SETRANGE new 100000000 " + large,
+        "APPEND source " + large,
+        "Q.MPUT q HEADER h " + "h".repeat(2000) + " VALUES 15000" + " job".repeat(15_000));
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource
+  void largeArgumentsThatNeedMore(String command) {
+    given("SETRANGE source 7500000 x");
+    fill("");
+    assertRefusedWithoutEviction(command);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SETRANGE new 1", "APPEND new", "APPEND filler:0", "Q.MPUT q VALUES 1"})
+  void largeArgumentsEvictIfAllFits(String command) {
+    fill("");
+    given(command + " " + "v".repeat(1_500_000));
+    assertThat(local.engine.memory().stored()).isLessThan(local.engine.memory().heapLimit());
+  }
+
+  @Test
+  void largeArgumentsOfAWrongCommandEvictNothing() {
+    fill("");
+    String keys = client.send("DBSIZE");
+    assertThat(client.send("RESTORE new 0 " + "v".repeat(1_500_000))).startsWith("-ERR DUMP");
+    assertThat(client.send("DBSIZE")).isEqualTo(keys);
+  }
+
+  @Test
+  void theKeysThatSortReadsThroughPatternsStay() {
+    usePolicy(MaxmemoryPolicy.ALLKEYS_RANDOM);
+    int size = 150;
+    for (int i = 0; i < size; i++) {
+      given(
+          "RPUSH ids " + i + "; SET weight:" + i + " " + -i + "; SET text:" + i + " " + i + VALUE);
+    }
+    fill("");
+
+    assertThat(client.send("SORT ids BY weight:* GET text:* STORE result")).isEqualTo(":" + size);
+    for (int i = 0; i < size; i++) {
+      assertThat(client.send("LINDEX result " + i)).isEqualTo((size - 1 - i) + VALUE);
+    }
   }
 }
