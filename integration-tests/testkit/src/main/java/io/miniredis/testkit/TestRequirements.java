@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -49,6 +50,28 @@ public final class TestRequirements {
       } catch (IOException e) {
         that(false, "cannot bind " + host + ". On macOS: sudo ifconfig lo0 alias " + host);
       }
+    }
+  }
+
+  /**
+   * Skips a test on a machine without IPv6, also with {@code CI=true}: containers often have none.
+   */
+  public static void ipv6() {
+    try (Socket probe = new Socket()) {
+      probe.bind(new InetSocketAddress("::1", 0));
+    } catch (IOException e) {
+      skip("this machine has no IPv6");
+    }
+  }
+
+  /** Skips a test where the system forbids network namespaces, also with {@code CI=true}. */
+  public static void networkNamespaces() {
+    boolean permitted =
+        Stream.of("unshare", "nsenter", "ip").allMatch(name -> Programs.find(name).isPresent())
+            && Launcher.of("unshare", "-rn", "ip", "link", "add", "type", "veth").tryRun().status()
+                == 0;
+    if (!permitted) {
+      skip("cannot create network namespaces with unshare, nsenter and ip");
     }
   }
 

@@ -58,7 +58,8 @@ public record ConsoleEngine(
   /** The address of the page, for a browser on this machine. */
   public static String uri(Engine engine, NetworkServer network) {
     String bind = engine.config().get(Settings.CONSOLE_BIND);
-    String host = Set.of("*", "0.0.0.0", "::").contains(bind) ? "127.0.0.1" : bind;
+    String host =
+        Set.of("*", "0.0.0.0").contains(bind) ? "127.0.0.1" : bind.equals("::") ? "::1" : bind;
     return String.format(
         Locale.ROOT,
         "%s://%s:%s/",

@@ -35,7 +35,9 @@ public record MonitoredEngine(
    * @throws IOException if it cannot listen there
    */
   public Runnable serve() throws IOException {
-    String bind = server.engine().config().get(Settings.METRICS_BIND);
+    String address = server.engine().config().get(Settings.METRICS_BIND);
+    // Any wildcard is both address families: the cluster decides which one its probes use.
+    String bind = address.equals("0.0.0.0") || address.equals("::") ? "*" : address;
     return ServiceLoader.load(EndpointProvider.class, EndpointProvider.class.getClassLoader())
         .findFirst()
         .orElseThrow(

@@ -9,11 +9,13 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -21,6 +23,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -45,6 +48,7 @@ final class HttpPort implements HttpListener {
   /**
    * Starts the port's thread, and listens on the given address.
    *
+   * @param bind {@code *} is both address families; {@code 0.0.0.0} and {@code ::} are one each
    * @param transport prepares a new connection, and then runs the given action to start serving
    *     HTTP on it
    */
@@ -58,13 +62,17 @@ final class HttpPort implements HttpListener {
       throws IOException {
     var address =
         new InetSocketAddress(bind.equals("*") ? null : InetAddress.getByName(bind), port);
+    ChannelFactory<ServerChannel> sockets =
+        bind.equals("*")
+            ? NioServerSocketChannel::new
+            : new BindAddresses(List.of(address.getAddress()))::newSocket;
     loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("mini-redis-http", true), NioIoHandler.newFactory());
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
-            .channel(NioServerSocketChannel.class)
+            .channelFactory(sockets)
             .handler(new AcceptFailureHandler(scheduler))
             // No pool: it would keep direct memory that a small server needs for its clients.
             .childOption(ChannelOption.ALLOCATOR, new UnpooledByteBufAllocator(false))

@@ -8,23 +8,30 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A transport of Netty: epoll or NIO.
  *
  * @param name as the setting {@code transport} names it
+ * @param ipv4Socket creates a listening socket for an IPv4 address
+ * @param ipv6Socket the same for IPv6: see {@link #isDualStack}
  * @param unixAddress creates the address of a Unix socket from its path
  */
 record NettyTransport(
     String name,
     IoHandlerFactory handlers,
-    Class<? extends ServerChannel> serverChannel,
+    Supplier<ServerChannel> ipv4Socket,
+    Supplier<ServerChannel> ipv6Socket,
     Class<? extends ServerChannel> unixServerChannel,
     Function<String, SocketAddress> unixAddress) {
 
@@ -49,6 +56,11 @@ record NettyTransport(
    */
   boolean isSynchronous() {
     return name.equals("epoll");
+  }
+
+  /** Whether a socket on {@code ::} also takes the port on all IPv4 addresses. */
+  boolean isDualStack() {
+    return name.equals("nio");
   }
 
   /** Whether replies can go from a {@link StagingBuffer} to the descriptor of a channel. */
@@ -87,7 +99,8 @@ record NettyTransport(
     return new NettyTransport(
         "nio",
         NioIoHandler.newFactory(),
-        NioServerSocketChannel.class,
+        () -> new NioServerSocketChannel(SelectorProvider.provider(), SocketProtocolFamily.INET),
+        NioServerSocketChannel::new,
         NioServerDomainSocketChannel.class,
         UnixDomainSocketAddress::of);
   }
@@ -96,13 +109,33 @@ record NettyTransport(
     return new NettyTransport(
         "epoll",
         EpollIoHandler.newFactory(),
-        EpollServerSocketChannel.class,
+        EpollSockets::ipv4,
+        EpollSockets::ipv6,
         EpollServerDomainSocketChannel.class,
         DomainSocketAddress::new);
   }
 
-  private static void require(
-      Transport wanted, boolean available, java.util.function.Supplier<Throwable> why) {
+  /** A class of its own, so that the JVM verifies it only where epoll is on the class path. */
+  private static final class EpollSockets {
+    private static final int IPPROTO_IPV6 = 41;
+    private static final int IPV6_V6ONLY = 26;
+    private static final IntegerUnixChannelOption ONLY_IPV6 =
+        new IntegerUnixChannelOption("IPV6_V6ONLY", IPPROTO_IPV6, IPV6_V6ONLY);
+
+    private EpollSockets() {}
+
+    static ServerChannel ipv4() {
+      return new EpollServerSocketChannel(SocketProtocolFamily.INET);
+    }
+
+    static ServerChannel ipv6() {
+      ServerChannel socket = new EpollServerSocketChannel(SocketProtocolFamily.INET6);
+      socket.config().setOption(ONLY_IPV6, 1);
+      return socket;
+    }
+  }
+
+  private static void require(Transport wanted, boolean available, Supplier<Throwable> why) {
     if (!available) {
       Throwable cause = why.get();
       throw new IllegalArgumentException(

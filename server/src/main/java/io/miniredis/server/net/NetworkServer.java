@@ -114,8 +114,8 @@ public final class NetworkServer implements AutoCloseable {
         new Listeners(
             engine.config(),
             tls,
-            new TcpListener(tcp(new Accepted(), Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
-            new TcpListener(tcp(new AcceptedTls(), Settings.MAX_NEW_TLS_CONNECTIONS_PER_CYCLE)),
+            tcp(new Accepted(), Settings.MAX_NEW_CONNECTIONS_PER_CYCLE),
+            tcp(new AcceptedTls(), Settings.MAX_NEW_TLS_CONNECTIONS_PER_CYCLE),
             new UnixListener(
                 accepting(new Accepted(), this::paceUnixSocket)
                     .channel(transport.unixServerChannel()),
@@ -144,21 +144,24 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /**
-   * Creates the bootstrap for a listening TCP socket.
+   * Creates a TCP listener that has no socket yet.
    *
    * @param accepted the handler for each accepted connection
    * @param batch the setting for the number of connections to accept at a time
    */
-  private ServerBootstrap tcp(ChannelHandler accepted, Setting<Integer> batch) {
+  private TcpListener tcp(ChannelHandler accepted, Setting<Integer> batch) {
     var batches = new ServerChannelRecvByteBufAllocator();
     engine.config().follow(batch, batches::maxMessagesPerRead);
-    return accepting(
-            accepted,
-            listener ->
-                listener.pipeline().addLast(new AcceptBackpressure(batches::maxMessagesPerRead)))
-        .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
-        .channel(transport.serverChannel())
-        .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
+    ServerBootstrap bootstrap =
+        accepting(
+                accepted,
+                listener ->
+                    listener
+                        .pipeline()
+                        .addLast(new AcceptBackpressure(batches::maxMessagesPerRead)))
+            .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
+            .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
+    return new TcpListener(bootstrap, transport);
   }
 
   /**
@@ -261,7 +264,7 @@ public final class NetworkServer implements AutoCloseable {
   public void listen(Setting<Integer> setting, ChannelHandler accepted) throws IOException {
     Config config = engine.config();
     try {
-      var listener = new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE));
+      TcpListener listener = tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE);
       int port = listener.listen(config.get(Settings.BIND), config.integer(setting));
       config.put(setting, port);
       config.onChange(Settings.BIND, names -> bind(listener, names, port));
@@ -280,8 +283,7 @@ public final class NetworkServer implements AutoCloseable {
   public int listenForHealthChecks(Supplier<@Nullable String> whyUnhealthy) throws IOException {
     var handler = new HealthCheckHandler(loops, whyUnhealthy);
     try {
-      return new TcpListener(tcp(handler, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE))
-          .listen(List.of("127.0.0.1"), 0);
+      return tcp(handler, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE).listen(List.of("127.0.0.1"), 0);
     } finally {
       NettyThreadLocals.remove();
     }

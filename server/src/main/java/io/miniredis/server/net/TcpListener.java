@@ -2,13 +2,15 @@ package io.miniredis.server.net;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,36 +39,36 @@ final class TcpListener {
   private static final int MAX_TRIES = 10;
 
   private final ServerBootstrap bootstrap;
+  private final NettyTransport transport;
   private final Map<InetSocketAddress, Channel> sockets = new LinkedHashMap<>();
   private List<String> names = List.of();
+  private volatile BindAddresses served = BindAddresses.of(List.of());
   private volatile boolean beyondLoopback;
 
-  TcpListener(ServerBootstrap bootstrap) {
+  /** Takes a bootstrap without a channel type, since each address family has its own. */
+  TcpListener(ServerBootstrap bootstrap, NettyTransport transport) {
     this.bootstrap = bootstrap;
+    this.transport = transport;
   }
 
   /**
    * Listens on exactly these addresses. A failure changes nothing.
    *
    * @param names addresses in the form of the setting {@code bind}: {@code *} and {@code ::*} are
-   *     all addresses; one after a minus may be missing on this machine, but not in use by another
-   *     program
+   *     all addresses of IPv4 and of IPv6; one after a minus may be missing on this machine, but
+   *     not in use by another program
    * @param port 0 for a free one, the same for all addresses
    * @return the port; 0 if there are no names
    * @throws IOException if an address is not available, or none is
    */
   int listen(List<String> names, int port) throws IOException {
     List<InetSocketAddress> before = List.copyOf(sockets.keySet());
+    BindAddresses servedBefore = served;
+    served = BindAddresses.of(names);
     List<InetSocketAddress> wanted = new ArrayList<>();
-    for (String name : names) {
-      try {
-        wanted.add(address(name, port));
-      } catch (UnknownHostException e) {
-        continue; // the attempt to open it reports the error
-      }
-    }
-    if (wanted.contains(address("::", port))) {
-      wanted.remove(address("*", port)); // :: accepts IPv4 too
+    served.all().forEach(address -> wanted.add(new InetSocketAddress(address, port)));
+    if (transport.isDualStack() && wanted.contains(address("::", port))) {
+      wanted.removeIf(address -> address.getAddress() instanceof Inet4Address);
     }
     close(before.stream().filter(address -> !wanted.contains(address)).toList());
     for (int tries = port == 0 ? MAX_TRIES : 1; ; tries--) {
@@ -78,6 +80,7 @@ final class TcpListener {
       } catch (IOException e) {
         close(sockets.keySet().stream().filter(address -> !before.contains(address)).toList());
         if (tries == 1 || !isTaken(e.getCause())) {
+          served = servedBefore;
           restore(before);
           throw e;
         }
@@ -110,11 +113,14 @@ final class TcpListener {
     for (String name : ordered(names)) {
       try {
         InetSocketAddress address = address(name, bound);
-        bound = isOpen(address) ? bound : bind(address);
+        if (sharesIpv6Socket(address)) {
+          requireLocal(address);
+        } else if (!sockets.containsKey(address)) {
+          bound = bind(address);
+        }
       } catch (IOException e) {
-        missing =
-            new IOException(
-                "cannot listen on " + host(name) + " port " + bound + ": " + reason(e), e);
+        String where = BindAddresses.host(name) + " port " + bound;
+        missing = new IOException("cannot listen on " + where + ": " + reason(e), e);
         if (!name.startsWith("-") || isTaken(e) || isForbidden(e)) {
           throw missing;
         }
@@ -151,26 +157,45 @@ final class TcpListener {
   }
 
   /**
-   * Returns a copy of the bind addresses with the IPv6 wildcard first, since its socket also
-   * accepts IPv4 connections.
+   * Returns a copy of the bind addresses with the IPv6 wildcard first, since its socket may also
+   * serve those of IPv4.
    */
   private static List<String> ordered(List<String> names) {
     List<String> ordered = new ArrayList<>(names);
-    ordered.sort(Comparator.comparing(name -> !ALL_OF_IPV6.contains(host(name))));
+    ordered.sort(Comparator.comparing(name -> !ALL_OF_IPV6.contains(BindAddresses.host(name))));
     return ordered;
   }
 
-  private boolean isOpen(InetSocketAddress address) throws IOException {
-    return sockets.containsKey(address)
-        || (address.getAddress() instanceof Inet4Address all
-            && all.isAnyLocalAddress()
-            && sockets.containsKey(address("::", address.getPort())));
+  private boolean sharesIpv6Socket(InetSocketAddress address) throws IOException {
+    return transport.isDualStack()
+        && address.getAddress() instanceof Inet4Address
+        && sockets.containsKey(address("::", address.getPort()));
+  }
+
+  /** Fails as a socket of its own would if this machine does not have the address. */
+  private static void requireLocal(InetSocketAddress address) throws IOException {
+    try (Socket probe = new Socket()) {
+      probe.bind(new InetSocketAddress(address.getAddress(), 0));
+    }
+  }
+
+  private ServerChannel newSocket(InetSocketAddress address) {
+    if (address.getAddress() instanceof Inet4Address) {
+      return transport.ipv4Socket().get();
+    }
+    ServerChannel socket = transport.ipv6Socket().get();
+    if (transport.isDualStack() && address.getAddress().isAnyLocalAddress()) {
+      socket.pipeline().addLast(BindAddresses.filter(() -> served));
+    }
+    return socket;
   }
 
   private int bind(InetSocketAddress address) throws IOException {
-    boolean inLoop = bootstrap.config().group().next().inEventLoop();
+    ChannelFactory<ServerChannel> factory = () -> newSocket(address);
+    ServerBootstrap own = bootstrap.clone().channelFactory(factory);
+    boolean inLoop = own.config().group().next().inEventLoop();
     ChannelFuture bound =
-        inLoop ? bindInLoop(address) : bootstrap.bind(address).awaitUninterruptibly();
+        inLoop ? bindInLoop(own, address) : own.bind(address).awaitUninterruptibly();
     Throwable cause = bound.cause();
     if (cause != null) {
       throw cause instanceof IOException e ? e : new IOException(cause);
@@ -184,7 +209,7 @@ final class TcpListener {
    * Binds a socket from within its own event loop. It starts accepting only in a later task, when
    * Netty has installed its acceptor.
    */
-  private ChannelFuture bindInLoop(InetSocketAddress address) {
+  private static ChannelFuture bindInLoop(ServerBootstrap bootstrap, InetSocketAddress address) {
     ChannelFuture registered = bootstrap.register();
     if (!registered.isSuccess()) {
       return registered;
@@ -236,12 +261,6 @@ final class TcpListener {
   }
 
   private static InetSocketAddress address(String name, int port) throws IOException {
-    String host = host(name);
-    String numeric = host.equals("*") ? "0.0.0.0" : host.equals("::*") ? "::" : host;
-    return new InetSocketAddress(InetAddress.getByName(numeric), port);
-  }
-
-  private static String host(String name) {
-    return name.startsWith("-") ? name.substring(1) : name;
+    return new InetSocketAddress(BindAddresses.resolve(name), port);
   }
 }

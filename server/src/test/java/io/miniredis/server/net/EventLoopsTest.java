@@ -113,7 +113,8 @@ class EventLoopsTest {
             new NettyTransport(
                 nio.name(),
                 handlers,
-                nio.serverChannel(),
+                nio.ipv4Socket(),
+                nio.ipv6Socket(),
                 nio.unixServerChannel(),
                 nio.unixAddress()));
     try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.FreePorts;
@@ -12,11 +13,15 @@ import io.miniredis.testkit.TestClient;
 import io.miniredis.testkit.TestRequirements;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.logging.LoggingHandler;
+import io.netty.util.concurrent.PromiseNotifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -124,20 +129,29 @@ class TcpListenerTest {
   void aFreePortIsFreeOnAllAddresses() throws IOException {
     TestRequirements.loopbackAliases();
     List<ServerSocket> others = new ArrayList<>();
-    ServerBootstrap bootstrap =
-        new ServerBootstrap() {
+    ChannelHandler takesThePortOnTheOtherAddress =
+        new ChannelOutboundHandlerAdapter() {
           @Override
-          public ChannelFuture bind(SocketAddress address) {
-            ChannelFuture bound = super.bind(address).awaitUninterruptibly();
+          public boolean isSharable() {
+            return true;
+          }
+
+          @Override
+          public void bind(ChannelHandlerContext ctx, SocketAddress address, ChannelPromise done) {
+            ChannelFuture bound = ctx.bind(address); // complete, since this is the event loop
             if (bound.isSuccess() && others.size() < 2) {
-              others.add(listen("127.0.0.2", bound.channel().localAddress()));
+              others.add(listen("127.0.0.2", ctx.channel().localAddress()));
             }
-            return bound;
+            PromiseNotifier.cascade(bound, done);
           }
         };
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    bootstrap.group(loop).channel(NioServerSocketChannel.class).childHandler(new LoggingHandler());
-    TcpListener tcpListener = new TcpListener(bootstrap);
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(loop)
+            .handler(takesThePortOnTheOtherAddress)
+            .childHandler(new LoggingHandler());
+    TcpListener tcpListener = new TcpListener(bootstrap, NettyTransport.of(Transport.NIO));
     int port = tcpListener.listen(List.of("127.0.0.1", "127.0.0.2"), 0);
     assertThat(others).hasSize(2).noneMatch(other -> other.getLocalPort() == port);
     assertThatThrownBy(() -> new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2")))

@@ -16,21 +16,23 @@ import io.miniredis.server.engine.admission.PreAuthBudget;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.net.AcceptFailureHandler;
+import io.miniredis.server.net.BindAddresses;
 import io.miniredis.server.net.NettyLoop;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -41,6 +43,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -91,7 +94,7 @@ public final class TcpBus implements ClusterBus {
   volatile String group = ""; // the ID of this node's Raft group, once it has one
   private final Config config;
   private final int port;
-  private final String bind;
+  private final List<String> bindNames;
   private final EventLoopGroup loop;
   private final ExecutorService nodeThread = Executors.newSingleThreadExecutor(threads("messages"));
   private final Map<BusService, Function<ByteBuffer, CompletableFuture<byte[]>>> handlers =
@@ -118,7 +121,8 @@ public final class TcpBus implements ClusterBus {
   public TcpBus(Config config, NodeAddress self) throws IOException {
     this.security = new BusSecurity(config, this::awaitReview);
     this.self = self;
-    this.bind = config.get(Settings.BIND).stream().findFirst().orElse("*").replaceFirst("^-", "");
+    List<String> names = config.get(Settings.BIND);
+    this.bindNames = names.isEmpty() ? List.of("*", "::*") : names;
     this.config = config;
     this.port = listeningPort(config, self);
     this.loop = new MultiThreadIoEventLoopGroup(1, threads("io"), NioIoHandler.newFactory());
@@ -165,10 +169,15 @@ public final class TcpBus implements ClusterBus {
         message ->
             CompletableFuture.completedFuture(message).thenComposeAsync(handler, nodeThread));
     InetSocketAddress address = listeningAddress();
+    BindAddresses served =
+        address.getAddress() != null && !address.getAddress().isAnyLocalAddress()
+            ? new BindAddresses(List.of(address.getAddress()))
+            : BindAddresses.of(bindNames);
+    ChannelFactory<ServerChannel> sockets = served::newSocket;
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
-            .channel(NioServerSocketChannel.class)
+            .channelFactory(sockets)
             .handler(new AcceptFailureHandler(Scheduler.system()))
             .childHandler(pipeline(this::accept))
             .bind(address)
@@ -196,18 +205,19 @@ public final class TcpBus implements ClusterBus {
   /**
    * Returns the address to listen on: the node's own address if this machine has it, else the first
    * address of {@code bind}. With {@code bind *}, a node with a host name listens on all
-   * interfaces, because the name's address may change, or be a loopback address on this machine
-   * only.
+   * interfaces, in the address families of {@code bind}, because the name's address may change, or
+   * be a loopback address on this machine only.
    */
   private InetSocketAddress listeningAddress() {
+    String bind = bindNames.get(0).replaceFirst("^-", "");
     if (self.hasName() && bind.endsWith("*")) {
-      return new InetSocketAddress(port);
+      return new InetSocketAddress("0.0.0.0", port);
     }
     InetAddress own = resolver.ownAddress(self);
     if (own != null) {
       return new InetSocketAddress(own, port);
     }
-    return bind.endsWith("*") ? new InetSocketAddress(port) : new InetSocketAddress(bind, port);
+    return new InetSocketAddress(bind.endsWith("*") ? "0.0.0.0" : bind, port);
   }
 
   /**
