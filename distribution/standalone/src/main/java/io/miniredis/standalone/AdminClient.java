@@ -81,7 +81,8 @@ final class AdminClient implements AutoCloseable {
     RespConnection connection =
         new RespConnection(
             new Socket(Proxy.NO_PROXY),
-            new RemoteServer(address.host(), address.port(), List.of(), tls, null),
+            new RemoteServer(
+                address.host(), address.port(), List.of(), tls, /* verifiesName= */ false, null),
             host,
             timeoutMillis);
     connections.put(node, connection);

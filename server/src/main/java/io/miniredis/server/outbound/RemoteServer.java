@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param auth the words of the command AUTH; empty to send none
  * @param tls the settings for TLS; null for plain TCP
+ * @param verifiesName whether the certificate must have an {@linkplain
+ *     io.miniredis.server.tls.ExpectedPeerNames expected name}. A tool that takes the options of
+ *     redis-cli checks only the authority, as that does
  * @param source the local address to connect from; null for any
  */
 public record RemoteServer(
@@ -18,4 +21,15 @@ public record RemoteServer(
     int port,
     List<ByteBuffer> auth,
     @Nullable Config tls,
-    @Nullable InetSocketAddress source) {}
+    boolean verifiesName,
+    @Nullable InetSocketAddress source) {
+  /** A server whose name is verified. */
+  public RemoteServer(
+      String host,
+      int port,
+      List<ByteBuffer> auth,
+      @Nullable Config tls,
+      @Nullable InetSocketAddress source) {
+    this(host, port, auth, tls, true, source);
+  }
+}

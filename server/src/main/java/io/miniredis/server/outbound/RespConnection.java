@@ -2,6 +2,7 @@ package io.miniredis.server.outbound;
 
 import io.miniredis.backport.Timeouts;
 import io.miniredis.protocol.ReplyParser;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.tls.ExpectedPeerNames;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsException;
@@ -18,6 +19,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
@@ -40,6 +42,7 @@ public final class RespConnection implements AutoCloseable {
 
   private final Socket tcp;
   private final @Nullable SSLSession session;
+  private final @Nullable X509Certificate ownCertificate;
   private final InputStream in;
   private final OutputStream out;
   private int timeoutMillis;
@@ -72,11 +75,20 @@ public final class RespConnection implements AutoCloseable {
       SSLSocket secure = tls == null ? null : tls.connect(tcp, server.host(), server.port());
       Socket socket = secure == null ? tcp : secure;
       session = secure == null ? null : secure.getSession();
+      ownCertificate = tls == null ? null : tls.certificate();
+      verifyName(server);
       in = new BufferedInputStream(socket.getInputStream());
       out = new BufferedOutputStream(new TimedOutput(socket.getOutputStream()), PIECE);
     } catch (IOException | TlsException | RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  private void verifyName(RemoteServer server) throws TlsException {
+    Config tls = server.tls();
+    if (server.verifiesName() && tls != null && session != null && ownCertificate != null) {
+      new ExpectedPeerNames(tls).check(session, server.host(), ownCertificate);
     }
   }
 
@@ -103,9 +115,7 @@ public final class RespConnection implements AutoCloseable {
    * @throws TlsException if the server's name is no longer expected
    */
   void reuse(RemoteServer server, long timeoutMillis) throws IOException, TlsException {
-    if (session != null && server.tls() != null) {
-      new ExpectedPeerNames(server.tls()).check(session);
-    }
+    verifyName(server);
     setTimeout(timeoutMillis);
     tcp.setSoTimeout(this.timeoutMillis);
     mayBeStale = true;

@@ -19,7 +19,6 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -49,7 +48,7 @@ public final class SelfSignedCertificate {
 
   private final X509Certificate certificate;
   private final String pem;
-  private final KeyManager[] keyManagers;
+  private final TlsKeyMaterial keyMaterial;
 
   private SelfSignedCertificate() {
     try {
@@ -65,7 +64,7 @@ public final class SelfSignedCertificate {
           "-----BEGIN CERTIFICATE-----\n"
               + Base64.getMimeEncoder(64, ascii("\n")).encodeToString(der)
               + "\n-----END CERTIFICATE-----\n";
-      keyManagers = TlsKeyMaterial.managers(keys.getPrivate(), List.of(certificate));
+      keyMaterial = new TlsKeyMaterial(keys.getPrivate(), List.of(certificate));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JVM cannot generate a certificate", e);
     }
@@ -116,8 +115,8 @@ public final class SelfSignedCertificate {
     return text.getBytes(US_ASCII);
   }
 
-  KeyManager[] keyManagers() {
-    return keyManagers.clone();
+  TlsKeyMaterial keyMaterial() {
+    return keyMaterial;
   }
 
   /** The certificate in PEM, without its key. */

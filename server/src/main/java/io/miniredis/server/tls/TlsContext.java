@@ -19,15 +19,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * The state of the settings {@code tls-*} with the contents of their files at one time. Immutable,
@@ -42,7 +39,8 @@ public final class TlsContext {
 
   private final SSLContext server;
   private final SSLContext client;
-  private final TrustManager[] trusted;
+  private final TrustedCertificates trusted;
+  private final X509Certificate certificate;
   private final ExpectedPeerNames peerNames;
   private final SSLParameters parameters;
   private final boolean resumes;
@@ -67,17 +65,18 @@ public final class TlsContext {
               + " clients in without a certificate)");
     }
     checkDhParameters(config.path(Settings.TLS_DH_PARAMS_FILE));
-    KeyManager[] own =
-        selfSigned
-            ? SelfSignedCertificate.ofThisJvm().keyManagers()
-            : TlsKeyMaterial.load(cert, key, config.get(Settings.TLS_KEY_FILE_PASS));
     trusted = TrustedCertificates.load(caFile, caDirectory);
+    TlsKeyMaterial own =
+        selfSigned
+            ? SelfSignedCertificate.ofThisJvm().keyMaterial()
+            : TlsKeyMaterial.load(cert, key, config.get(Settings.TLS_KEY_FILE_PASS), trusted);
+    certificate = own.certificate();
     peerNames = new ExpectedPeerNames(config);
     try {
       server = SSLContext.getInstance("TLS");
-      server.init(own, trusted, null);
+      server.init(own.managers(), trusted.managers(), null);
       client = SSLContext.getInstance("TLS");
-      client.init(outgoing(config, own), trusted, null);
+      client.init(outgoing(config, own, trusted).managers(), trusted.managers(), null);
     } catch (GeneralSecurityException e) {
       throw new TlsException("TLS is not available in this JVM: " + e.getMessage());
     }
@@ -122,12 +121,13 @@ public final class TlsContext {
     }
   }
 
-  private static KeyManager[] outgoing(Config config, KeyManager[] own) throws TlsException {
+  private static TlsKeyMaterial outgoing(
+      Config config, TlsKeyMaterial own, TrustedCertificates trusted) throws TlsException {
     String cert = config.path(Settings.TLS_CLIENT_CERT_FILE);
     String key = config.path(Settings.TLS_CLIENT_KEY_FILE);
     return cert.isEmpty() || key.isEmpty()
         ? own
-        : TlsKeyMaterial.load(cert, key, config.get(Settings.TLS_CLIENT_KEY_FILE_PASS));
+        : TlsKeyMaterial.load(cert, key, config.get(Settings.TLS_CLIENT_KEY_FILE_PASS), trusted);
   }
 
   private static SSLParameters parameters(Config config, SSLParameters enabled)
@@ -237,21 +237,23 @@ public final class TlsContext {
   }
 
   private boolean isFromAuthority(SSLEngine connection) {
-    if (trusted.length == 0 || !(trusted[0] instanceof X509TrustManager authorities)) {
-      return false;
-    }
     try {
       Certificate[] shown = connection.getSession().getPeerCertificates();
       X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
       if (connection.getUseClientMode()) {
-        authorities.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+        trusted.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
       } else {
-        authorities.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+        trusted.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
       }
       return true;
     } catch (SSLPeerUnverifiedException | CertificateException e) {
       return false;
     }
+  }
+
+  /** The certificate of {@code tls-cert-file}. */
+  public X509Certificate certificate() {
+    return certificate;
   }
 
   /** Whether clients may resume sessions; if not, each session must be invalidated. */
@@ -260,17 +262,16 @@ public final class TlsContext {
   }
 
   /**
-   * Starts TLS as the client of another server, which must have a trusted certificate.
+   * Starts TLS as the client of another server, which must have a trusted certificate. The caller
+   * checks its name with {@link ExpectedPeerNames}.
    *
    * @param tcp the connection; its read timeout limits the handshake
-   * @throws TlsException if the certificate lacks the expected name
    */
-  public SSLSocket connect(Socket tcp, String host, int port) throws IOException, TlsException {
+  public SSLSocket connect(Socket tcp, String host, int port) throws IOException {
     SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket(tcp, host, port, true);
     socket.setEnabledProtocols(parameters.getProtocols());
     socket.setEnabledCipherSuites(parameters.getCipherSuites());
     socket.startHandshake();
-    peerNames.check(socket.getSession());
     return socket;
   }
 }

@@ -13,20 +13,35 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
-/** Loads a certificate with its chain and private key. */
+/** A certificate with its chain and private key. */
 final class TlsKeyMaterial {
   private static final char[] NO_PASSWORD = {}; // of an in-memory key store
 
-  private TlsKeyMaterial() {}
+  private final X509Certificate certificate;
+  private final KeyManager[] managers;
+
+  TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+    KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
+    factory.init(store, NO_PASSWORD);
+    certificate = chain.get(0);
+    managers = factory.getKeyManagers();
+  }
 
   /**
    * Loads certificate and key.
    *
    * @param certFile the certificate, then the others of its chain
    * @param password the key's password; may be empty
+   * @param authorities complete the chain if the file has only the certificate
    * @throws TlsException if one cannot be read, or they do not match
    */
-  static KeyManager[] load(String certFile, String keyFile, String password) throws TlsException {
+  static TlsKeyMaterial load(
+      String certFile, String keyFile, String password, TrustedCertificates authorities)
+      throws TlsException {
     List<X509Certificate> chain;
     try {
       chain = CertificateReader.ofFile(Path.of(certFile));
@@ -38,20 +53,18 @@ final class TlsKeyMaterial {
       if (!belongs(key, chain.get(0).getPublicKey())) {
         throw new IOException("it is not the key of the certificate in " + certFile);
       }
-      return managers(key, chain);
+      return new TlsKeyMaterial(key, authorities.complete(chain));
     } catch (IOException | GeneralSecurityException | InvalidPathException e) {
       throw new TlsException("Failed to load private key: " + keyFile + ": " + e.getMessage());
     }
   }
 
-  static KeyManager[] managers(PrivateKey key, List<X509Certificate> chain)
-      throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-    KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
-    managers.init(store, NO_PASSWORD);
-    return managers.getKeyManagers();
+  X509Certificate certificate() {
+    return certificate;
+  }
+
+  KeyManager[] managers() {
+    return managers.clone();
   }
 
   private static boolean belongs(PrivateKey key, PublicKey certified)

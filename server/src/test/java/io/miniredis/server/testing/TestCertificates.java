@@ -79,6 +79,22 @@ public final class TestCertificates {
     }
   }
 
+  /** Issues a certificate that is for one DNS name, and not for this machine. */
+  public Issued issueOnlyFor(String name) {
+    try {
+      X509Bundle bundle =
+          new CertificateBuilder()
+              .ecp256()
+              .subject("CN=" + name)
+              .addSanDnsName(name)
+              .buildIssuedBy(authority);
+      return new Issued(
+          bundle, write(bundle.getCertificatePathPEM()), write(bundle.getPrivateKeyPEM()));
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   /** Writes a file with a unique name. */
   public Path write(String pem) {
     try {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.IpNetwork;
 import io.netty.pkitesting.CertificateBuilder;
+import java.security.cert.X509Certificate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,5 +44,38 @@ class ExpectedPeerNamesTest {
 
     assertThat(new ExpectedPeerNames(config).accept(builder.buildSelfSigned().getCertificate()))
         .isEqualTo(matches);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // dialed,        the peer's name, own name
+    "db.example.com,  db.example.com,  replica,         true",
+    "DB.example.com., db.example.com,  replica,         true",
+    "db.example.com,  *.example.com,   replica,         true",
+    "10.0.0.1,        10.0.0.1,        replica,         true",
+    "[2001:db8:0::1], 2001:db8::1,     replica,         true",
+    "10.0.0.1,        redis,           redis,           true",
+    "10.0.0.1,        *.redis.svc,     *.redis.svc,     true",
+    "10.0.0.1,        billing,         redis,           false",
+    "10.0.0.1,        10.0.0.2,        redis,           false",
+    "10.0.0.1,        *.0.0.1,         redis,           false",
+    "10.0.0.1,        pay.example.com, *.example.com,   false",
+    "db.example.com,  pay.example.com, app.example.com, false"
+  })
+  void byDefaultTheDialedHostOrAnOwnNameMatches(
+      String host, String peer, String own, boolean matches) throws Exception {
+    assertThat(ExpectedPeerNames.acceptByDefault(certificate(peer), host, certificate(own)))
+        .isEqualTo(matches);
+  }
+
+  private static X509Certificate certificate(String name) throws Exception {
+    CertificateBuilder builder =
+        new CertificateBuilder().ecp256().subject("O=Tests").setIsCertificateAuthority(true);
+    if (IpNetwork.address(name) != null) {
+      builder.addSanIpAddress(name);
+    } else {
+      builder.subject("CN=" + name);
+    }
+    return builder.buildSelfSigned().getCertificate();
   }
 }

@@ -114,7 +114,7 @@ record KeyMigration(
       return new Outcome(taken, error, null, rounds);
     } catch (TlsException e) {
       LOG.warn("MIGRATE cannot use TLS: {}", e.getMessage());
-      return new Outcome(taken, error, CONNECTING, rounds);
+      return new Outcome(taken, error, CONNECTING + ": " + e.getMessage(), rounds);
     } catch (IOException | IllegalArgumentException e) {
       if (connection != null && connection.mayBeStale() && !(e instanceof SocketTimeoutException)) {
         return run(address); // retry over a new connection

@@ -62,7 +62,7 @@ public interface TlsSettings {
   /** Use TLS between nodes, and for MIGRATE; a running node refuses a change. */
   Setting<Boolean> TLS_CLUSTER = TLS.bool("tls-cluster", false).with(EFFECTIVE);
 
-  /** Accepted names in the certificates of other servers; empty accepts any (Redis 8.10). */
+  /** Accepted names in other servers' certificates, instead of the dialed host (Redis 8.10). */
   Setting<String> TLS_EXPECTED_PEER_NAME =
       TLS.text(
               "tls-expected-peer-name",

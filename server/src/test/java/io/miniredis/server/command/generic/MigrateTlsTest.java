@@ -86,6 +86,38 @@ class MigrateTlsTest {
   }
 
   @Test
+  void anotherServiceOfTheAuthorityGetsNothingUnlessItsNameIsExpected() {
+    TestCertificates authority = new TestCertificates(directory);
+    try (TestServer from = server(authority, authority.issueOnlyFor("redis"), "tls-cluster yes");
+        TestServer to = server(authority, authority.issueOnlyFor("billing"))) {
+      TestClient client = from.client();
+      String[] migrate = ("MIGRATE 127.0.0.1 " + to.tlsPort() + " k 0 20000 COPY").split(" ");
+      client.send("SET", "k", "v");
+      assertThat(client.send(migrate))
+          .startsWith("-IOERR")
+          .contains("is for [billing], but not for 127.0.0.1", "tls-expected-peer-name");
+      assertThat(to.client().send("DBSIZE")).isEqualTo(":0");
+
+      client.send("CONFIG", "SET", "tls-expected-peer-name", "billing");
+      assertThat(client.send(migrate)).isEqualTo("+OK");
+
+      client.send("CONFIG", "SET", "tls-expected-peer-name", "");
+      assertThat(client.send(migrate)).as("the cached connection").contains("is for [billing]");
+      assertThat(TestLogs.takeWarnings()).hasSize(2);
+    }
+  }
+
+  @Test
+  void serversWithTheSameNameNeedNoSetting() {
+    TestCertificates authority = new TestCertificates(directory);
+    try (TestServer from = server(authority, authority.issueOnlyFor("redis"), "tls-cluster yes");
+        TestServer to = server(authority, authority.issueOnlyFor("redis"))) {
+      String migrate = "MIGRATE 127.0.0.1 " + to.tlsPort() + " k 0 20000";
+      assertThat(from.client().pipeline("SET k v", migrate)).containsOnly("+OK");
+    }
+  }
+
+  @Test
   void aServerThatIsNotTrustedGetsNothing() {
     TestCertificates authority = new TestCertificates(directory);
     TestCertificates others = new TestCertificates(directory);
