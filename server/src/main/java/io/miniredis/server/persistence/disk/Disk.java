@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
  * without fsync in a crash.
  */
 public interface Disk {
-  /** The operating system's files. */
+  /** The operating system's files. New ones get mode 0640, less the umask. */
   static Disk real() {
     return new FileDisk(/* ownerOnly= */ false, new LongAdder());
   }

@@ -43,11 +43,11 @@ final class FileDisk implements Disk {
     return new FileDisk(/* ownerOnly= */ true, completedOperations);
   }
 
-  /** The attributes of a new file or directory. */
-  private FileAttribute<?>[] attributes(Path path, String ownerOnlyMode) {
-    return ownerOnly && path.getFileSystem().supportedFileAttributeViews().contains("posix")
+  /** The attributes of a new file or directory. The system subtracts the umask from the mode. */
+  private static FileAttribute<?>[] attributes(Path path, String mode) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(ownerOnlyMode))
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
         }
         : new FileAttribute<?>[0];
   }
@@ -134,7 +134,7 @@ final class FileDisk implements Disk {
           FileChannel.open(
               file,
               Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE),
-              attributes(file, "rw-------"));
+              attributes(file, ownerOnly ? "rw-------" : "rw-r-----"));
       seekToEnd(channel);
       return new FileAppender(file, channel);
     } catch (IOException e) {
@@ -193,7 +193,8 @@ final class FileDisk implements Disk {
   @Override
   public void createDirectory(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory, attributes(directory, "rwx------"));
+      Files.createDirectories(
+          directory, attributes(directory, ownerOnly ? "rwx------" : "rwxrwxrwx"));
     } catch (IOException e) {
       throw FileErrors.at(directory, e);
     }
