@@ -2,7 +2,7 @@
 # shell, busybox, redis-cli and jcmd. The image takes the place of redis and valkey/valkey.
 #
 #   docker build -t mini-redis .
-#   docker run --rm -p 6379:6379 -v mini-redis-data:/data mini-redis [redis.conf] [--any-setting value]
+#   docker run --rm -p 127.0.0.1:6379:6379 -v mini-redis-data:/data mini-redis [redis.conf] [--any-setting value]
 
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /src
@@ -36,8 +36,9 @@ COPY --from=root /root-of-image /
 COPY --from=root /opt /opt
 COPY --from=build /native /usr/lib
 ENV JAVA_HOME=/opt/java PATH=/usr/local/bin:/opt/mini-redis/bin:/opt/java/bin:/bin LC_ALL=C.UTF-8 MALLOC_ARENA_MAX=2
-# Publishing the port controls the access, so the server accepts all addresses unless a setting says otherwise.
-ENV MINI_REDIS_DEFAULT_BIND="* -::*" MINI_REDIS_DEFAULT_PROTECTED_MODE=no MINI_REDIS_DEFAULT_CONSOLE_BIND="*"
+# Clients come through a bridge, so the server listens on all addresses. Without a password, it refuses
+# peers with a public address: see ProtectedMode.
+ENV MINI_REDIS_DEFAULT_BIND="* -::*" MINI_REDIS_DEFAULT_CONSOLE_BIND="*"
 WORKDIR /data
 VOLUME /data
 EXPOSE 6379

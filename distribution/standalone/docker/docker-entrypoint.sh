@@ -29,7 +29,7 @@ case $1 in
       *)
         # Redis Stack's file, unless the command names another one.
         if [ -f /redis-stack.conf ] && [[ ${2--} == -* ]]; then
-          set -- "$1" /redis-stack.conf --dir . --protected-mode no --daemonize no "${@:2}"
+          set -- "$1" /redis-stack.conf --dir . --daemonize no "${@:2}"
         fi
         if [ -n "${REDIS_DATA_DIR-}" ]; then
           cd "$REDIS_DATA_DIR" || exit 1

@@ -1,6 +1,7 @@
 package io.miniredis.standalone;
 
 import io.miniredis.backport.Threads;
+import io.miniredis.server.config.table.ContainerImage;
 import io.miniredis.server.wiring.StartOptions;
 import java.util.concurrent.locks.LockSupport;
 
@@ -10,14 +11,11 @@ import java.util.concurrent.locks.LockSupport;
  * {@code /proc}, so it needs no writable file, no password, and no knowledge of the settings.
  */
 final class ImageHealthCheck {
-  /** The system property that {@code bin/mini-redis} sets if the script is installed beside it. */
-  private static final String ENABLED = "mini-redis.health-check";
-
   private ImageHealthCheck() {}
 
   /** Lets the server answer the health check, if it runs in the image. */
   static StartOptions addTo(StartOptions options) {
-    return Boolean.getBoolean(ENABLED)
+    return ContainerImage.isThisProcess()
         ? options.healthChecks(
             port -> Threads.startDaemon("health:" + port, ImageHealthCheck::park))
         : options;

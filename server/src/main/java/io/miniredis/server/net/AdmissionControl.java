@@ -26,12 +26,32 @@ public final class AdmissionControl {
           + " network, 'CONFIG SET protected-mode no', or start it"
           + " with '--protected-mode no'.";
 
+  private static final String PUBLIC_PEER =
+      "-DENIED Redis is running in protected mode: no password is set, so it does not accept"
+          + " connections from public addresses. Do one of these: 1) set a password, for example"
+          + " with 'docker run -e MINI_REDIS_REQUIREPASS=<password>'; 2) if only the container's"
+          + " host needs the server, publish its port with '-p 127.0.0.1:6379:6379'; 3) if the"
+          + " server is only reachable from a trusted network, start it with"
+          + " '--protected-mode no'.";
+
   private AdmissionControl() {}
 
   /** The error line for a rejected peer; null if it is accepted. */
   public static @Nullable String refusal(Config config, Users users, @Nullable SocketAddress peer) {
-    boolean guarded = config.isOn(Settings.PROTECTED_MODE) && !users.needPassword();
-    return guarded && !isThisMachine(peer) ? PROTECTED : null;
+    if (users.needPassword() || isThisMachine(peer)) {
+      return null;
+    }
+    return switch (config.get(Settings.PROTECTED_MODE)) {
+      case YES -> PROTECTED;
+      case NO -> null;
+      case PRIVATE_NETWORKS -> isPrivate(peer) ? null : PUBLIC_PEER;
+    };
+  }
+
+  private static boolean isPrivate(@Nullable SocketAddress peer) {
+    return peer instanceof InetSocketAddress inet
+        && inet.getAddress() != null
+        && PrivateNetworks.contain(inet.getAddress());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.miniredis.server.net;
 import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.ProtectedMode;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContextHolder;
 import io.miniredis.server.tls.TlsException;
@@ -12,7 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,28 @@ final class Listeners {
   private static final String NO_PORT = "Unable to listen on this port. Check server logs.";
   private static final String NO_ADDRESS = "Failed to bind to specified addresses.";
 
+  /** Who can connect without authentication, from the fewest to the most. */
+  private enum Exposure {
+    NONE(""),
+    LOCAL("local client"),
+    PRIVATE("client in a private network"),
+    ALL("IP address on the configured network interface");
+
+    final String clients;
+
+    Exposure(String clients) {
+      this.clients = clients;
+    }
+
+    static Exposure of(ProtectedMode mode) {
+      return switch (mode) {
+        case YES -> LOCAL;
+        case PRIVATE_NETWORKS -> PRIVATE;
+        case NO -> ALL;
+      };
+    }
+  }
+
   private final Config config;
   private final TlsContextHolder tls;
   private final TcpListener plain;
@@ -35,7 +58,7 @@ final class Listeners {
   private volatile int port;
   private volatile int tlsPort;
   private volatile boolean open;
-  private final AtomicInteger exposure = new AtomicInteger(); // 1: in protected mode, 2: without
+  private final AtomicReference<Exposure> exposure = new AtomicReference<>(Exposure.NONE);
 
   Listeners(
       Config config,
@@ -91,8 +114,8 @@ final class Listeners {
             && (plain.isBeyondLoopback()
                 || (secure.isBeyondLoopback()
                     && !config.get(Settings.TLS_AUTH_CLIENTS).equals("yes")));
-    int state = !isOpen ? 0 : config.isOn(Settings.PROTECTED_MODE) ? 1 : 2;
-    if (exposure.getAndSet(state) >= state) {
+    Exposure now = isOpen ? Exposure.of(config.get(Settings.PROTECTED_MODE)) : Exposure.NONE;
+    if (exposure.getAndSet(now).compareTo(now) >= 0) {
       return;
     }
     LOG.warn(
@@ -100,7 +123,7 @@ final class Listeners {
             + " Set requirepass or disable the default user, or bind to 127.0.0.1 only: see "
             + Docs.URL
             + "docs/guides/security.md",
-        state == 1 ? "local client" : "IP address on the configured network interface");
+        now.clients);
   }
 
   private int listenFirst(TcpListener listener, int wanted) throws IOException {

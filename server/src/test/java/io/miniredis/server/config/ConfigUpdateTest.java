@@ -355,9 +355,9 @@ class ConfigUpdateTest {
 
   @Test
   void valuesAreReadWithoutBoxing() {
-    config.put(Settings.PROTECTED_MODE, false);
+    config.put(Settings.RDBCOMPRESSION, false);
     config.put(Settings.MAXCLIENTS, 4_294_967_295L);
-    assertThat(config.isOn(Settings.PROTECTED_MODE)).isFalse();
+    assertThat(config.isOn(Settings.RDBCOMPRESSION)).isFalse();
     assertThat(config.isOn(Settings.LATENCY_TRACKING)).isTrue();
     assertThat(config.number(Settings.MAXCLIENTS)).isEqualTo(4_294_967_295L);
     assertThat(config.get(Settings.MAXMEMORY_POLICY)).isEqualTo(MaxmemoryPolicy.NOEVICTION);

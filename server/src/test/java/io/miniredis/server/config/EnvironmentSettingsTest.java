@@ -55,10 +55,10 @@ class EnvironmentSettingsTest {
 
     Config unset = config(image, silent.toString());
     assertThat(unset.get(Settings.BIND)).containsExactly("*", "-::*");
-    assertThat(unset.get(Settings.PROTECTED_MODE)).isFalse();
+    assertThat(unset.text(Settings.PROTECTED_MODE)).isEqualTo("no");
     Config set = config(image, loopback.toString());
     assertThat(set.get(Settings.BIND)).containsExactly("127.0.0.1");
-    assertThat(set.get(Settings.PROTECTED_MODE)).isFalse();
+    assertThat(set.text(Settings.PROTECTED_MODE)).isEqualTo("no");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.ProtectedMode;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
@@ -128,11 +129,33 @@ class AdmissionControlTest {
     assertThat(refusal("127.9.9.9")).isNull();
     assertThat(refusal("::1")).isNull();
     server.engine().config().put(Settings.MAXCLIENTS, 100L);
-    server.engine().config().put(Settings.PROTECTED_MODE, false);
+    server.engine().config().put(Settings.PROTECTED_MODE, ProtectedMode.NO);
     assertThat(refusal("192.0.2.7")).isNull();
-    server.engine().config().put(Settings.PROTECTED_MODE, true);
+    server.engine().config().put(Settings.PROTECTED_MODE, ProtectedMode.YES);
     server.engine().config().put(Settings.REQUIREPASS, "secret");
     assertThat(refusal("192.0.2.7")).isNull();
+  }
+
+  @Test
+  void theImagesDefaultAdmitsPrivateNetworksUntilTheSettingIsSet() throws UnknownHostException {
+    server.engine().config().put(Settings.PROTECTED_MODE, ProtectedMode.PRIVATE_NETWORKS);
+    String served =
+        "127.0.0.1 ::1 10.255.0.1 172.16.0.1 172.31.255.254 192.168.65.1 100.64.0.1"
+            + " 100.127.255.254 169.254.1.1 fd12::1 fe80::1 ::ffff:10.0.0.1 0.0.0.0";
+    for (String host : served.split(" ", -1)) {
+      assertThat(refusal(host)).as(host).isNull();
+    }
+    String refused =
+        "203.0.113.7 172.15.255.254 172.32.0.1 100.63.255.254 100.128.0.1 2001:db8::7"
+            + " ::ffff:203.0.113.7 64:ff9b::10.0.0.1 2002:a00:1::1";
+    for (String host : refused.split(" ", -1)) {
+      assertThat(refusal(host)).as(host).contains("set a password", "-p 127.0.0.1:6379:6379");
+    }
+
+    TestClient client = server.client();
+    assertThat(client.send("CONFIG", "GET", "protected-mode")).isEqualTo("[protected-mode yes]");
+    client.send("CONFIG", "SET", "protected-mode", "yes");
+    assertThat(refusal("10.255.0.1")).contains("only accepts connections from the loopback");
   }
 
   private @org.jspecify.annotations.Nullable String refusal(String host)

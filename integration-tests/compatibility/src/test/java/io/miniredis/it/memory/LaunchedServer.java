@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
 /** A server that {@code bin/mini-redis} starts with the JVM flags that it chooses, or the jar. */
-final class LaunchedServer implements AutoCloseable {
+public final class LaunchedServer implements AutoCloseable {
   private static final Path ROOT = Path.of(System.getProperty("mini-redis.root", "."));
   private static final int PATIENCE_MILLIS = 120_000;
 
@@ -32,7 +32,7 @@ final class LaunchedServer implements AutoCloseable {
   private ChildProcess process;
 
   /** Installs the script and the jar, with an empty start-up cache that the JVM ignores. */
-  static void install(Path home) throws IOException {
+  public static void install(Path home) throws IOException {
     Path bin = Files.createDirectories(home.resolve("bin"));
     for (String script : List.of("mini-redis", "java-home")) {
       Files.copy(

@@ -6,6 +6,7 @@ import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 
 import io.miniredis.server.config.type.OutputBufferLimits;
 import io.miniredis.server.config.type.OutputBufferLimitsType;
+import io.miniredis.server.config.type.ProtectedMode;
 import io.miniredis.server.config.type.SettingTypes;
 import io.miniredis.server.config.type.SettingValidators;
 import io.miniredis.server.config.type.StringListType;
@@ -19,7 +20,7 @@ public interface NetworkSettings {
   /** TCP port to listen on; 0 disables it. */
   Setting<Integer> PORT = NETWORK.integer("port", 6379, 0, 65535).with(EFFECTIVE);
 
-  /** Addresses to listen on; * and ::* are all, a leading minus ignores an unavailable address. */
+  /** Addresses to listen on; * is all of IPv4, ::* all of IPv6, a leading minus is optional. */
   Setting<List<String>> BIND =
       NETWORK
           .row(
@@ -28,8 +29,14 @@ public interface NetworkSettings {
               List.of("127.0.0.1", "-::1"))
           .with(EFFECTIVE);
 
-  /** Reject other machines while the default user has no password. */
-  Setting<Boolean> PROTECTED_MODE = NETWORK.bool("protected-mode", true).with(EFFECTIVE);
+  /** Without a password, reject other machines. Unset, the image rejects only public addresses. */
+  Setting<ProtectedMode> PROTECTED_MODE =
+      NETWORK
+          .row(
+              "protected-mode",
+              SettingTypes.PROTECTED_MODE,
+              ContainerImage.isThisProcess() ? ProtectedMode.PRIVATE_NETWORKS : ProtectedMode.YES)
+          .with(EFFECTIVE);
 
   /** Local address of connections to a master, to other nodes and for MIGRATE. */
   Setting<String> BIND_SOURCE_ADDR =

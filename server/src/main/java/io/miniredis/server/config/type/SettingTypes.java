@@ -14,6 +14,13 @@ public final class SettingTypes {
   public static final SettingType<Boolean> BOOLEAN =
       type("yes or no", SettingTypes::parseBoolean, value -> value ? "yes" : "no");
 
+  /** The values of {@code protected-mode}. */
+  public static final SettingType<ProtectedMode> PROTECTED_MODE =
+      type(
+          "yes or no",
+          text -> parseBoolean(text) ? ProtectedMode.YES : ProtectedMode.NO,
+          mode -> mode == ProtectedMode.NO ? "no" : "yes");
+
   /** A number of bytes, or a percentage, which is stored as a negative number. */
   public static final SettingType<Long> BYTES_OR_PERCENT =
       type(
