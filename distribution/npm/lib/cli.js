@@ -8,6 +8,9 @@ function fail(error) {
   process.exit(1);
 }
 
+// This replaces the arguments in the process list, where other users could read a password.
+if (process.platform !== 'win32') process.title = 'mini-redis';
+
 try {
   const server = run(process.argv.slice(2), 'inherit');
   server.on('error', fail);

@@ -52,22 +52,23 @@ public final class Main {
     Locale.setDefault(Locale.ROOT); // for the libraries, whose calls the build does not check
     PROPERTIES.forEach(System.getProperties()::putIfAbsent);
     Security.setProperty("networkaddress.cache.negative.ttl", "1"); // its name may appear late
+    List<String> words = HiddenArguments.restore(List.of(args), System.getenv());
     if (args.length > 0 && FileChecks.isProgram(args[0])) {
-      boolean succeeded = FileChecks.run(List.of(args), versionLine());
+      boolean succeeded = FileChecks.run(words, versionLine());
       System.out.flush();
       Runtime.getRuntime().halt(succeeded ? 0 : FAILURE);
     }
     try {
-      runProgram(List.of(args));
+      runProgram(words);
       if (args.length > 0 && args[0].equals("test-server")) {
-        TestServerProcess.serve(List.of(args).subList(1, args.length));
+        TestServerProcess.serve(words.subList(1, args.length));
         return;
       }
       if (Daemon.isThisProcess()) {
         ServerProcess.serve(Daemon.receiveConfig(), Supervisor.NONE);
         return;
       }
-      CommandLine line = CommandLine.parse(List.of(args));
+      CommandLine line = CommandLine.parse(words);
       switch (line.action()) {
         case HELP -> System.out.print(CommandLine.help());
         case VERSION -> System.out.println(versionLine());
@@ -80,15 +81,19 @@ public final class Main {
     }
   }
 
-  /** As in Redis, a service manager takes precedence over {@code daemonize}. */
-  private static void serve(CommandLine line, List<String> args) {
+  /**
+   * As in Redis, a service manager takes precedence over {@code daemonize}.
+   *
+   * @param shown the arguments as the process list has them
+   */
+  private static void serve(CommandLine line, List<String> shown) {
     List<ConfigDirective> directives = line.directives(System.in, System.getenv());
     Config config = line.configure(directives);
     Supervisor supervisor = Supervisor.of(config, System.getenv());
     if (config.isOn(Settings.DAEMONIZE)
         && !supervisor.isPresent()
         && Daemon.canOutliveThisProcess()) {
-      Runtime.getRuntime().halt(Daemon.start(args, config.file(), directives));
+      Runtime.getRuntime().halt(Daemon.start(shown, config.file(), directives));
     }
     ServerProcess.serve(config, supervisor);
   }

@@ -52,7 +52,7 @@ public interface ServerSettings {
           .bool("set-proc-title", true)
           .with(IMMUTABLE)
           .ignored(
-              "the process list shows the command line of the JVM, so keep passwords in a file");
+              "the process list shows the command line of the JVM, in which bin/mini-redis hides passwords");
 
   /** Title in the process list. */
   Setting<String> PROC_TITLE_TEMPLATE =
@@ -63,7 +63,7 @@ public interface ServerSettings {
               "text",
               SettingValidators::title)
           .ignored(
-              "the process list shows the command line of the JVM, so keep passwords in a file");
+              "the process list shows the command line of the JVM, in which bin/mini-redis hides passwords");
 
   /** Warnings of the startup checks to ignore. */
   Setting<String> IGNORE_WARNINGS =
