@@ -41,6 +41,7 @@ tls:
   authClients: false
 
 # Settings of the server (docs/reference/configuration.md), such as "maxmemory-policy: allkeys-lru".
+# Their values are literal. To refer to a variable, as in $(POD), use extraEnv.
 config: {}
 
 service:
@@ -92,8 +93,9 @@ networkPolicy:
   enabled: true
   clientsFrom:
     - podSelector: {} # the pods of this namespace
-  metricsFrom:
-    - namespaceSelector: {} # the pods of all namespaces
+  # Metrics name your queues. If this is not set, it admits the pods of this namespace. The PodMonitor needs it.
+  # metricsFrom:
+  #   - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } }
   consoleFrom: []
 
 # These need the Prometheus Operator. Set the labels that your Prometheus selects.
@@ -116,7 +118,8 @@ readinessProbe: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 3 }
 preStopSeconds: 5
 # A single server needs 30 seconds more for each GiB of data, to write its final snapshot.
 terminationGracePeriodSeconds: 60
-# How long a new pod must be ready before a rollout restarts the next one.
+# How long a new pod must be ready before a rollout restarts the next one. Kubernetes before 1.34
+# ignores that in a rollout, so there the readiness probe of a member must succeed for this long.
 minReadySeconds: 10
 
 # These meet the restricted Pod Security Standard. On OpenShift, set the three IDs to null.

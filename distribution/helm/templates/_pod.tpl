@@ -91,7 +91,11 @@ env:
     valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ quote $keys.sentinelPassword }}, optional: {{ eq $keys.sentinelPassword "sentinel-password" }} } }
   {{- end }}
   {{- $settings := include "mini-redis.defaultSettings" . | fromYaml }}
-  {{- range $name, $value := merge (include "mini-redis.ownSettings" . | fromYaml) .Values.config }}
+  {{- range $name, $value := .Values.config }}
+  {{- /* Kubernetes expands $(NAME) in a variable, and reads $$ as $. */}}
+  {{- $_ := set $settings $name (ternary (toString $value | replace "$" "$$") $value (kindIs "string" $value)) }}
+  {{- end }}
+  {{- range $name, $value := include "mini-redis.ownSettings" . | fromYaml }}
   {{- $_ := set $settings $name $value }}
   {{- end }}
   {{- range $name, $value := $settings }}
@@ -106,6 +110,19 @@ env:
   {{- with .Values.extraEnv }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
+{{- end }}
+
+{{/*
+The timing of the readiness probe. Before 1.34, a rollout with podManagementPolicy Parallel ignores minReadySeconds
+(kubernetes#119234), and stops the next member as soon as a new one is ready. There the probe takes that time.
+*/}}
+{{- define "mini-redis.readinessProbe" -}}
+{{- $probe := deepCopy (.Values.readinessProbe | default dict) }}
+{{- if and (include "mini-redis.isGroup" .) (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) }}
+{{- $periods := divf .Values.minReadySeconds ($probe.periodSeconds | default 10) | ceil }}
+{{- $_ := set $probe "successThreshold" (add1 $periods) }}
+{{- end }}
+{{- toYaml $probe }}
 {{- end }}
 
 {{/* The environment variable of a setting. */}}

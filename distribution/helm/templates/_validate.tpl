@@ -60,7 +60,7 @@
 
 {{- if .networkPolicy.enabled }}
 {{- if and .metrics.podMonitor.enabled (not .networkPolicy.metricsFrom) }}
-{{- fail "the NetworkPolicy would block Prometheus: add it to networkPolicy.metricsFrom" }}
+{{- fail "the NetworkPolicy must admit Prometheus: set networkPolicy.metricsFrom to its namespace, as in [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}], or to [{podSelector: {}}] if it runs in this one" }}
 {{- end }}
 {{- if and .console.hosts (not .networkPolicy.consoleFrom) }}
 {{- fail "the NetworkPolicy would block the proxy of console.hosts: add it to networkPolicy.consoleFrom" }}
@@ -143,7 +143,7 @@
   (list "a replication group" (gt (int .replicaCount) 1) "auth.keys" .auth.keys
     (dict "clusterSecret" "cluster-secret" "clusterPreviousSecret" "cluster-previous-secret"))
   (list "networkPolicy.enabled" .networkPolicy.enabled "networkPolicy" .networkPolicy
-    (dict "clientsFrom" (list (dict "podSelector" dict)) "metricsFrom" (list (dict "namespaceSelector" dict)) "consoleFrom" list))
+    (dict "clientsFrom" (list (dict "podSelector" dict)) "metricsFrom" "" "consoleFrom" list))
   (list "console.hosts" .console.hosts "networkPolicy" .networkPolicy (dict "consoleFrom" list))
   (list "metrics.podMonitor.enabled" .metrics.podMonitor.enabled "metrics.podMonitor" .metrics.podMonitor (dict "interval" "15s" "labels" dict))
   (list "metrics.prometheusRule.enabled" .metrics.prometheusRule.enabled "metrics.prometheusRule" .metrics.prometheusRule (dict "labels" dict)) }}

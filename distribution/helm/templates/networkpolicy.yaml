@@ -16,7 +16,7 @@ spec:
     - from: {{- toYaml . | nindent 8 }}
       ports: [{ port: 6379 }, { port: 6380 }, { port: 26379 }]
     {{- end }}
-    {{- with .Values.networkPolicy.metricsFrom }}
+    {{- with dig "metricsFrom" (list (dict "podSelector" dict)) .Values.networkPolicy }}
     - from: {{- toYaml . | nindent 8 }}
       ports: [{ port: 9121 }]
     {{- end }}

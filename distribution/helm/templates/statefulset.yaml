@@ -63,10 +63,12 @@ spec:
             {{- if .Values.console.enabled }}
             - { name: console, containerPort: 8001 }
             {{- end }}
+          {{- $timings := pick .Values "startupProbe" "livenessProbe" }}
+          {{- $_ := set $timings "readinessProbe" (include "mini-redis.readinessProbe" . | fromYaml) }}
           {{- range $probe, $path := dict "startupProbe" "/live" "livenessProbe" "/live" "readinessProbe" "/ready" }}
           {{ $probe }}:
             httpGet: { path: {{ $path }}, port: http }
-            {{- with get $.Values $probe }}
+            {{- with get $timings $probe }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           {{- end }}

@@ -9,6 +9,8 @@ import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +66,7 @@ class HelmChartTest {
           console.hosts={a}                                   | networkPolicy.consoleFrom
           service.type=LoadBalancer                           | add an ipBlock
           metrics.prometheusRule.enabled=true                 | set metrics.podMonitor.enabled
+          metrics.podMonitor.enabled=true                     | set networkPolicy.metricsFrom to
           preStopSeconds=31                                   | preStopSeconds + 30
           config.requirepass=secret                           | put it into the Secret
           config.cluster-force-recovery=yes                   | it would apply at every start
@@ -197,8 +200,60 @@ class HelmChartTest {
   }
 
   @Test
+  void metricsAreOpenOnlyToTheOwnNamespaceUnlessPeersAreNamed() {
+    String monitored = "--set=metrics.podMonitor.enabled=true";
+
+    assertThat(render("networkpolicy.yaml"))
+        .containsIgnoringWhitespaces("- from: - podSelector: {} ports: [{ port: 9121 }]")
+        .doesNotContain("namespaceSelector");
+    assertThat(render("networkpolicy.yaml", monitored, metricsFrom("{\"podSelector\": {}}")))
+        .containsIgnoringWhitespaces("- from: - podSelector: {} ports: [{ port: 9121 }]");
+    assertThat(render("networkpolicy.yaml", monitored, metricsFrom("{\"namespaceSelector\": {}}")))
+        .containsIgnoringWhitespaces("- from: - namespaceSelector: {} ports: [{ port: 9121 }]");
+    assertThat(render("networkpolicy.yaml", metricsFrom(""))).doesNotContain("9121");
+  }
+
+  private static String metricsFrom(String peers) {
+    return "--set-json=networkPolicy.metricsFrom=[" + peers + "]";
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1.33.4             | replicaCount=3                    | 6
+          1.27.3-eks-2d98532 | minReadySeconds=31                | 17
+          1.33.4             | readinessProbe.periodSeconds=null | 2
+          1.33.4             | minReadySeconds=0                 | 1
+          1.33.4             | replicaCount=1                    | ''
+          1.34.0-gke.1       | replicaCount=3                    | ''
+          """)
+  void whereARolloutIgnoresMinReadySecondsTheProbeTakesThatTime(
+      String kubernetes, String values, String successes) {
+    String rendered = render("statefulset.yaml", "--kube-version=" + kubernetes, "--set=" + values);
+
+    assertThat(
+            Pattern.compile("successThreshold: (\\d+)")
+                .matcher(rendered)
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.joining(" ")))
+        .isEqualTo(successes);
+  }
+
+  @Test
+  void kubernetesExpandsNoVariableInASettingOfTheUser() {
+    assertThat(render("statefulset.yaml", "--set-literal=config.masterauth=a$$b$(POD)"))
+        .containsIgnoringWhitespaces("MINI_REDIS_MASTERAUTH value: \"a$$$$b$$(POD)\"")
+        .containsIgnoringWhitespaces("MINI_REDIS_CLUSTER_ANNOUNCE_IP value: \"$(POD).");
+  }
+
+  @Test
   void everyAlertIsRestrictedToTheJobOfThePodMonitor(@TempDir Path directory) throws IOException {
-    String enabled = "--set=metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=true";
+    String enabled =
+        "--set=metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=true,"
+            + "networkPolicy.enabled=false";
     String resource = render("prometheusrule.yaml", enabled);
     Path rules =
         Files.writeString(
@@ -220,7 +275,7 @@ class HelmChartTest {
                     .doesNotContainPattern("miniredis_\\w++(?!\\{job=)"));
   }
 
-  private static String render(String template, String values) {
+  private static String render(String template, String... values) {
     return helm("template")
         .arguments("--name-template=cache", "--namespace=shop", values)
         .arguments("--show-only", "templates/" + template)
