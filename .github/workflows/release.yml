@@ -158,7 +158,10 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
-        run: gh release create "$GITHUB_REF_NAME" --draft --generate-notes files/*
+        run: |
+          prerelease=false
+          [[ $GITHUB_REF_NAME != *-* ]] || prerelease=true # such as v1.2.3-rc1, which must not become the latest release
+          gh release create "$GITHUB_REF_NAME" --draft --prerelease="$prerelease" --generate-notes files/*
       - name: Push the image
         env:
           GH_TOKEN: ${{ github.token }}
