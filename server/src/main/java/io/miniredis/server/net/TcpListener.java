@@ -141,7 +141,7 @@ final class TcpListener {
     if (isForbidden(e)) {
       return "permission denied: choose a port of 1024 or higher, or grant the process CAP_NET_BIND_SERVICE";
     }
-    if (text.contains("ssign requested address")) {
+    if (text.contains("ssign requested address") || text.contains("family not supported")) {
       return "this machine has no such address: correct 'bind',"
           + " or prefix the address with '-' to make it optional";
     }
