@@ -3,13 +3,14 @@ package io.miniredis.protocol;
 import java.util.Arrays;
 
 /**
- * Splits an inline request into words, and resolves quotes and escapes.
+ * Splits a line into words as Redis does, and resolves quotes and escapes: an inline request, or a
+ * line of a configuration file. An instance reuses its buffers, and is not thread-safe.
  *
  * <p>Words are separated by white space. {@code "..."} supports {@code \n \r \t \b \a \xHH}, and
  * {@code \c} for any other c; {@code '...'} supports only {@code \'}. White space or the end of the
- * line must follow a closing quote.
+ * line must follow a closing quote. A quote may open within a word.
  */
-final class InlineParser {
+public final class InlineParser {
   private static final int KEPT_BYTES = 1024;
   private static final int KEPT_WORDS = 64;
 
@@ -17,9 +18,11 @@ final class InlineParser {
   private int size;
   private long[] spans = new long[0];
   private int count;
+  private int firstHash;
+  private int firstLoneHash;
 
   /** Splits a line. Returns the number of words, or -1 if the quotes are unbalanced. */
-  int split(byte[] line, int from, int length) {
+  public int split(byte[] line, int from, int length) {
     prepare(length);
     int end = from + length;
     int at = from;
@@ -29,6 +32,9 @@ final class InlineParser {
       }
       if (at == end) {
         return count;
+      }
+      if (line[at] == '#') {
+        noteHash(line, at, end);
       }
       int start = size;
       at = word(line, at, end);
@@ -55,6 +61,37 @@ final class InlineParser {
     return spans[i];
   }
 
+  /** A copy of a word of the last line. */
+  public byte[] copyOfWord(int i) {
+    int offset = (int) (spans[i] >>> 32);
+    return Arrays.copyOfRange(text, offset, offset + (int) spans[i]);
+  }
+
+  /**
+   * The index of the first word that begins with an unquoted {@code #}, or -1. Redis has no
+   * comments within a line, but people write them. Also known if a later quote is unbalanced.
+   */
+  public int firstHash() {
+    return firstHash;
+  }
+
+  /** As {@link #firstHash}, for a word that consists only of {@code #}. */
+  public int firstLoneHash() {
+    return firstLoneHash;
+  }
+
+  private void noteHash(byte[] line, int at, int end) {
+    while (at < end && line[at] == '#') {
+      at++;
+    }
+    if (firstHash < 0) {
+      firstHash = count;
+    }
+    if (firstLoneHash < 0 && (at == end || isSpace(line[at]))) {
+      firstLoneHash = count;
+    }
+  }
+
   void reset() {
     prepare(0);
   }
@@ -62,6 +99,8 @@ final class InlineParser {
   private void prepare(int length) {
     size = 0;
     count = 0;
+    firstHash = -1;
+    firstLoneHash = -1;
     if (text.length < length || text.length > KEPT_BYTES) {
       text = length == 0 ? LittleEndian.EMPTY : new byte[length];
     }

@@ -1,95 +1,37 @@
 package io.miniredis.server.config.type;
 
-import java.io.ByteArrayOutputStream;
+import io.miniredis.protocol.InlineParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Splits a line into words as {@code sdssplitargs} does, and joins them. Words are separated by
- * white space. Double quotes support {@code \n \r \t \b \a \xHH} and {@code \} before any other
- * character; single quotes support only {@code \'}. Quotes may open within a word, but their end
- * ends the word.
- */
+/** Splits a line into words of text, by the rules of {@link InlineParser}, and joins them. */
 public final class ArgumentSplitter {
   private static final String ESCAPED = "nrtba";
   private static final String MEANT = "\n\r\t\b\u0007";
 
-  private final byte[] line;
-  private final ByteArrayOutputStream word = new ByteArrayOutputStream();
-  private int at;
-
-  private ArgumentSplitter(byte[] line) {
-    this.line = line;
-  }
+  private ArgumentSplitter() {}
 
   /**
    * Splits a line. Returns null if a quote is not closed, or followed by another character than
    * white space.
    */
   public static @Nullable List<String> split(byte[] line) {
-    return new ArgumentSplitter(line).all();
+    return split(new InlineParser(), line);
   }
 
-  private @Nullable List<String> all() {
-    List<String> words = new ArrayList<>();
-    while (true) {
-      while (at < line.length && isSpace(line[at])) {
-        at++;
-      }
-      if (at == line.length) {
-        return words;
-      }
-      word.reset();
-      if (!readWord()) {
-        return null;
-      }
-      words.add(SurrogateEscape.decode(word.toByteArray()));
+  /** As {@link #split(byte[])}, with a parser that the caller can then ask about the line. */
+  public static @Nullable List<String> split(InlineParser parser, byte[] line) {
+    int count = parser.split(line, 0, line.length);
+    if (count < 0) {
+      return null;
     }
-  }
-
-  private boolean readWord() {
-    while (at < line.length && !isSpace(line[at])) {
-      byte b = line[at++];
-      if (b == '"' || b == '\'') {
-        return readQuoted(b) && (at == line.length || isSpace(line[at]));
-      }
-      word.write(b);
+    List<String> words = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      words.add(SurrogateEscape.decode(parser.copyOfWord(i)));
     }
-    return true;
-  }
-
-  private boolean readQuoted(byte quote) {
-    while (at < line.length) {
-      byte b = line[at++];
-      if (b == quote) {
-        return true;
-      }
-      if (b == '\\' && at < line.length && (quote == '"' || line[at] == '\'')) {
-        b = quote == '"' ? escaped() : line[at++];
-      }
-      word.write(b);
-    }
-    return false;
-  }
-
-  private byte escaped() {
-    byte b = line[at++];
-    if (b == 'x' && at + 1 < line.length) {
-      int high = Character.digit(line[at], 16);
-      int low = Character.digit(line[at + 1], 16);
-      if (high >= 0 && low >= 0) {
-        at += 2;
-        return (byte) (high << 4 | low);
-      }
-    }
-    int known = ESCAPED.indexOf(b);
-    return known < 0 ? b : (byte) MEANT.charAt(known);
-  }
-
-  private static boolean isSpace(byte b) {
-    return b == ' ' || b >= '\t' && b <= '\r';
+    return words;
   }
 
   /** Joins words into a line, with quotes where necessary. */
