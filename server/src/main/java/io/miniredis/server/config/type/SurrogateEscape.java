@@ -1,5 +1,8 @@
 package io.miniredis.server.config.type;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -9,31 +12,23 @@ import java.nio.charset.StandardCharsets;
  */
 public final class SurrogateEscape {
   private static final int ESCAPE = 0xDC00;
+  private static final char REPLACEMENT = '\uFFFD';
 
   private SurrogateEscape() {}
 
   /** Decodes {@code length} bytes from {@code offset} on. */
   public static String decode(byte[] bytes, int offset, int length) {
-    int end = offset + length;
-    int plain = offset;
-    while (plain < end && bytes[plain] >= 0) {
-      plain++;
+    String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
+    if (text.indexOf(REPLACEMENT) < 0) {
+      return text;
     }
-    if (plain == end) {
-      return new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
+    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
+    CharBuffer out = CharBuffer.allocate(length);
+    while (decoder.decode(in, out, true).isError()) {
+      out.put((char) (ESCAPE | (in.get() & 0xFF)));
     }
-    StringBuilder text = new StringBuilder(length);
-    for (int i = offset; i < end; ) {
-      int size = sequence(bytes, i, end);
-      if (size == 0) {
-        text.append((char) (ESCAPE | (bytes[i] & 0xFF)));
-        i++;
-      } else {
-        text.append(new String(bytes, i, size, StandardCharsets.UTF_8));
-        i += size;
-      }
-    }
-    return text.toString();
+    return out.flip().toString();
   }
 
   public static String decode(byte[] bytes) {
@@ -58,30 +53,5 @@ public final class SurrogateEscape {
       }
     }
     return java.util.Arrays.copyOf(out, n);
-  }
-
-  /** Returns the length of the valid UTF-8 sequence at {@code i}, or 0. */
-  private static int sequence(byte[] bytes, int i, int end) {
-    int first = bytes[i];
-    if (first >= 0) {
-      return 1;
-    }
-    int lead = first & 0xFF;
-    int size = lead >= 0xC2 && lead <= 0xDF ? 2 : lead >= 0xE0 && lead <= 0xEF ? 3 : 4;
-    if (lead < 0xC2 || lead > 0xF4 || end - i < size) {
-      return 0;
-    }
-    int second = bytes[i + 1] & 0xFF;
-    int low = lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80;
-    int high = lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF;
-    if (second < low || second > high) {
-      return 0;
-    }
-    for (int k = 2; k < size; k++) {
-      if ((bytes[i + k] & 0xC0) != 0x80) {
-        return 0;
-      }
-    }
-    return size;
   }
 }

@@ -2,6 +2,10 @@ package io.miniredis.server.value.bytes;
 
 import io.miniredis.protocol.Numbers;
 import io.miniredis.protocol.ReplyWriter;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -128,32 +132,23 @@ public final class Slice {
     return target;
   }
 
-  /** Whether the bytes are well-formed UTF-8 (RFC 3629). */
+  /** Whether the bytes are well-formed UTF-8 (RFC 3629). Allocates nothing for ASCII. */
   public boolean isUtf8() {
-    for (int i = 0; i < length; ) {
-      int first = byteAt(i++);
-      if (first >= 0) {
-        continue;
-      }
-      int size = Integer.numberOfLeadingZeros(~first << 24); // the leading ones
-      if (size < 2 || size > 4 || i + size - 1 > length) {
-        return false;
-      }
-      int codePoint = first & (0x7f >> size);
-      for (int end = i + size - 1; i < end; i++) {
-        if ((byteAt(i) & 0xc0) != 0x80) {
-          return false;
-        }
-        codePoint = (codePoint << 6) | (byteAt(i) & 0x3f);
-      }
-      boolean isOverlong = codePoint < (size == 2 ? 0x80 : size == 3 ? 0x800 : 0x10000);
-      if (isOverlong
-          || codePoint > Character.MAX_CODE_POINT
-          || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)) {
-        return false;
-      }
+    int ascii = 0;
+    while (ascii < length && byteAt(ascii) >= 0) {
+      ascii++;
     }
-    return true;
+    if (ascii == length) {
+      return true;
+    }
+    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer in = ByteBuffer.wrap(array, offset + ascii, length - ascii);
+    CharBuffer discarded = CharBuffer.allocate(32);
+    CoderResult result;
+    do {
+      result = decoder.decode(in, discarded.clear(), true);
+    } while (result.isOverflow());
+    return !result.isError();
   }
 
   public boolean contentEquals(byte[] other) {

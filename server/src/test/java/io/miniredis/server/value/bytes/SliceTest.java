@@ -38,6 +38,13 @@ class SliceTest {
   }
 
   @Test
+  void aLongTextIsCheckedToItsEndAndNoFurther() {
+    byte[] bytes = ("id:" + "\u00e9\ud83d\ude00".repeat(100)).getBytes(UTF_8);
+    assertThat(new Slice().wrap(bytes, 1, bytes.length - 1).isUtf8()).isTrue();
+    assertThat(new Slice().wrap(bytes, 1, bytes.length - 2).isUtf8()).isFalse();
+  }
+
+  @Test
   void aNewSliceIsEmpty() {
     assertThat(new Slice().isEmpty()).isTrue();
     assertThat(new Slice().toBytes()).isEmpty();
