@@ -374,8 +374,9 @@ public sealed interface MiniRedis extends Deployment permits EmbeddedServer {
     /**
      * Loads initial data at the start and after every {@link MiniRedis#reset}. The format is
      * detected by the content: a snapshot (RDB); an append-only file, its manifest or its
-     * directory; or text with one command a line in redis-cli's syntax, where {@code #} begins a
-     * comment. The file is not changed. Several files are loaded in their order.
+     * directory; or text with one command a line in redis-cli's syntax, where a line that starts
+     * with {@code #} is a comment. The file is not changed. Several files are loaded in their
+     * order.
      *
      * <p>Only for servers that keep their data in memory: others load their own files.
      */

@@ -2,8 +2,7 @@ package io.miniredis.server.persistence;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.miniredis.server.config.type.ArgumentSplitter;
-import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.protocol.InlineParser;
 import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.CommandReplay;
@@ -16,11 +15,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Imports the initial data of {@code MiniRedis.Builder.load}. The format is detected by the
@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class DataImport {
   private static final int HEAD = 4096;
   private static final String AOF_DIRECTORY = "appendonlydir";
+  private static final String COMMENT_RULE =
+      "a comment must be on a line of its own. If the # is data, put it in quotes";
   private static final Pattern MANIFEST =
       Pattern.compile("(?:#[^\n]*\n)*file \\S+ seq \\d+ type [bih].*", Pattern.DOTALL);
   private static final Pattern COMMANDS =
@@ -125,35 +127,49 @@ public final class DataImport {
   // ---- text
 
   private void loadText(Path file) throws IOException {
-    byte[] bytes = TextFile.read(file);
-    int number = 0;
+    List<TextFile.Line> lines = TextFile.lines(file);
+    InlineParser parser = new InlineParser();
+    int firstLineWithHash = 0;
     try (InternalClient client = new InternalClient(engine)) {
-      for (int at = 0; at < bytes.length; ) {
-        int end = at;
-        while (end < bytes.length && bytes[end] != '\n') {
-          end++;
+      for (TextFile.Line line : lines) {
+        if (line.isBlankOrComment()) {
+          continue;
         }
-        number++;
-        String problem = run(client, Arrays.copyOfRange(bytes, at, end));
+        String problem = run(client, parser, line.bytes());
         if (problem != null) {
-          throw new IOException(file + ":" + number + ": " + problem);
+          throw new IOException(file + ":" + line.number() + ": " + problem);
         }
-        at = end + 1;
+        if (firstLineWithHash == 0 && parser.firstHash() >= 0) {
+          firstLineWithHash = line.number();
+        }
       }
       if (client.isInTransaction()) {
-        throw new IOException(file + ":" + number + ": MULTI without EXEC");
+        throw new IOException(file + ":" + lines.size() + ": MULTI without EXEC");
       }
+    }
+    if (firstLineWithHash > 0) {
+      LoggerFactory.getLogger(DataImport.class)
+          .warn(
+              "{}:{}: a word that starts with # was loaded as data: {}",
+              file,
+              firstLineWithHash,
+              COMMENT_RULE);
     }
   }
 
-  private static @Nullable String run(InternalClient client, byte[] line) {
-    List<String> words = ArgumentSplitter.split(line);
-    if (words == null) {
-      return "unbalanced quotes";
+  /**
+   * Runs a line, and returns its error. A word such as {@code #fff} is data, as in redis-cli, but a
+   * lone {@code #} before further words is far more likely a comment.
+   */
+  private static @Nullable String run(InternalClient client, InlineParser parser, byte[] line) {
+    int count = parser.split(line, 0, line.length);
+    if (parser.firstLoneHash() >= 0 && parser.firstLoneHash() != count - 1) {
+      return COMMENT_RULE;
     }
-    if (words.isEmpty() || words.get(0).startsWith("#")) {
-      return null;
-    }
-    return client.run(words.stream().map(SurrogateEscape::encode).toList());
+    String problem =
+        count < 0
+            ? "unbalanced quotes"
+            : client.run(IntStream.range(0, count).mapToObj(parser::copyOfWord).toList());
+    return problem == null || parser.firstHash() < 0 ? problem : problem + "; " + COMMENT_RULE;
   }
 }
