@@ -23,7 +23,7 @@ public interface MonitoringSettings {
       OBSERVING.oneOf("loglevel", LogLevel.NOTICE).with(EFFECTIVE, STANDALONE);
 
   /** Log file; empty is the standard output. */
-  Setting<String> LOGFILE = OBSERVING.text("logfile", "").with(IMMUTABLE, EFFECTIVE, STANDALONE);
+  Setting<String> LOGFILE = OBSERVING.path("logfile").with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
   /** Format of log lines: text as Redis writes it, or one JSON object per line. */
   Setting<LogFormat> LOG_FORMAT =

@@ -54,7 +54,7 @@ public interface NetworkSettings {
   Setting<Integer> TCP_KEEPALIVE = NETWORK.count("tcp-keepalive", 300).with(EFFECTIVE);
 
   /** Path of a Unix socket to listen on; empty disables it. */
-  Setting<String> UNIXSOCKET = NETWORK.text("unixsocket", "").with(IMMUTABLE, EFFECTIVE);
+  Setting<String> UNIXSOCKET = NETWORK.path("unixsocket").with(IMMUTABLE, EFFECTIVE);
 
   /** Permissions of the Unix socket; 0 is the system's default. */
   Setting<Integer> UNIXSOCKETPERM =

@@ -14,7 +14,7 @@ public interface SecuritySettings {
   Setting<String> REQUIREPASS = SECURITY.text("requirepass", "").with(SECRET, EFFECTIVE);
 
   /** File with users and their ACL rules. */
-  Setting<String> ACLFILE = SECURITY.text("aclfile", "").with(IMMUTABLE, EFFECTIVE);
+  Setting<String> ACLFILE = SECURITY.path("aclfile").with(IMMUTABLE, EFFECTIVE);
 
   /** Maximum entries of ACL LOG. */
   Setting<Long> ACLLOG_MAX_LEN = SECURITY.number("acllog-max-len", 128, 0).with(EFFECTIVE);

@@ -40,7 +40,7 @@ public interface ServerSettings {
           .with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
   /** File that contains the process id while the server runs. */
-  Setting<String> PIDFILE = SERVER.text("pidfile", "").with(IMMUTABLE, EFFECTIVE, STANDALONE);
+  Setting<String> PIDFILE = SERVER.path("pidfile").with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
   /** Print a logo at every start. */
   Setting<Boolean> ALWAYS_SHOW_LOGO =

@@ -3,6 +3,7 @@ package io.miniredis.server.config.table;
 import io.miniredis.server.config.type.ByteSizeType;
 import io.miniredis.server.config.type.SettingType;
 import io.miniredis.server.config.type.SettingTypes;
+import io.miniredis.server.config.type.SettingValidators;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -48,6 +49,11 @@ public final class SettingTable {
   /** One of several words, without an enum. */
   public Setting<String> choice(String name, String defaultValue, String... choices) {
     return row(name, SettingTypes.choice(List.of(choices)), defaultValue);
+  }
+
+  /** The path of a file or a directory; empty by default. */
+  public Setting<String> path(String name) {
+    return text(name, "", "text", SettingValidators::path);
   }
 
   public Setting<String> text(String name, String defaultValue) {

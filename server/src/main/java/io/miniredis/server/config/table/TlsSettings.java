@@ -14,10 +14,10 @@ public interface TlsSettings {
   Setting<Integer> TLS_PORT = TLS.integer("tls-port", 0, 0, 65535).with(EFFECTIVE);
 
   /** PEM file with the server's certificate chain. */
-  Setting<String> TLS_CERT_FILE = TLS.text("tls-cert-file", "").with(NAMES_CONTENT, EFFECTIVE);
+  Setting<String> TLS_CERT_FILE = TLS.path("tls-cert-file").with(NAMES_CONTENT, EFFECTIVE);
 
   /** PEM file with the server's private key. */
-  Setting<String> TLS_KEY_FILE = TLS.text("tls-key-file", "").with(NAMES_CONTENT, EFFECTIVE);
+  Setting<String> TLS_KEY_FILE = TLS.path("tls-key-file").with(NAMES_CONTENT, EFFECTIVE);
 
   /** Password of the private key. */
   Setting<String> TLS_KEY_FILE_PASS =
@@ -25,11 +25,11 @@ public interface TlsSettings {
 
   /** Certificate for outgoing connections; empty is the server's. */
   Setting<String> TLS_CLIENT_CERT_FILE =
-      TLS.text("tls-client-cert-file", "").with(NAMES_CONTENT, EFFECTIVE);
+      TLS.path("tls-client-cert-file").with(NAMES_CONTENT, EFFECTIVE);
 
   /** Private key for outgoing connections. */
   Setting<String> TLS_CLIENT_KEY_FILE =
-      TLS.text("tls-client-key-file", "").with(NAMES_CONTENT, EFFECTIVE);
+      TLS.path("tls-client-key-file").with(NAMES_CONTENT, EFFECTIVE);
 
   /** Password of the private key for outgoing connections. */
   Setting<String> TLS_CLIENT_KEY_FILE_PASS =
@@ -37,16 +37,15 @@ public interface TlsSettings {
 
   /** Parameters of Diffie-Hellman. */
   Setting<String> TLS_DH_PARAMS_FILE =
-      TLS.text("tls-dh-params-file", "")
+      TLS.path("tls-dh-params-file")
           .with(NAMES_CONTENT)
           .ignored("the file is checked, but the JVM uses the groups of RFC 7919");
 
   /** PEM file with the trusted certificate authorities. */
-  Setting<String> TLS_CA_CERT_FILE =
-      TLS.text("tls-ca-cert-file", "").with(NAMES_CONTENT, EFFECTIVE);
+  Setting<String> TLS_CA_CERT_FILE = TLS.path("tls-ca-cert-file").with(NAMES_CONTENT, EFFECTIVE);
 
   /** Directory with PEM files of trusted certificate authorities. */
-  Setting<String> TLS_CA_CERT_DIR = TLS.text("tls-ca-cert-dir", "").with(NAMES_CONTENT, EFFECTIVE);
+  Setting<String> TLS_CA_CERT_DIR = TLS.path("tls-ca-cert-dir").with(NAMES_CONTENT, EFFECTIVE);
 
   /** Whether clients must, need not or may present a certificate. */
   Setting<String> TLS_AUTH_CLIENTS =

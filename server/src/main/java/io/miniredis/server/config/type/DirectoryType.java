@@ -3,7 +3,6 @@ package io.miniredis.server.config.type;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -11,12 +10,7 @@ import java.util.List;
 public final class DirectoryType extends SettingType<Path> {
   @Override
   public Path parse(List<String> args, Path current) {
-    Path path;
-    try {
-      path = current.resolve(args.get(0)).toAbsolutePath().normalize();
-    } catch (InvalidPathException e) {
-      throw new ConfigException("No such file or directory");
-    }
+    Path path = current.resolve(SettingValidators.path(args.get(0))).toAbsolutePath().normalize();
     if (args.get(0).isEmpty() || Files.notExists(path)) {
       throw new ConfigException("No such file or directory");
     }

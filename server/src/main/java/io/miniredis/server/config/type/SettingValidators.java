@@ -6,6 +6,8 @@ import io.miniredis.server.value.bytes.Slice;
 import java.io.File;
 import java.math.BigDecimal;
 import java.net.InetSocketAddress;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,8 +53,21 @@ public final class SettingValidators {
       if (name.indexOf('/') >= 0 || name.indexOf('\\') >= 0 && File.separatorChar == '\\') {
         throw new ConfigException(setting + " can't be a path, just a filename");
       }
-      return name;
+      return path(name);
     };
+  }
+
+  /** A path that the JVM can pass to the system, which rules out bytes in another encoding. */
+  public static String path(String path) {
+    try {
+      var unused = Path.of(path);
+      return path;
+    } catch (InvalidPathException e) {
+      throw new ConfigException(
+          "this is not a valid file name here ("
+              + e.getReason()
+              + "). Use ASCII characters, or UTF-8 with a UTF-8 locale");
+    }
   }
 
   public static UnaryOperator<String> nonEmptyFileName(String setting) {
@@ -69,6 +84,7 @@ public final class SettingValidators {
     if (!source.matches("((aof|rdb):.+)?")) {
       throw new ConfigException("preload-file must be aof:<path> or rdb:<path>");
     }
+    path(source.substring(source.indexOf(':') + 1));
     return source;
   }
 
@@ -230,7 +246,7 @@ public final class SettingValidators {
     if (path.isEmpty() || path.indexOf(0) >= 0) {
       throw new ConfigException("argument must be the path of a directory");
     }
-    return path;
+    return path(path);
   }
 
   /** Checks the words of {@code ignore-data-files}. */
