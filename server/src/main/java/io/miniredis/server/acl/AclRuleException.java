@@ -1,5 +1,7 @@
 package io.miniredis.server.acl;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * An invalid ACL rule. The message is Redis's reply and may contain a password, so it must not be
  * logged: see {@link #reason}.
@@ -8,33 +10,39 @@ public final class AclRuleException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String reason;
+  private final @Nullable String rule;
 
   AclRuleException(String reason) {
-    this(reason, reason);
+    this(reason, reason, null);
   }
 
-  private AclRuleException(String message, String reason) {
+  private AclRuleException(String message, String reason, @Nullable String rule) {
     super(message);
     this.reason = reason;
+    this.rule = rule;
   }
 
   /** Returns the same error with the rule in its message. */
   AclRuleException of(String rule) {
-    String message = "Error in ACL SETUSER modifier '" + rule + "': " + reason;
-    boolean aboutCommands = rule.startsWith("+") || rule.startsWith("-");
     return new AclRuleException(
-        message, aboutCommands ? "Error in applying operation '" + rule + "': " + reason : reason);
+        "Error in ACL SETUSER modifier '" + rule + "': " + reason, reason, rule);
   }
 
   /** The error for an unclosed parenthesis. */
   static AclRuleException unmatched(String rule) {
     return new AclRuleException(
         "Unmatched parenthesis in acl selector starting at '" + rule + "'.",
-        "Unmatched parenthesis in selector definition");
+        "Unmatched parenthesis in selector definition",
+        null);
   }
 
-  /** The reason, safe for logs: it contains the rule only if that is about commands. */
+  /** The reason, safe for logs. */
   public String reason() {
     return reason;
+  }
+
+  /** The invalid rule, which may be a password; null if the error is not that of one rule. */
+  @Nullable String rule() {
+    return rule;
   }
 }

@@ -1,20 +1,14 @@
 package io.miniredis.server.acl;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Creates the initial users, from the ACL file or the configuration. */
@@ -22,88 +16,72 @@ public final class InitialUsers {
   private InitialUsers() {}
 
   /**
-   * Creates the users, and registers them for CONFIG REWRITE.
+   * Creates the users, and registers them for CONFIG REWRITE. A member calls this before it reads
+   * its log, so only its files are judged.
    *
-   * @throws ConfigException if a line is invalid, or both places define users
+   * @throws ConfigException if a line is invalid, both places define users, or a definition of the
+   *     default user would leave the server open despite {@code requirepass}
    */
   public static void load(Config config, Users users) {
+    List<ConfigDirective> directives = config.users();
+    boolean hasRequirepass = !config.get(Settings.REQUIREPASS).isEmpty();
     String file = config.path(Settings.ACLFILE);
-    if (!file.isEmpty()) {
-      if (!config.users().isEmpty()) {
-        throw new ConfigException(
-            "users are defined both in the configuration and in aclfile "
-                + file
-                + ": use one of them");
-      }
-      load(new AclFile(users, Path.of(file)), users);
-      return;
+    if (file.isEmpty()) {
+      load(directives, users, hasRequirepass);
+    } else if (directives.isEmpty()) {
+      load(new AclFile(users, Path.of(file)).readValid(hasRequirepass), users);
+    } else {
+      throw new ConfigException(
+          "users are defined both in the configuration and in aclfile "
+              + file
+              + ": use one of them");
     }
-    Map<String, String> sources = new HashMap<>();
-    for (ConfigDirective directive : config.users()) {
-      load(directive, users, sources);
-    }
-    config.userLines(() -> lines(users));
+    config.storedUsers(new SavedUsers(config, users));
   }
 
-  private static void load(AclFile file, Users users) {
-    AclFile.Contents contents = file.readValid();
+  private static void load(AclFile.Contents contents, Users users) {
+    contents.logWarnings();
     users.replace(contents);
     if (contents.users().stream().anyMatch(user -> user.name().equals(Users.DEFAULT))) {
       users.defaultIsDefined();
     }
   }
 
-  /**
-   * Creates the user of a directive, which replaces an earlier definition. Two definitions in one
-   * file are an error.
-   *
-   * @param sources the source of each user's definition so far, by name
-   */
-  private static void load(ConfigDirective directive, Users users, Map<String, String> sources) {
-    List<String> words =
-        directive.args().stream()
-            .map(word -> new String(SurrogateEscape.encode(word), ISO_8859_1))
-            .toList();
-    try {
-      if (words.isEmpty()) {
-        throw new AclRuleException("a user needs a name");
+  /** A definition replaces an earlier one. Two definitions in one file are an error. */
+  private static void load(List<ConfigDirective> directives, Users users, boolean hasRequirepass) {
+    Map<String, ConfigDirective> definitions = new HashMap<>();
+    for (ConfigDirective directive : directives) {
+      if (directive.args().isEmpty()) {
+        throw error(directive, "a user needs a name");
       }
-      String name = words.get(0);
-      if (directive.source().equals(sources.put(name, directive.source()))) {
-        throw new AclRuleException("Duplicate user '" + name + "'");
+      UserLine line = UserLine.of(directive);
+      ConfigDirective earlier = definitions.put(line.name(), directive);
+      if (earlier != null && earlier.source().equals(directive.source())) {
+        throw error(directive, "Duplicate user '" + line.name() + "'");
       }
-      List<String> rules = new ArrayList<>(words);
-      rules.set(0, "reset");
-      if (users.change(name, rules) == users.defaultUser()) {
-        users.defaultIsDefined();
+      try {
+        users.put(line.name(), line.toUser(users).userPermissions());
+      } catch (AclRuleException e) {
+        throw error(directive, e.reason());
       }
-    } catch (AclRuleException e) {
-      String where = directive.where().isEmpty() ? "" : directive.where() + ": ";
-      throw new ConfigException(where + "user: " + e.reason());
+      String oddity = line.oddity();
+      if (oddity != null) {
+        LoggerFactory.getLogger(InitialUsers.class).warn("{}: user: {}", directive.place(), oddity);
+      }
+    }
+    users.markStored(users.all());
+    ConfigDirective ofDefault = definitions.get(Users.DEFAULT);
+    if (ofDefault != null) {
+      users.defaultIsDefined();
+      if (hasRequirepass && !users.needPassword()) {
+        throw error(ofDefault, UserLine.OPENS_DEFAULT_USER);
+      }
     }
   }
 
-  /**
-   * The lines of CONFIG REWRITE that define users, without the default user if it equals the user
-   * that {@code requirepass} alone creates.
-   */
-  private static List<String> lines(Users users) {
-    List<String> lines = new ArrayList<>();
-    for (User user : users.all()) {
-      if (!users.isAsConfigured(user)) {
-        lines.add(configLine(user));
-      }
-    }
-    return lines;
-  }
-
-  /** Quotes are ordinary characters in an ACL file, but not in a configuration file. */
-  private static String configLine(User user) {
-    return Stream.of(SurrogateEscape.decode(user.toLine().getBytes(ISO_8859_1)).split(" "))
-        .map(
-            word ->
-                word.contains("'") || word.contains("\"") ? ArgumentSplitter.quoted(word) : word)
-        .collect(Collectors.joining(" "));
+  private static ConfigException error(ConfigDirective directive, String why) {
+    String where = directive.where().isEmpty() ? "" : directive.where() + ": ";
+    return new ConfigException(where + "user: " + why);
   }
 
   /** A definition of the default user wins, so a changed password might revoke nothing. */
@@ -118,7 +96,7 @@ public final class InitialUsers {
       LoggerFactory.getLogger(InitialUsers.class)
           .warn(
               "requirepass has no effect: the line 'user default' in the configuration or in the"
-                  + " aclfile sets other passwords, or none. Change the password in that line");
+                  + " aclfile sets other passwords. Change the password in that line");
     }
   }
 }

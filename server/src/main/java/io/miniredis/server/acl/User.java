@@ -49,6 +49,11 @@ public final class User {
     return r.on() && r.noPassword();
   }
 
+  /** Whether this is a default user with which new connections need no authentication. */
+  boolean isOpenDefault() {
+    return name.equals(Users.DEFAULT) && needsNoPassword();
+  }
+
   /** Whether the user has the rule {@code nopass}, enabled or not. */
   public boolean acceptsAnyPassword() {
     return userPermissions().noPassword();

@@ -9,8 +9,10 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public final class Users {
   private volatile long heapBytes;
   private volatile boolean followsRequirepass = true;
   private volatile boolean isDefaultDefined;
+  private volatile Set<String> stored = Set.of();
   private volatile Runnable afterChange = () -> {};
 
   public Users(Config config, AclCommandCatalog catalog) {
@@ -186,7 +189,7 @@ public final class Users {
     afterChange.run();
   }
 
-  private User put(String name, UserPermissions userPermissions) {
+  User put(String name, UserPermissions userPermissions) {
     User user = byName.get(name);
     long before = user == null ? 0 : bytesOf(user);
     if (user == null) {
@@ -365,7 +368,22 @@ public final class Users {
    * @return the removed users
    */
   public List<User> replace(AclFile.Contents contents) {
+    markStored(contents.users());
     return replace(contents.users());
+  }
+
+  /** Records the users that the server has last read from its files, or saved in its ACL file. */
+  void markStored(Collection<User> users) {
+    Set<String> names = new HashSet<>();
+    for (User user : users) {
+      names.add(user.name());
+    }
+    stored = names;
+  }
+
+  /** Whether a {@linkplain #markStored stored} user has been deleted since. */
+  boolean wasDeleted(String name) {
+    return stored.contains(name) && !byName.containsKey(name);
   }
 
   private List<User> replace(Collection<User> next) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param action the requested action
  * @param file the configuration file, if any
  * @param standardInput whether to read settings from the standard input too
- * @param options the settings on the command line
+ * @param options the settings on the command line; {@link #directives} reads their includes
  */
 public record CommandLine(
     Action action, @Nullable Path file, boolean standardInput, List<ConfigDirective> options) {
@@ -71,16 +71,17 @@ public record CommandLine(
    * @throws ConfigException if a file cannot be read
    */
   public List<ConfigDirective> directives(InputStream in, Map<String, String> environment) {
-    List<ConfigDirective> directives = new ArrayList<>(EnvironmentSettings.defaults(environment));
+    ConfigFile reader = new ConfigFile();
+    EnvironmentSettings.defaults(environment).forEach(reader::add);
     if (file != null) {
-      directives.addAll(ConfigFile.read(file));
+      reader.addFile(file);
     }
-    directives.addAll(EnvironmentSettings.of(environment));
+    EnvironmentSettings.of(environment).forEach(reader::add);
     if (standardInput) {
-      directives.addAll(ConfigFile.read("standard input", in));
+      reader.addStream("standard input", in);
     }
-    directives.addAll(options);
-    return directives;
+    options.forEach(reader::add);
+    return reader.directives();
   }
 
   /** The text for {@code --help}. */
@@ -195,7 +196,8 @@ public record CommandLine(
     private void option(String text) {
       List<String> words = ArgumentSplitter.split(SurrogateEscape.encode(text));
       if (words == null || words.isEmpty()) {
-        throw new ConfigException("unbalanced quotes in '--" + text + "'");
+        throw new ConfigException(
+            "unbalanced quotes in '--" + ConfigFile.visible(SurrogateEscape.encode(text)) + "'");
       }
       String name = words.get(0).toLowerCase(Locale.ROOT);
       List<String> values = new ArrayList<>(words.subList(1, words.size()));
@@ -209,7 +211,7 @@ public record CommandLine(
       if (values.isEmpty() && name.equals("save")) {
         values.add("");
       }
-      take(name, values);
+      options.add(new ConfigDirective("", name, values));
     }
 
     private boolean optionFollows() {
@@ -219,15 +221,6 @@ public record CommandLine(
     /** Whether the next word is a dash at the very end: the standard input, not a value. */
     private boolean lastDash() {
       return at == args.size() - 1 && args.get(at).equals("-");
-    }
-
-    private void take(String name, List<String> values) {
-      ConfigDirective option = new ConfigDirective("", name, values);
-      if (!name.equals("include")) {
-        options.add(option);
-      } else if (values.size() == 1) {
-        options.addAll(ConfigFile.included(option));
-      }
     }
   }
 }

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +61,8 @@ public final class Config {
   private volatile SettingValues values = SettingValues.defaults();
   private final Map<Setting<?>, List<Listener<?>>> listeners = new ConcurrentHashMap<>();
   private volatile Map<String, String> renamedCommands = Map.of();
-  private volatile List<ConfigDirective> users = List.of();
-  private volatile @Nullable Supplier<List<String>> userLines;
+  private volatile List<ConfigDirective> loaded = List.of();
+  private volatile @Nullable StoredUsers storedUsers;
   private volatile List<String> warnings = List.of();
   private volatile Map<Setting<?>, ConfigDirective> secretsFromFiles = Map.of();
   private volatile @Nullable Path temporaryDirectory;
@@ -216,7 +215,7 @@ public final class Config {
     values = loader.values();
     renamedCommands = joined(renamedCommands, loader.renamed());
     secretsFromFiles = joined(secretsFromFiles, loader.secretsFromFiles());
-    users = Stream.concat(users.stream(), loader.users().stream()).toList();
+    loaded = Stream.concat(loaded.stream(), directives.stream()).toList();
     warnings = loader.warnings();
     given = Set.copyOf(Stream.concat(given.stream(), loader.given().stream()).toList());
   }
@@ -262,12 +261,37 @@ public final class Config {
 
   /** The {@code user} directives, in order. */
   public List<ConfigDirective> users() {
-    return users;
+    return ConfigDirective.usersIn(loaded);
   }
 
-  /** Sets the source of the current {@code user} lines for {@link #rewrite()}. */
-  public void userLines(Supplier<List<String>> lines) {
-    userLines = lines;
+  /** The directives that the server has started with, in order. */
+  public List<ConfigDirective> directives() {
+    return loaded;
+  }
+
+  /**
+   * The directives of a restart with the same arguments and environment, and the configuration file
+   * as it is now, or as it was if it cannot be read. Blocks on the disk.
+   */
+  public List<ConfigDirective> directivesOfNextStart() {
+    try {
+      return file != null && Files.isRegularFile(file) ? withFile(ConfigFile.read(file)) : loaded;
+    } catch (ConfigException e) {
+      return loaded;
+    }
+  }
+
+  private List<ConfigDirective> withFile(List<ConfigDirective> ofFile) {
+    List<ConfigDirective> next = new ArrayList<>();
+    loaded.stream().filter(EnvironmentSettings::isDefault).forEach(next::add);
+    next.addAll(ofFile);
+    loaded.stream().filter(ConfigDirective::overridesFile).forEach(next::add);
+    return next;
+  }
+
+  /** Sets the users that {@link #rewrite()} saves. */
+  public void storedUsers(StoredUsers users) {
+    storedUsers = users;
   }
 
   /**
@@ -293,19 +317,27 @@ public final class Config {
     }
     try {
       byte[] old = isMember || Files.exists(file) ? TextFile.read(file) : new byte[0];
-      Supplier<List<String>> lines = userLines;
-      List<String> now = isMember || lines == null ? null : lines.get();
+      StoredUsers users = isMember ? null : storedUsers;
+      SettingValues now = values.copy();
+      if (users != null && users.linesOpenDefaultUser()) {
+        now.reset(Settings.REQUIREPASS); // it is not in force, and a start refuses the two together
+      }
       ConfigFile.write(
           file,
           ConfigRewriter.rewrite(
               file,
               old,
-              values,
               now,
+              users,
               secretsFromFiles,
               isMember ? Map.of() : linesNeeded(),
               withDefaults,
-              isMember));
+              isMember),
+          directives -> {
+            if (users != null) {
+              users.checkNextStart(withFile(directives));
+            }
+          });
     } catch (IOException e) {
       throw new ConfigException("ERR Rewriting config file: " + FileErrors.reason(e));
     } catch (ConfigException e) {
@@ -386,7 +418,7 @@ public final class Config {
     copy.given = given;
     copy.appendOnlyDefault = appendOnlyDefault;
     copy.renamedCommands = renamedCommands;
-    copy.users = users;
+    copy.loaded = loaded;
     copy.warnings = warnings;
     copy.secretsFromFiles = secretsFromFiles;
     return copy;

@@ -16,7 +16,6 @@ final class ConfigLoader {
   private final SettingValues values;
   private final Map<Setting<?>, ConfigDirective> given = new LinkedHashMap<>();
   private final Map<String, String> renamed = new LinkedHashMap<>();
-  private final List<ConfigDirective> users = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
   ConfigLoader(SettingValues values) {
@@ -30,11 +29,6 @@ final class ConfigLoader {
   /** The settings that the directives have named. */
   Set<Setting<?>> given() {
     return given.keySet();
-  }
-
-  /** The {@code user} directives. */
-  List<ConfigDirective> users() {
-    return users;
   }
 
   /** The renamed commands with their new names; empty names for disabled ones. */
@@ -54,7 +48,7 @@ final class ConfigLoader {
     return secrets;
   }
 
-  /** One warning for each setting without effect. */
+  /** One warning for each setting without effect, and for each password that looks mistyped. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>(warnings);
     given.forEach(
@@ -62,8 +56,22 @@ final class ConfigLoader {
           if (values.withoutEffect(setting)) {
             lines.add(warning(directive, setting.warning()));
           }
+          if (isPassword(setting)) {
+            boolean isFromFile = EnvironmentSettings.isSecretFromFile(setting, directive);
+            String problem = SecretText.warningAbout(values.text(setting), isFromFile);
+            if (problem != null) {
+              lines.add(warning(directive, problem));
+            }
+          }
         });
     return lines;
+  }
+
+  /** Nobody types the secrets of the cluster bus, and it ignores white space around them. */
+  private static boolean isPassword(Setting<?> setting) {
+    return setting.secret()
+        && setting != Settings.CLUSTER_SECRET
+        && setting != Settings.CLUSTER_PREVIOUS_SECRET;
   }
 
   /** Checks the final values, since a later directive may replace an unsupported one. */
@@ -95,7 +103,7 @@ final class ConfigLoader {
           "list-max-ziplist-value",
           "lua-replicate-commands" ->
           warnings.add(warning(directive, "is obsolete and has no effect"));
-      case "user" -> users.add(directive);
+      case "user" -> {} // InitialUsers reads it, when the commands are known
       case "loadmodule" ->
           BuiltInModules.settingsOf(directive, note -> warnings.add(warning(directive, note)))
               .forEach(this::apply);
@@ -106,7 +114,7 @@ final class ConfigLoader {
                   + " cluster-nodes, and set sentinel-port for Sentinel clients: see "
                   + Docs.URL
                   + "docs/guides/high-availability.md");
-      default -> throw directive.error("unknown setting '" + directive.shownName() + "'");
+      default -> throw directive.error(SecretText.unknownSetting(directive));
     }
   }
 

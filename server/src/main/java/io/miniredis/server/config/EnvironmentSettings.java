@@ -1,5 +1,7 @@
 package io.miniredis.server.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
@@ -115,16 +117,28 @@ public final class EnvironmentSettings {
     return setting.secret() && directive.where().endsWith(FILE);
   }
 
+  /** Whether a directive is one of the {@link #defaults}. */
+  static boolean isDefault(ConfigDirective directive) {
+    return directive.where().startsWith(DEFAULT);
+  }
+
   private static String setting(String name) {
     return name.toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Reads a file's text without the final line feed. */
+  /** Reads a file's text, without the blank lines and the line end that follow it. */
   private static String content(String variable, String file) {
     try {
-      String text = SurrogateEscape.decode(TextFile.read(Path.of(file)));
-      String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
-      return line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
+      List<TextFile.Line> lines = TextFile.lines(Path.of(file));
+      int count = lines.size();
+      while (count > 1 && lines.get(count - 1).text().isBlank()) {
+        count--;
+      }
+      StringBuilder text = new StringBuilder();
+      for (TextFile.Line line : lines.subList(0, count)) {
+        text.append(line.text()).append(line.number() < count ? line.end() : "");
+      }
+      return SurrogateEscape.decode(text.toString().getBytes(ISO_8859_1));
     } catch (IOException e) {
       throw new ConfigException(variable + ": cannot read " + file + ": " + FileErrors.reason(e));
     } catch (InvalidPathException e) {

@@ -119,12 +119,14 @@ class CommandLineTest {
   void anOptionMayIncludeAFile() throws IOException {
     Path file = Files.writeString(dir.resolve("more.conf"), "port 9\n");
     assertThat(config("--include", file.toString()).integer(Settings.PORT)).isEqualTo(9);
+    refused("--include a b: wrong number of arguments", "--include", "a", "b");
     refused("--include /no/such: there is no such file", "--include", "/no/such");
   }
 
   @Test
   void invalidOptionsCauseAOneLineError() {
     refused("unknown setting '--foo'", "--foo");
+    refused("unbalanced quotes in '--requirepass ...'", "--requirepass 'hush");
     refused("--port: wrong number of arguments", "--port");
     refused("--port 1 2: wrong number of arguments", "--port", "1", "2");
     refused("--port x: argument couldn't be parsed into an integer", "--port", "x");

@@ -18,8 +18,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configuration files, and the errors of invalid ones. */
@@ -110,7 +113,7 @@ class ConfigFileTest {
     refused(
         "redis.conf:3: port 70000: argument must be between 0 and 65535 inclusive",
         "# comment\n\nport 70000\n");
-    refused("redis.conf:1: port 0 \"#\" off: wrong number of arguments", "port 0 # off");
+    refused("redis.conf:1: port 0 \"#\" off: wrong number of arguments", "port 0 '#' off");
     refused("redis.conf:1: port: wrong number of arguments", "port");
     refused("redis.conf:1: bind: wrong number of arguments", "bind");
     refused("redis.conf:2: unbalanced quotes in 'port \"79'", "port 1\n\tport \"79 \n");
@@ -136,6 +139,79 @@ class ConfigFileTest {
     refused("redis.conf:1: unbalanced quotes in 'requirepass ...'", "requirepass \"hush");
     refused("redis.conf:1: unknown setting 'requirpass'", "requirpass hush");
     refused("redis.conf:1: unbalanced quotes in 'requirpass ...'", "requirpass \"hush");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\r", "\r\n", "\n"})
+  void everyKindOfLineEndEndsAComment(String end) {
+    assertThat(
+            ConfigFile.read("redis.conf", stream("# a" + end + "requirepass pw" + end + "hz 5\n")))
+        .containsExactly(
+            new ConfigDirective("redis.conf:2", "requirepass", List.of("pw")),
+            new ConfigDirective("redis.conf:3", "hz", List.of("5")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "maxmemory 64mb # small",
+        "maxmemory 64mb #small",
+        "maxmemory 64mb\t# don't raise it",
+        "requirepass hush # hush",
+        "requirepass hush #hush",
+        "requirepass # hush",
+        "bind 127.0.0.1 # local",
+        "console-hosts a.example # b.example",
+        "save 900 1 # rarely",
+        "include more.conf # local settings",
+        "rename-command keys \"\" # slow",
+        "loadmodule rejson.so # JSON"
+      })
+  void aCommentAfterAValueIsNamed(String line) {
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> load(line))
+        .withMessageStartingWith("redis.conf:1: ")
+        .withMessageContaining("a comment must be on a line of its own")
+        .withMessageNotContaining("hush");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#", "#a", "a#b", "a\fb", "a\u00a0b", "caf\udce9"})
+  void anUnquotedValueMeansWhatItDoesInRedis(String password) {
+    assertThat(load("requirepass " + password).get(Settings.REQUIREPASS)).isEqualTo(password);
+    assertThat(load("rename-command keys " + password).nameOf("keys")).isEqualTo(password);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "requirepass\u00a0hush|U+00A0 (no-break space)",
+        "requirepass\udca0hush|U+00A0 (no-break space)",
+        "masterauth\u3000hush|U+3000 (ideographic space)",
+        "user\u00a0anna\u00a0>hush|U+00A0 (no-break space)",
+        "\u200brequirepass hush|U+200B (zero width space)",
+        "requirepass=hush|not with '='",
+        "requirepass:hush|not with ':'",
+        "requirepass\"hush\"|unknown setting 'requirepass...'",
+        "requirepass\u00a0\"hush|unbalanced quotes in 'requirepass ...'"
+      })
+  void aWrongSeparatorIsNamedWithoutTheSecret(String line, String error) {
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> load(line))
+        .withMessageContaining(error)
+        .withMessageNotContaining("hush");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"dbfilename", "appenddirname", "dir", "aclfile", "logfile", "tls-key-file"})
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "its file names may have any surrogate")
+  void aFileNameInAnotherEncodingIsRefusedWithItsSetting(String setting) {
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> load(setting + " caf\udce9"))
+        .withMessageStartingWith("redis.conf:1: " + setting + " \"caf\\xe9\": this is not a valid")
+        .withMessageContaining("UTF-8");
   }
 
   @Test

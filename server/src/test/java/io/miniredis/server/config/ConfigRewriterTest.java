@@ -92,6 +92,13 @@ class ConfigRewriterTest {
   }
 
   @Test
+  void carriageReturnsBecomeLineFeeds() throws IOException {
+    Config config = started("# first\rtimeout 5\rrequirepass pw\r");
+    set(config, "timeout", "7");
+    rewritten(config, "# first", "timeout 7", "requirepass pw");
+  }
+
+  @Test
   void changedSettingsAreUpdatedInPlace() throws IOException {
     Config config = started("# first\nport 1\n# second\ntimeout 5 \nhz 10\n# last");
     set(config, "timeout", "7");

@@ -166,11 +166,11 @@ public final class ConfigCommands implements ReplicatedConfig {
   }
 
   @Override
-  public void loadUsers(Call call, Supplier<List<User>> read) {
+  public void loadUsers(Call call, Function<Boolean, List<User>> read) {
     run(
         call,
         commit ->
-            loop.compute(() -> files.withDefault(read.get()))
+            loop.compute(() -> files.withDefault(read.apply(files.hasRequirepass())))
                 .thenCompose(loaded -> load(commit, loaded)));
   }
 

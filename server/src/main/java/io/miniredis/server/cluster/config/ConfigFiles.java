@@ -19,6 +19,7 @@ public final class ConfigFiles {
   private final Users parser;
   private final String aclFile;
   private final String userOfRequirepass;
+  private final boolean hasRequirepass;
   private final boolean areReported;
   private final Map<String, String> atStart;
   private volatile Map<String, String> users;
@@ -34,6 +35,7 @@ public final class ConfigFiles {
     this.parser = parser;
     this.areReported = areReported;
     aclFile = config.path(Settings.ACLFILE);
+    hasRequirepass = !config.get(Settings.REQUIREPASS).isEmpty();
     atStart = syntax.ofSettings(config);
     atStart.putAll(ConfigLines.ofUsers(parser.defined()));
     List<String> rules = Users.rulesOfRequirepass(config.get(Settings.REQUIREPASS));
@@ -50,6 +52,11 @@ public final class ConfigFiles {
    */
   public Map<String, String> lines() {
     return atStart;
+  }
+
+  /** Whether the files set {@code requirepass}, whatever a command has set since. */
+  boolean hasRequirepass() {
+    return hasRequirepass;
   }
 
   boolean areReported() {
@@ -86,7 +93,7 @@ public final class ConfigFiles {
     try {
       return aclFile.isEmpty()
           ? users
-          : withDefault(new AclFile(parser, Path.of(aclFile)).readValid().users());
+          : withDefault(new AclFile(parser, Path.of(aclFile)).readValid(hasRequirepass).users());
     } catch (ConfigException e) {
       throw CommandError.of("ERR " + e.getMessage());
     }

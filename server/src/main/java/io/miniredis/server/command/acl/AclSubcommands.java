@@ -19,6 +19,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -160,29 +161,31 @@ final class AclSubcommands {
 
   /**
    * Replaces the users with those in {@code aclfile}. If the file has errors, nothing changes, and
-   * the reply lists them all. Clients are ended whose user has gone, and those subscribed to
-   * channels that are not allowed any more. OK.
+   * the reply lists them all. With {@code requirepass}, an open default user is one. Clients are
+   * ended whose user has gone, and those subscribed to channels that are not allowed any more. OK.
    */
   void load(Call call) {
     AclFile file = file();
     ReplicatedConfig group = cluster.get().replicatedConfig();
     if (group == null) {
+      boolean hasRequirepass = !config.get(Settings.REQUIREPASS).isEmpty();
       users
-          .replace(call.offload(() -> read(file)))
+          .replace(call.offload(() -> read(file, hasRequirepass)))
           .forEach(user -> access.endClientsOf(user, call.session()));
       users.all().forEach(access::endForbiddenSubscribers);
     } else {
-      group.loadUsers(call, () -> read(file).users());
+      group.loadUsers(call, hasRequirepass -> read(file, hasRequirepass).users());
     }
     call.reply().simple(SharedReplies.OK);
   }
 
-  private static AclFile.Contents read(AclFile file) {
+  private static AclFile.Contents read(AclFile file, boolean hasRequirepass) {
     try {
-      AclFile.Contents contents = file.read();
+      AclFile.Contents contents = file.read(hasRequirepass);
       if (!contents.errors().isEmpty()) {
         throw CommandError.of("ERR " + String.join(" ", contents.errors()) + WARNING);
       }
+      contents.logWarnings();
       return contents;
     } catch (IOException e) {
       throw CommandError.of("ERR Error loading ACLs, opening file " + FileErrors.describe(e));
@@ -208,9 +211,11 @@ final class AclSubcommands {
     call.reply().simple(SharedReplies.OK);
   }
 
-  private static void write(AclFile file) {
+  private void write(AclFile file) {
     try {
-      file.save();
+      file.save(config);
+    } catch (ConfigException e) {
+      throw CommandError.of("ERR The ACLs were not saved: " + e.getMessage());
     } catch (IOException e) {
       LOG.warn("ACL SAVE failed: {}", FileErrors.describe(e));
       throw CommandError.of(

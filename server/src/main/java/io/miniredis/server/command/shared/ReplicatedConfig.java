@@ -4,7 +4,7 @@ import io.miniredis.server.acl.User;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Call;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The users and shared settings of a group, which change by its log. A command that calls these
@@ -23,8 +23,11 @@ public interface ReplicatedConfig {
   /** ACL DELUSER; returns how many of the users existed. */
   long deleteUsers(Call call, List<String> names);
 
-  /** ACL LOAD, for which {@code read} returns the users of this node's file. */
-  void loadUsers(Call call, Supplier<List<User>> read);
+  /**
+   * ACL LOAD, for which {@code read} returns the users of this node's file. Its argument is whether
+   * the node's own files set {@code requirepass}.
+   */
+  void loadUsers(Call call, Function<Boolean, List<User>> read);
 
   /** Replaces all users and shared settings, and blocks until that is committed. */
   void replace(List<User> users, Config settings);

@@ -15,12 +15,14 @@ public final class PathGlob {
   /**
    * Returns the matching files and directories in alphabetical order. A path without a pattern is
    * returned even if it does not exist.
+   *
+   * @param start the directory from which a relative path starts; its own name is no pattern
    */
-  public static List<Path> expand(String path) throws IOException {
+  public static List<Path> expand(Path start, String path) throws IOException {
     if (!isPattern(path)) {
-      return List.of(Path.of(path));
+      return List.of(start.resolve(path));
     }
-    List<Path> found = List.of(Path.of(path.startsWith("/") ? "/" : ""));
+    List<Path> found = List.of(path.startsWith("/") ? Path.of("/") : start);
     for (String name : path.split("/+")) {
       if (!name.isEmpty()) {
         List<Path> next = new ArrayList<>();

@@ -126,6 +126,31 @@ class UsersOfFilesTest {
   }
 
   @Test
+  void aGroupWhoseLogHasNopassRollsOutItsFirstPassword() {
+    start("user default on nopass ~* &* +@all");
+    rollOut("requirepass new");
+
+    assertPasswords("default", "new");
+  }
+
+  @Test
+  void aclLoadRefusesNopassBesideTheRequirepassOfTheFiles() {
+    start("requirepass old");
+    group().members().forEach(node -> install(node, "requirepass old", "user default on nopass"));
+
+    assertThat(send(first(), "ACL LOAD")).contains("requirepass would not protect the server");
+    assertPasswords("default", "old");
+  }
+
+  @Test
+  void aclLoadAcceptsNopassBesideTheRequirepassOfACommand() {
+    start("user default on nopass ~* &* +@all");
+    command("CONFIG SET requirepass new", "ACL LOAD");
+
+    assertPasswords("default", "new");
+  }
+
+  @Test
   void theAclFileTakesPrecedenceOverRequirepass() {
     start("requirepass old", "user default on >third");
     rollOut("requirepass new", "user default on >third");
