@@ -38,11 +38,9 @@ final class BackupRestore {
 
   private final Disk disk = Disk.real();
   private final Consumer<String> out;
-  private final Map<String, String> environment;
   private final boolean replaces;
   private final boolean isDataOnly;
   private final Path source;
-  private final CommandLine line;
   private final Config config;
   private final boolean isMember;
   private final Path dir;
@@ -51,7 +49,6 @@ final class BackupRestore {
   private BackupRestore(List<String> args, Map<String, String> environment, Consumer<String> out)
       throws IOException {
     this.out = out;
-    this.environment = environment;
     List<String> rest = new ArrayList<>(args);
     replaces = rest.remove("--replace");
     isDataOnly = rest.remove("--data-only");
@@ -59,7 +56,7 @@ final class BackupRestore {
       throw new IOException(USAGE);
     }
     source = Path.of(rest.remove(0)).toAbsolutePath().normalize();
-    line = CommandLine.parse(rest);
+    CommandLine line = CommandLine.parse(rest);
     if (line.action() != CommandLine.Action.SERVE) {
       throw new IOException(USAGE);
     }
@@ -92,7 +89,7 @@ final class BackupRestore {
       if (configuration != null && isMember) {
         configuration.requireClosedBus();
       } else if (configuration != null) {
-        configuration.requirePersistable(line, environment);
+        configuration.requirePersistable();
         requireConsent(configuration.changedFiles());
       }
       requireConsent(oldData());

@@ -140,6 +140,7 @@ final class Daemon {
         for (String argument : directive.args()) {
           write(out, argument);
         }
+        out.writeBoolean(directive.isOfConfigFile());
       }
     } catch (IOException e) {
       daemon.destroy(); // it has exited already, and its output says why
@@ -158,7 +159,7 @@ final class Daemon {
         for (int words = in.readInt(); words > 0; words--) {
           args.add(read(in));
         }
-        directives.add(new ConfigDirective(where, name, args));
+        directives.add(new ConfigDirective(where, name, args, in.readBoolean()));
       }
       Config config = new Config(file.isEmpty() ? null : Path.of(file));
       config.load(directives);

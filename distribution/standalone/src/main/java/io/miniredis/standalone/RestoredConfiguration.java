@@ -9,10 +9,9 @@ import io.miniredis.server.acl.Users;
 import io.miniredis.server.acl.UsersOfFiles;
 import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.config.AtomicFileWriter;
-import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.ConfigFile;
-import io.miniredis.server.config.EnvironmentSettings;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
@@ -145,8 +144,8 @@ final class RestoredConfiguration {
     }
   }
 
-  /** Checks that a single server with this command line would read what {@link #write} writes. */
-  void requirePersistable(CommandLine line, Map<String, String> environment) throws IOException {
+  /** Checks that a single server with this configuration would read what {@link #write} writes. */
+  void requirePersistable() throws IOException {
     if (usersDiffer() && aclFile() == null) {
       throw new IOException(
           "the backup has other users than this configuration, and a single server keeps them in"
@@ -156,7 +155,8 @@ final class RestoredConfiguration {
     Map<Setting<?>, String> stuck = new LinkedHashMap<>(settings);
     if (config.file() != null) {
       List<Setting<?>> overridden = new ArrayList<>();
-      Stream.concat(line.options().stream(), EnvironmentSettings.of(environment).stream())
+      config.directives().stream()
+          .filter(ConfigDirective::overridesFile)
           .forEach(option -> overridden.add(Settings.find(option.name())));
       stuck.keySet().retainAll(overridden);
     }

@@ -10,8 +10,10 @@ import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.wiring.Server;
 import io.miniredis.server.wiring.StartOptions;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -50,7 +52,7 @@ final class TestServerProcess {
             .onFailure(() -> exit(1));
     List<ConfigDirective> logging =
         new ArrayList<>(List.of(new ConfigDirective("", "loglevel", List.of("warning"))));
-    for (ConfigDirective option : line.options()) {
+    for (ConfigDirective option : line.directives(InputStream.nullInputStream(), Map.of())) {
       if (option.name().startsWith("log")) { // set() leaves the log to its program
         logging.add(option);
       } else if (option.name().equals("port") && option.args().equals(List.of("0"))) {
