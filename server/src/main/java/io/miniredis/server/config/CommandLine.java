@@ -72,15 +72,15 @@ public record CommandLine(
    */
   public List<ConfigDirective> directives(InputStream in, Map<String, String> environment) {
     ConfigFile reader = new ConfigFile();
-    EnvironmentSettings.defaults(environment).forEach(reader::add);
+    reader.addVariables(EnvironmentSettings.defaults(environment));
     if (file != null) {
       reader.addFile(file);
     }
-    EnvironmentSettings.of(environment).forEach(reader::add);
+    reader.addVariables(EnvironmentSettings.of(environment));
     if (standardInput) {
       reader.addStream("standard input", in);
     }
-    options.forEach(reader::add);
+    options.forEach(reader::addOption);
     return reader.directives();
   }
 

@@ -126,9 +126,13 @@ public final class ConfigFile {
     return this;
   }
 
-  /** Adds a directive of the command line or the environment. */
-  void add(ConfigDirective directive) {
-    take(directive, 0);
+  /** Adds the directives of environment variables, which include no files. */
+  void addVariables(List<ConfigDirective> variables) {
+    directives.addAll(variables);
+  }
+
+  void addOption(ConfigDirective option) {
+    take(option, 0);
   }
 
   private static byte[] contents(Path file) {
