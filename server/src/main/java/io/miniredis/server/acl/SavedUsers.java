@@ -37,15 +37,20 @@ final class SavedUsers implements StoredUsers {
     return !config.get(Settings.ACLFILE).isEmpty();
   }
 
-  /** Leaves out the default user where {@code requirepass} alone creates it. */
+  /**
+   * Leaves out the default user where {@code requirepass} alone creates it, since its line would
+   * override a later password, unless an included file defines it differently.
+   */
   @Override
   public @Nullable List<String> lines(List<ConfigDirective> included) {
     if (hasAclFile()) {
       return null;
     }
-    boolean isDefaultIncluded = definitionOfDefault(included) != null;
+    ConfigDirective ofDefault = definitionOfDefault(included);
+    boolean overridesDefault =
+        ofDefault != null && !parse(ofDefault).toLine().equals(users.defaultUser().toLine());
     return users.all().stream()
-        .filter(user -> isDefaultIncluded || !users.isAsConfigured(user))
+        .filter(user -> overridesDefault || !users.isAsConfigured(user))
         .map(SavedUsers::configLine)
         .toList();
   }
@@ -78,7 +83,7 @@ final class SavedUsers implements StoredUsers {
       }
     }
     ConfigDirective ofDefault = definitionOfDefault(directives);
-    if (requirepass != null && ofDefault != null && opens(ofDefault)) {
+    if (requirepass != null && ofDefault != null && parse(ofDefault).isOpenDefault()) {
       throw new ConfigException(
           ofDefault.overridesFile()
               ? wouldFail(ofDefault.place(), "Remove it there" + restartFor(ofDefault))
@@ -112,9 +117,9 @@ final class SavedUsers implements StoredUsers {
     }
   }
 
-  private boolean opens(ConfigDirective definition) {
+  private User parse(ConfigDirective definition) {
     try {
-      return UserLine.of(definition).toUser(users).isOpenDefault();
+      return UserLine.of(definition).toUser(users);
     } catch (AclRuleException e) {
       throw new ConfigException(definition.place() + ": user: " + e.reason());
     }

@@ -210,6 +210,16 @@ class SavedUsersTest {
   }
 
   @Test
+  void aRewriteDoesNotHideAPasswordThatAnIncludedFileGetsLater() throws IOException {
+    define(Source.INCLUDE, "user", OPEN);
+    start();
+    assertThat(send("CONFIG REWRITE")).isEqualTo(OK);
+    Files.writeString(directory.resolve("user.conf"), "user default on >pw ~* &* +@all");
+    start();
+    assertThat(isOpen()).isFalse();
+  }
+
+  @Test
   void withAnAclFileTheUsersAreSavedFirst() throws IOException {
     define(Source.OWN_FILE, "user", OPEN);
     start();
