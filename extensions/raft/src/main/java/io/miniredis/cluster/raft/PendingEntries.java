@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * follower's disk writes, and commits as fast as the disks of a majority do.
  */
 final class PendingEntries {
+  /** The objects around the data of an entry, which outweigh that of a single small write. */
+  static final int ENTRY_OVERHEAD = 200;
+
   private static final int HEAP_SHARE = 32;
   private static final long MAX_BYTES = 32 << 20;
 
@@ -37,13 +40,14 @@ final class PendingEntries {
    * progress otherwise.
    *
    * @param lastIndex the index of the message's last entry
-   * @param size the bytes of its entries; 0 for a heartbeat
+   * @param count the number of its entries
+   * @param size the bytes of their data; 0 for a heartbeat
    */
-  synchronized boolean admit(long lastIndex, int size, long appliedIndex, long committedIndex) {
+  synchronized boolean admit(long lastIndex, int count, int size, long appliedIndex, long committedIndex) {
     dropThrough(appliedIndex);
     boolean admitted = size == 0 || bytes() < limit || appliedIndex >= committedIndex;
     if (admitted && size > 0) {
-      add(lastIndex, size);
+      add(lastIndex, size + count * ENTRY_OVERHEAD);
     }
     return admitted;
   }

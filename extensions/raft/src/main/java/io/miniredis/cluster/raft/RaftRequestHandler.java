@@ -3,6 +3,7 @@ package io.miniredis.cluster.raft;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -33,13 +34,15 @@ final class RaftRequestHandler {
   private final FastFailover fastFailover;
   private final Executor workers;
   private final ThrottledLog warnings = new ThrottledLog();
+  private final QueuedCommits commits = new QueuedCommits();
   private final AtomicInteger deferred = new AtomicInteger();
   // Completes when the last AppendEntries request that was passed to a worker thread has been
   // handled; the next one is chained to it to keep their order. Only the bus thread uses it.
   private CompletableFuture<?> lastDeferred = CompletableFuture.completedFuture(null);
 
-  private static final class Response extends RpcRequestClosure {
+  private final class Response extends RpcRequestClosure {
     final CompletableFuture<byte[]> bytes = new CompletableFuture<>();
+    volatile long committedIndex; // what a successful AppendEntries request commits here
 
     Response() {
       super(null);
@@ -47,6 +50,9 @@ final class RaftRequestHandler {
 
     @Override
     public void sendResponse(Message message) {
+      if (message instanceof AppendEntriesResponse appended && appended.getSuccess()) {
+        commits.add(committedIndex);
+      }
       bytes.complete(RaftCodec.encode(message));
     }
   }
@@ -122,8 +128,7 @@ final class RaftRequestHandler {
     if (message instanceof AppendEntriesRequest request) {
       checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
       fastFailover.heardLeader(request.getServerId(), request.getTerm());
-      checkRoom(request);
-      return node.handleAppendEntriesRequest(request, response);
+      return append(request, response);
     } else if (message instanceof TimeoutNowRequest request) {
       checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
       if (!candidacy.mayLead()) {
@@ -140,17 +145,27 @@ final class RaftRequestHandler {
     throw new IOException("the message is not a request");
   }
 
-  private void checkRoom(AppendEntriesRequest request) throws IOException {
-    if (request.getEntriesCount() > 0 && !options.probe.hasRoomFor(request.getData().size())) {
+  private @Nullable Message append(AppendEntriesRequest request, Response response)
+      throws IOException {
+    int count = request.getEntriesCount();
+    int size = request.getData().size();
+    if (count > 0 && !options.probe.hasRoomFor(size)) {
       throw new IOException("the disk is full");
     }
-    if (!options.unapplied.admit(
-        request.getPrevLogIndex() + request.getEntriesCount(),
-        request.getData().size(),
-        node.getLastAppliedLogIndex(),
-        node.getLastCommittedIndex())) {
+    long lastIndex = request.getPrevLogIndex() + count;
+    long appliedIndex = node.getLastAppliedLogIndex();
+    if (!options.unapplied.admit(lastIndex, count, size, appliedIndex, committedIndex())) {
       throw new IOException("the state machine must apply earlier entries first");
     }
+    AppendEntriesRequest passed =
+        commits.isFull(appliedIndex) ? request.toBuilder().setCommittedIndex(0).build() : request;
+    response.committedIndex = Math.min(passed.getCommittedIndex(), lastIndex);
+    return node.handleAppendEntriesRequest(passed, response);
+  }
+
+  /** The library's index adds what this member has committed as a leader. */
+  private long committedIndex() {
+    return Math.max(commits.lastIndex(), node.getLastCommittedIndex());
   }
 
   private Message vote(RequestVoteRequest request) throws IOException {
@@ -182,7 +197,7 @@ final class RaftRequestHandler {
   private @Nullable Message install(InstallSnapshotRequest request, Response response)
       throws IOException {
     checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
-    if (node.getLastAppliedLogIndex() < node.getLastCommittedIndex()) {
+    if (node.getLastAppliedLogIndex() < committedIndex()) {
       throw new IOException("the state machine may still need its old snapshot");
     }
     options.installs.incrementAndGet();

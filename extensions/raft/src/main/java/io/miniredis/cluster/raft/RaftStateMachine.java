@@ -135,6 +135,7 @@ final class RaftStateMachine extends StateMachineAdapter {
       }
       entries.next();
     }
+    options.unapplied.dropThrough(appliedIndex);
     options.unstored.dropThrough(options.log.lastId().getIndex());
     onApplied.run();
   }

@@ -42,6 +42,8 @@ final class TestMember implements StateMachine {
   volatile boolean hasLedWithoutPermission;
 
   volatile CompletableFuture<Void> mayRestore = CompletableFuture.completedFuture(null);
+  volatile CompletableFuture<Void> mayFollow = CompletableFuture.completedFuture(null);
+  volatile CompletableFuture<Void> mayApply = CompletableFuture.completedFuture(null);
   volatile boolean couldDeferRestore;
   volatile boolean isSaving;
   volatile String failure;
@@ -69,6 +71,8 @@ final class TestMember implements StateMachine {
 
   void stop() {
     mayRestore.complete(null);
+    mayFollow.complete(null);
+    mayApply.complete(null);
     if (log != null) {
       log.close();
       bus.close();
@@ -88,6 +92,7 @@ final class TestMember implements StateMachine {
 
   @Override
   public void apply(CommittedEntry entry) throws IOException {
+    mayApply.join();
     String word = text(entry.data());
     if (words.contains(word)) {
       return; // a retry
@@ -180,7 +185,9 @@ final class TestMember implements StateMachine {
   }
 
   @Override
-  public void follows(NodeAddress node, long term) {}
+  public void follows(NodeAddress node, long term) {
+    mayFollow.join();
+  }
 
   @Override
   public void leaderLost() {
