@@ -527,16 +527,24 @@ class ArchitectureTest {
               "RequestThreads",
               "SearchThreads",
               "TlsHandshakes",
-              // threads that block on a file, a socket or a queue
+              // blocks on the append-only file, whose end has a wait of its own
               "AofThread",
-              "EncoderThread",
-              "MasterLink",
               // the log of an embedded group, in the place of Raft
               "LocalGroup",
               // requests to the JVM: large arrays, the size of the heap
               "Arena",
               "HeapSizer",
               "KeyTable");
+    }
+
+    @Test
+    void theWaitForThreadsIsLeftToBackgroundTasks() {
+      assertThat(usersOf("Thread.join", "\\w*Executor\\w*.awaitTermination"))
+          .isSubsetOf(
+              "AofThread", // it has acknowledged writes
+              "EncoderThread", // an aborted snapshot must free its memory at once
+              "NettyWarmup", // at the start
+              "SearchThreads");
     }
 
     @Test

@@ -96,7 +96,7 @@ public final class ClusterNode {
       LazyScripting scripting)
       throws IOException {
     ClusterProvider.Services services =
-        provider.open(engine.config(), layout.self(), layout.members());
+        provider.open(engine.config(), layout.self(), layout.members(), engine.tasks());
     ClusterNode node = new ClusterNode(engine, layout, services, persistence, scripting);
     engine.atEnd(node.parts::close);
     node.attachTo(engine);

@@ -17,6 +17,7 @@ import io.miniredis.server.engine.client.OutputBufferLimiter;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
+import io.miniredis.server.engine.clock.BackgroundTasks;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Downtime;
 import io.miniredis.server.engine.clock.Environment;
@@ -70,6 +71,7 @@ import org.jspecify.annotations.Nullable;
  * those, not the engine.
  */
 public final class Engine {
+  private final BackgroundTasks tasks;
   private final BaseParts base;
   private final KeyspaceParts keyspace;
   private final MemoryParts memory;
@@ -93,7 +95,8 @@ public final class Engine {
       int databaseCount,
       HeapLimits heapLimits,
       ServerControl serverControl) {
-    base = new BaseParts(config, environment, eventLoops, serverControl, this::cluster);
+    tasks = new BackgroundTasks(environment.scheduler());
+    base = new BaseParts(config, environment.withScheduler(tasks), eventLoops, serverControl, this::cluster);
     parts = new EngineAssembly(base, extensions, eventLoops, databaseCount, heapLimits);
     keyspace = parts.keyspace;
     memory = parts.memory;
@@ -148,6 +151,11 @@ public final class Engine {
   /** Timers and background jobs. */
   public Scheduler scheduler() {
     return base.environment.scheduler();
+  }
+
+  /** The {@link #scheduler} as the owner of the server's threads. */
+  public BackgroundTasks tasks() {
+    return tasks;
   }
 
   /** The source of IDs and tokens. */
@@ -293,7 +301,7 @@ public final class Engine {
     return base.busy;
   }
 
-  /** Registers work for the end of the server, when no command runs any more. */
+  /** Registers work for the end of the server, when no command runs any more. It should tell its tasks to stop, and leave the wait to {@link #tasks}. */
   public void atEnd(Runnable work) {
     atEnd.add(work);
   }

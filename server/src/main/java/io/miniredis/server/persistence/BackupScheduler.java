@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.miniredis.backport.Timeouts;
 import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -51,7 +50,6 @@ public final class BackupScheduler {
   private static final long SCAN_NANOS = MINUTES.toNanos(1);
   private static final long FIRST_RETRY_NANOS = SECONDS.toNanos(5);
   private static final int MAX_DOUBLINGS = 6;
-  private static final long END_SECONDS = 5;
 
   /** Loading, a restore or an election delays a backup. A longer delay counts as a failure. */
   private static final long MAX_DEFERRAL_NANOS = MINUTES.toNanos(10);
@@ -445,15 +443,15 @@ public final class BackupScheduler {
     return intact;
   }
 
-  /** Cancels a running backup. A disk that hangs does not hold up the end for long. */
+  /** Cancels a running backup, which keeps the directory locked until it has ended. */
   private void end() {
     ended.complete(true);
-    CompletableFuture<Boolean> last = turn.get();
+    var unused = turn.get().thenRun(this::unlockQuietly);
+  }
+
+  private void unlockQuietly() {
     try {
-      if (last.isDone()
-          || Timeouts.completeOnTimeout(last.copy(), false, END_SECONDS, SECONDS).join()) {
-        unlock();
-      }
+      unlock();
     } catch (IOException e) {
       LOG.debug("The lock of backup-dir cannot be released", e);
     }

@@ -1,6 +1,6 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.Threads;
+import io.miniredis.server.engine.clock.BackgroundTasks;
 import io.miniredis.server.engine.keyspace.SnapshotMemory;
 import io.miniredis.server.persistence.rdb.RdbOutput;
 import java.io.IOException;
@@ -30,9 +30,9 @@ final class EncoderThread {
    * @param encoding writes the value. It must not refer to it once the snapshot has stopped
    * @param out an empty output, which the thread closes
    */
-  EncoderThread(Consumer<RdbOutput> encoding, RdbOutput out) {
+  EncoderThread(Consumer<RdbOutput> encoding, RdbOutput out, BackgroundTasks tasks) {
     this.out = out;
-    thread = Threads.daemons("mini-redis-encode").newThread(() -> encode(encoding));
+    thread = tasks.threads("mini-redis-encode").newThread(() -> encode(encoding));
   }
 
   /** Passes all bytes to a file, in the caller's thread. */
@@ -81,6 +81,7 @@ final class EncoderThread {
     }
   }
 
+  /** Waits briefly, because the value's memory counts as free as soon as this returns. */
   private void stop() {
     out.discard();
     thread.interrupt();

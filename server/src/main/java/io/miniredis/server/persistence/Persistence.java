@@ -73,7 +73,7 @@ public final class Persistence {
     this.disk = disk;
     modeAtStart = AppendOnlyMode.of(engine.config());
     locks = new DataFileLocks(engine.config(), disk);
-    stallDetector = new StallDetector(disk, engine.scheduler());
+    stallDetector = new StallDetector(disk, engine.tasks().detached());
     saveStatus = new SaveStatus(engine.clock());
     misconfGuard =
         new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, () -> appendOnly);
@@ -788,6 +788,7 @@ public final class Persistence {
     TemporaryDirectory directory = temporary;
     try {
       if (appendOnly == null && (directory == null || !directory.exists())) {
+        jobs.cancelAny();
         locks.release();
         return true; // nothing to write, so no thread is needed
       }

@@ -179,9 +179,14 @@ final class PersistenceJobs {
     return false;
   }
 
+  /** Cancels the running job, whatever its kind. */
+  void cancelAny() {
+    current.get().cancel();
+  }
+
   /** Cancels the running job, and then reserves as {@link #await} does. */
   boolean takeOver(Kind kind) {
-    current.get().cancel();
+    cancelAny();
     return await(kind);
   }
 

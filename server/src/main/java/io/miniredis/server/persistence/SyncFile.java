@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,12 +44,12 @@ public final class SyncFile implements AutoCloseable {
   }
 
   /** Creates an empty file in a directory; in the system's temporary one if that fails. */
-  static SyncFile create(Path directory, Executor background) throws StorageException {
+  static SyncFile create(Disk disk, Path directory, Executor background) throws StorageException {
     try {
-      return createIn(directory, background);
+      return createIn(disk, directory, background);
     } catch (IOException first) {
       try {
-        return createIn(systemDirectory(), background);
+        return createIn(disk, systemDirectory(), background);
       } catch (IOException second) {
         throw new StorageException(directory, FileErrors.reason(first));
       }
@@ -59,7 +60,8 @@ public final class SyncFile implements AutoCloseable {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  private static SyncFile createIn(Path directory, Executor background) throws IOException {
+  private static SyncFile createIn(Disk disk, Path directory, Executor background) throws IOException {
+    disk.requireOpen(directory);
     return new SyncFile(
         FileChannel.open(
             Files.createTempFile(directory, "temp-sync-", ".rdb"),

@@ -1,6 +1,5 @@
 package io.miniredis.server.replication;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
@@ -20,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -44,7 +44,6 @@ public final class MasterLink {
   private static final long MAX_RETRY_MILLIS = 300_000;
   private static final long PAUSE_PER_LOAD = 4; // as a multiple of its duration
   private static final long WAIT_MILLIS = 5;
-  private static final long JOIN_MILLIS = 2000;
   private static final long MAX_PARK_NANOS = 100_000_000; // the ticker need not show real time
   private static final long MORE_ROOM = 1 << 20;
 
@@ -67,7 +66,8 @@ public final class MasterLink {
   private final LinkUptime uptime;
   private final AtomicLong currentAttempts = new AtomicLong();
   private final AtomicLong totalAttempts = new AtomicLong();
-  private final Thread thread = Threads.daemons("mini-redis-replica").newThread(this::run);
+  private final ThreadFactory threads;
+  private final Thread thread;
   private volatile boolean stopped;
   private volatile Attempt attempt = new Attempt();
   private volatile State state = State.CONNECT;
@@ -96,6 +96,8 @@ public final class MasterLink {
     this.feeds = feeds;
     this.delay = delay;
     this.uptime = uptime;
+    threads = engine.tasks().threads("mini-redis-replica");
+    thread = threads.newThread(this::run);
   }
 
   /** One connection, which is also a client in CLIENT LIST while it carries the stream. */
@@ -150,15 +152,6 @@ public final class MasterLink {
     uptime.down();
     attempt.close();
     LockSupport.unpark(thread);
-  }
-
-  /** Waits a while for the thread of a link that was stopped. */
-  void join() {
-    try {
-      thread.join(JOIN_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Closes the connection, so that the link synchronizes again. All shards are locked. */
@@ -388,7 +381,8 @@ public final class MasterLink {
     try (SyncFile file = data.newFile()) {
       master.download(file, 2 * engine.memory().hardLimit());
       CompletableFuture<Boolean> loaded = new CompletableFuture<>();
-      Thread keeper = Threads.startDaemon("mini-redis-replica", () -> keepAlive(master, loaded));
+      Thread keeper = threads.newThread(() -> keepAlive(master, loaded));
+      keeper.start();
       try {
         while (isHeld() && !current.closed.isDone()) {
           pause(WAIT_MILLIS);

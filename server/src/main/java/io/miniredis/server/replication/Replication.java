@@ -89,7 +89,6 @@ public final class Replication implements ReplicationRole {
     MasterLink current = link;
     if (current != null) {
       current.stop();
-      current.join();
     }
   }
 

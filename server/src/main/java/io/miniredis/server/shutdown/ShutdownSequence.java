@@ -37,6 +37,7 @@ public final class ShutdownSequence {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
   private static final long MIN_MILLIS = 1000;
   private static final long THREADS_MILLIS = 2000; // for the event loops to end
+  private static final long TASKS_MILLIS = 5000; // for the background tasks to end
   private static final int PARTS = 3;
   private static final long CLOSE_MILLIS = 250; // for replicas, so that close() slows no test down
   private static final long EARLY_SAVE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -214,9 +215,11 @@ public final class ShutdownSequence {
 
     /** The time that the disk may stall. */
     long diskTimeoutMillis() {
-      return Math.max(
-          millis / PARTS,
-          TimeUnit.NANOSECONDS.toMillis(deadline - engine.ticker().nanos()) - THREADS_MILLIS);
+      return Math.max(millis / PARTS, spareMillis());
+    }
+
+    private long spareMillis() {
+      return TimeUnit.NANOSECONDS.toMillis(deadline - engine.ticker().nanos()) - THREADS_MILLIS;
     }
 
     Outcome end(boolean quiet, boolean stuck) {
@@ -238,7 +241,9 @@ public final class ShutdownSequence {
       engine.busy().killForShutdown();
       network.close();
       engine.end();
-      return persistence.end(diskTimeoutMillis()) && quiet ? Outcome.SAVED : Outcome.DATA_LOST;
+      boolean isSaved = persistence.end(diskTimeoutMillis());
+      engine.tasks().close(Math.max(MIN_MILLIS, Math.min(TASKS_MILLIS, spareMillis())));
+      return isSaved && quiet ? Outcome.SAVED : Outcome.DATA_LOST;
     }
   }
 
@@ -292,6 +297,7 @@ public final class ShutdownSequence {
    * @param hurry whether that thread is to stop waiting for replicas
    */
   private End end(Supplier<Outcome> way, boolean hurry) {
+    engine.tasks().detachCaller();
     CompletableFuture<Outcome> own = new CompletableFuture<>();
     CompletableFuture<Outcome> other = current.compareAndExchange(null, own);
     if (other != null) {

@@ -192,8 +192,8 @@ public final class ClusterBootstrap {
         MemberMode.join(
             parts,
             layout,
-            (settings, self, members) -> {
-              ClusterProvider.Services services = provider.open(settings, self, members);
+            (settings, self, members, tasks) -> {
+              ClusterProvider.Services services = provider.open(settings, self, members, tasks);
               services.bus().share(parts.engine().preAuthBudget());
               network.recognizeMembersBy(services.bus()::hasPeerAt);
               return services;

@@ -27,6 +27,7 @@ import io.miniredis.server.net.EventLoopCount;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.FencedDisk;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.shutdown.ShutdownSequence;
 import io.miniredis.server.testserver.EmbeddedCommands;
@@ -108,7 +109,7 @@ public final class Server implements ServerControl, AutoCloseable {
     this.options = options;
     testContext = options.cluster == null ? newTestContext() : options.cluster.testContext();
     engine = newEngine();
-    parts = ServerParts.around(engine, Disk.real());
+    parts = ServerParts.around(engine, new FencedDisk(Disk.real(), engine.tasks()));
     AllCommands.define(parts, this::testControls);
     if (options.hasWholeConfig) {
       engine.commands().buildAll(); // a server for production lets no client wait for classes

@@ -358,8 +358,8 @@ class GroupBootstrapTest {
     return MemberMode.join(
         server.parts(),
         layout,
-        (config, self, all) ->
-            new ClusterProvider.Services(log, network.open(config, self, all).bus()));
+        (config, self, all, tasks) ->
+            new ClusterProvider.Services(log, network.open(config, self, all, tasks).bus()));
   }
 
   /** Restarts the last member. */

@@ -63,9 +63,9 @@ class GroupMemberTest {
   void lead() throws IOException {
     NodeAddress self = new NodeAddress("127.0.0.1", server.port(), 0);
     ClusterProvider provider =
-        (config, address, members) ->
+        (config, address, members, tasks) ->
             new ClusterProvider.Services(
-                log, new LocalNetwork().open(config, address, members).bus());
+                log, new LocalNetwork().open(config, address, members, tasks).bus());
     node =
         MemberMode.join(
             server.parts(),

@@ -98,7 +98,7 @@ class ImportTest {
         server.parts(),
         ClusterLayout.amongShards(
             self, List.of(List.of(self)), server.parts().persistence().initialData()),
-        (config, address, all) ->
-            new ClusterProvider.Services(own, new LocalNetwork().open(config, address, all).bus()));
+        (config, address, all, tasks) ->
+            new ClusterProvider.Services(own, new LocalNetwork().open(config, address, all, tasks).bus()));
   }
 }

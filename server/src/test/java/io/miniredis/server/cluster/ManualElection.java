@@ -22,9 +22,9 @@ public final class ManualElection implements AutoCloseable {
         MemberMode.join(
             server.parts(),
             ClusterLayout.withoutSlots(self, List.of(self), null),
-            (config, address, all) ->
+            (config, address, all, tasks) ->
                 new ClusterProvider.Services(
-                    log, new LocalNetwork().open(config, address, all).bus()));
+                    log, new LocalNetwork().open(config, address, all, tasks).bus()));
     commits =
         CompletableFuture.runAsync(
             () -> log.runUntil(node.member, () -> closed), Thread.ofPlatform().daemon()::start);

@@ -498,8 +498,8 @@ class ReadGateTest {
     return MemberMode.join(
         EngineAccess.parts(node),
         layout,
-        (config, address, all) ->
-            new ClusterProvider.Services(log, network.open(config, address, all).bus()));
+        (config, address, all, tasks) ->
+            new ClusterProvider.Services(log, network.open(config, address, all, tasks).bus()));
   }
 
   private void write(String line) {

@@ -81,6 +81,7 @@ class BackupSchedulerTest {
   void stop() {
     if (local != null) {
       local.engine.end();
+      local.engine.tasks().close(60_000);
     }
   }
 

@@ -61,6 +61,7 @@ class PromotedReplicaTest {
     replica.engine.end();
     persistence.end();
     master.close();
+    replica.engine.tasks().close(60_000);
   }
 
   @Test

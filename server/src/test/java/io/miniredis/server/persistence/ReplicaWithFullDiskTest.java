@@ -52,6 +52,7 @@ class ReplicaWithFullDiskTest {
     client.close();
     master.close();
     TestLogs.takeErrors(); // the full disk
+    replica.engine.tasks().close(60_000);
   }
 
   private void await(String description, BooleanSupplier condition) {

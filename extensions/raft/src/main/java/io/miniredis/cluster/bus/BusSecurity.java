@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -44,7 +43,7 @@ final class BusSecurity implements BusAccess {
    * Runs TLS key exchanges off the bus thread, so that they do not delay heartbeats. The bus thread
    * runs one itself only if the queue is full.
    */
-  private final Executor handshakes =
+  private final ThreadPoolExecutor handshakes =
       new ThreadPoolExecutor(
           0,
           1,
@@ -200,5 +199,9 @@ final class BusSecurity implements BusAccess {
     fields.put(
         "cluster_bus_previous_secret_connections",
         peers.stream().filter(PeerTrust::needsPreviousSecret).count());
+  }
+
+  void close() {
+    handshakes.shutdownNow();
   }
 }

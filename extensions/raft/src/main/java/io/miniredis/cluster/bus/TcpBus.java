@@ -607,5 +607,6 @@ public final class TcpBus implements ClusterBus {
     channels.close().awaitUninterruptibly(REQUEST_MILLIS);
     loop.shutdownGracefully(0, 1, SECONDS).awaitUninterruptibly(REQUEST_MILLIS);
     nodeThread.shutdown();
+    security.close();
   }
 }

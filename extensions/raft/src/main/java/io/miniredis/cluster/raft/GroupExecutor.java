@@ -28,6 +28,7 @@ final class GroupExecutor extends ThreadPoolExecutor {
 
   // The bus thread of each member of this group that runs in this JVM.
   private final Set<ExecutorService> busThreads = new HashSet<>();
+  private int members; // including those that are shutting down
 
   private GroupExecutor() {
     super(
@@ -43,6 +44,8 @@ final class GroupExecutor extends ThreadPoolExecutor {
     GroupExecutor pool = of(groupId);
     synchronized (pool) {
       pool.busThreads.add(busThread);
+      pool.members++;
+      pool.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -54,6 +57,16 @@ final class GroupExecutor extends ThreadPoolExecutor {
     GroupExecutor pool = of(groupId);
     synchronized (pool) {
       pool.busThreads.remove(busThread);
+    }
+  }
+
+  /** Ends the threads with the group's last member in this JVM. A later member starts new ones. */
+  static void memberStopped(String groupId) {
+    GroupExecutor pool = of(groupId);
+    synchronized (pool) {
+      if (--pool.members == 0) {
+        pool.setKeepAliveTime(0, TimeUnit.SECONDS);
+      }
     }
   }
 

@@ -24,8 +24,10 @@ import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.clock.BackgroundTasks;
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.FencedDisk;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -62,6 +64,7 @@ public final class RaftGroupLog implements GroupLog {
   private static final int QUIET_POLLS = 10;
 
   private final Config config;
+  private final Disk files; // for writes that need neither the reserve nor a check for hangs
   private final WatchedDisk disk;
   private final TcpBus bus;
   private final NodeAddress self;
@@ -73,10 +76,9 @@ public final class RaftGroupLog implements GroupLog {
   private final Path addressFile;
   private final Path logDirectory;
   private final Path snapshotDirectory;
-  private final ExecutorService workers =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("mini-redis-raft", true));
+  private final BackgroundTasks tasks;
+  private final ExecutorService workers;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
-  private @Nullable Closeable lock;
   private volatile @Nullable RaftMember member;
   private volatile @Nullable DiskProbe probe;
   private volatile String obstacle = "it is starting";
@@ -84,10 +86,10 @@ public final class RaftGroupLog implements GroupLog {
 
   /**
    * Creates the log for the node {@code self}; {@code configured} are the members that its settings
-   * list.
+   * list. The directory stays locked until {@code tasks} is closed.
    */
   public RaftGroupLog(
-      Config config, Disk disk, TcpBus bus, NodeAddress self, List<NodeAddress> configured) {
+      Config config, Disk disk, TcpBus bus, NodeAddress self, List<NodeAddress> configured, BackgroundTasks tasks) {
     this.config = config;
     this.bus = bus;
     this.self = self;
@@ -99,12 +101,17 @@ public final class RaftGroupLog implements GroupLog {
     this.addressFile = NodeResolver.fileIn(config.get(Settings.DIR));
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
-    this.disk = new WatchedDisk(disk.ownerOnly(), logDirectory, System::nanoTime);
+    this.files = new FencedDisk(disk.ownerOnly(), tasks);
+    this.disk = new WatchedDisk(files, logDirectory, System::nanoTime);
+    this.tasks = tasks;
+    this.workers =
+        Executors.newCachedThreadPool(tasks.own(new DefaultThreadFactory("mini-redis-raft", true)));
   }
 
   @Override
   public synchronized void start(StateMachine machine) throws IOException {
-    lock = disk.lock(directory);
+    Closeable lock = disk.lock(directory);
+    tasks.afterClose(() -> unlock(lock));
     config.onChange(Settings.CLUSTER_FORCE_RECOVERY, on -> resetForceRecovery());
     if (disk.exists(memberFile)) {
       startMember(readMemberFile(), machine);
@@ -250,7 +257,7 @@ public final class RaftGroupLog implements GroupLog {
 
   private void startMember(MemberFile file, StateMachine machine) throws IOException {
     bus.joined(file.identity().groupId());
-    bus.resolver().saveTo(addressFile);
+    bus.resolver().saveTo(files, addressFile, workers);
     if (!file.identity().initialMembers().isEmpty()) {
       machine.membersChanged(file.identity().initialMembers());
     }
@@ -559,21 +566,24 @@ public final class RaftGroupLog implements GroupLog {
 
   private synchronized void stop() {
     closed = true;
-    CompletableFuture<?> probed =
-        probe == null ? CompletableFuture.completedFuture(null) : probe.stop();
+    if (probe != null) {
+      probe.stop();
+    }
     probe = null;
     RaftMember running = member;
     member = null;
     bus.resolver().stopSaving();
-    try (Closeable held = lock) {
-      lock = null;
-      if (running != null) {
-        running.stop();
-      }
-      probed.join(); // it creates files in the directory
+    if (running != null) {
+      running.stop();
+    }
+    workers.shutdown();
+  }
+
+  private void unlock(Closeable lock) {
+    try {
+      lock.close();
     } catch (IOException e) {
       LOG.warn("Cannot unlock {}: {}", directory, e.getMessage());
     }
-    workers.shutdown();
   }
 }

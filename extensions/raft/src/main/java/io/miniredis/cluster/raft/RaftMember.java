@@ -414,17 +414,14 @@ final class RaftMember {
         () ->
             node.shutdown(
                 status -> {
-                  // Save the last fsynced log index only if stop() is still waiting. After its
-                  // timeout, the lock on the raft directory may already be released.
-                  if (!ended.isDone()) {
-                    saveSyncedIndex();
-                  }
+                  saveSyncedIndex();
                   ended.complete(true);
                 }));
     if (!ended.completeOnTimeout(false, SHUTDOWN_SECONDS, SECONDS).join()) {
       LOG.warn("The Raft log has not stopped within {} seconds", SHUTDOWN_SECONDS);
     }
     NodeManager.getInstance().removeAddress(node.getServerId().getEndpoint());
+    GroupExecutor.memberStopped(node.getGroupId());
   }
 
   private void saveSyncedIndex() {

@@ -6,7 +6,6 @@ import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -29,7 +28,7 @@ public final class DiskProbe {
   private final RaftLogStorage log;
   private final RaftSnapshotStorage snapshots;
   private final Executor workers;
-  private CompletableFuture<Boolean> probing = CompletableFuture.completedFuture(true);
+  private volatile boolean probing;
   private volatile boolean stopped;
   private volatile long measuredNanos = System.nanoTime();
   private volatile long writtenNanos = System.nanoTime();
@@ -64,20 +63,15 @@ public final class DiskProbe {
             || (space().hasAmpleSpace()
                 ? log.bytes() < last.log() || millisSince(measuredNanos) >= AMPLE_MILLIS
                 : last.log() != log.bytes() || millisSince(measuredNanos) >= IDLE_MILLIS);
-    if (!stopped && probing.isDone() && (writes || isStale)) {
-      CompletableFuture<Boolean> ended = new CompletableFuture<>();
-      probing = ended;
-      workers.execute(() -> probe(writes, ended)); // runAsync would hide an Error
+    if (!stopped && !probing && (writes || isStale)) {
+      probing = true;
+      workers.execute(() -> probe(writes));
     }
   }
 
-  /**
-   * Starts no further probe. The result completes when the current one has ended, or after five
-   * seconds if the disk hangs.
-   */
-  public synchronized CompletableFuture<?> stop() {
+  /** Starts no further probe. */
+  public synchronized void stop() {
     stopped = true;
-    return probing.copy().completeOnTimeout(false, 5, TimeUnit.SECONDS);
   }
 
   private static long millisSince(long nanos) {
@@ -111,7 +105,7 @@ public final class DiskProbe {
     return keptFree > 0 ? now.free() >= keptFree : bytes < now.spare() + DiskReserve.LAST_BYTES / 2;
   }
 
-  private void probe(boolean writes, CompletableFuture<Boolean> ended) {
+  private void probe(boolean writes) {
     try {
       disk.watch("measurement", directory, this::measure);
       if (writes && !stopped) {
@@ -119,7 +113,7 @@ public final class DiskProbe {
         failing = false;
       }
     } catch (IOException e) {
-      if (!failing) {
+      if (!failing && !stopped) {
         LOG.warn(
             "A test of the disk has failed: {}. Repair the disk, since this node exits after an"
                 + " I/O error in its Raft log",
@@ -129,7 +123,7 @@ public final class DiskProbe {
     } finally {
       measuredNanos = System.nanoTime();
       writtenNanos = writes ? measuredNanos : writtenNanos;
-      ended.complete(true);
+      probing = false;
     }
   }
 

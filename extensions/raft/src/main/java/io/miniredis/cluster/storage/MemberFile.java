@@ -10,7 +10,6 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.function.Consumer;
@@ -170,14 +169,7 @@ public final class MemberFile implements RaftMetaStorage {
     // Raise savedIndex, our upper bound of the index in the file, before writing: a write that
     // fails may still reach the disk.
     savedIndex = Math.max(savedIndex, index);
-    Path next = file.resolveSibling(file.getFileName() + ".tmp");
-    try (Disk.Appender out = disk.append(next)) {
-      out.truncate(0);
-      out.write(ByteBuffer.wrap(Checksums.sign(text(index).getBytes(UTF_8))));
-      out.force();
-    }
-    disk.rename(next, file);
-    disk.forceDirectory(file.resolveSibling(""));
+    disk.replace(file, Checksums.sign(text(index).getBytes(UTF_8)));
     savedIndex = index;
   }
 

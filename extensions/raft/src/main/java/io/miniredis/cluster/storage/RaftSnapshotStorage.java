@@ -459,6 +459,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   }
 
   private void delete(Path snapshot) throws IOException {
+    disk.requireOpen(snapshot);
     for (String name : disk.list(snapshot)) {
       Files.deleteIfExists(snapshot.resolve(name));
     }

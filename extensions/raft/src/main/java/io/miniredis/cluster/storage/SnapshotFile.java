@@ -26,6 +26,7 @@ public final class SnapshotFile implements WritableByteChannel {
     this.isCancelled = isCancelled;
     this.disk = disk;
     this.file = file;
+    disk.requireOpen(file);
     out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 

@@ -104,6 +104,7 @@ public final class WatchedDisk implements Disk {
    * @param change must be safe to run again after a failure
    */
   public void attempt(String name, Path file, Change change) throws IOException {
+    requireOpen(file);
     watch(name, file, () -> reserve.spendOn(change, DiskReserve.LAST_BYTES));
   }
 
@@ -112,6 +113,7 @@ public final class WatchedDisk implements Disk {
    * ballast file and retries; once that file is empty, it waits for free space.
    */
   void retryWhileFull(String name, Path file, Change change) throws IOException {
+    requireOpen(file);
     watch(name, file, () -> reserve.spendOrWait(change));
   }
 
@@ -197,6 +199,11 @@ public final class WatchedDisk implements Disk {
   @Override
   public void delete(Path file) throws IOException {
     watch("deletion", file, () -> disk.delete(file));
+  }
+
+  @Override
+  public void requireOpen(Path file) throws IOException {
+    disk.requireOpen(file);
   }
 
   @Override

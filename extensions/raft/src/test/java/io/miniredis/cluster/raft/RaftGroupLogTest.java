@@ -91,6 +91,18 @@ class RaftGroupLogTest {
   }
 
   @Test
+  void aStoppedMemberWritesNoMark() throws IOException {
+    group = List.of(a);
+    startGroup();
+
+    a.stop();
+
+    assertThatThrownBy(() -> a.log.setMark(GroupLog.Mark.DIVERGED, true))
+        .hasMessageContaining("has shut down");
+    assertThat(a.files.resolve("diverged")).doesNotExist();
+  }
+
+  @Test
   void snapshotAndEntriesSurviveARestartOfAllMembers() throws IOException {
     startGroup();
     commit(group, "one");
@@ -396,6 +408,8 @@ class RaftGroupLogTest {
   @Test
   @Tag("slow")
   void aStopEndsAlthoughATestOfTheDiskHangs() throws IOException {
+    a.stopMillis = 100;
+
     assertThat(outlastsAStop("DiskProbe.measure", Duration.ofSeconds(30))).isTrue();
   }
 

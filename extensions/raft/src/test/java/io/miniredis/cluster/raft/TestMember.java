@@ -12,6 +12,8 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.BackgroundTasks;
+import io.miniredis.server.engine.clock.Scheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -47,6 +49,8 @@ final class TestMember implements StateMachine {
   volatile boolean couldDeferRestore;
   volatile boolean isSaving;
   volatile String failure;
+  long stopMillis = 60_000;
+  BackgroundTasks tasks;
   TcpBus bus;
   RaftGroupLog log;
 
@@ -60,7 +64,8 @@ final class TestMember implements StateMachine {
   void start(List<TestMember> group) throws IOException {
     words.clear();
     bus = new TcpBus(config, address);
-    log = new RaftGroupLog(config, disk, bus, address, addresses(group));
+    tasks = new BackgroundTasks(Scheduler.system());
+    log = new RaftGroupLog(config, disk, bus, address, addresses(group), tasks);
     bus.start(CompletableFuture::completedFuture);
     log.start(this);
   }
@@ -76,6 +81,7 @@ final class TestMember implements StateMachine {
     if (log != null) {
       log.close();
       bus.close();
+      tasks.close(stopMillis);
     }
     leaderLost();
   }

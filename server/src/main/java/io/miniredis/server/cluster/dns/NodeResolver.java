@@ -6,10 +6,10 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -101,13 +101,15 @@ public final class NodeResolver {
     }
   }
 
+  private record Target(Disk disk, Path file, Executor writer) {}
+
   private final Scheduler scheduler;
   private final Executor background;
   private final Lookup dns;
   private final Runnable onAnswer;
   // The resolution state of each node that has a host name, by the node's endpoint.
   private final Map<String, Name> names = new TreeMap<>();
-  private @Nullable Path file;
+  private @Nullable Target target;
   private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
   private boolean isUnsaved;
   private long failedSaveNanos;
@@ -435,24 +437,19 @@ public final class NodeResolver {
    * Saves the nodes' last working IP addresses to this file from now on. The caller must have
    * locked its directory.
    */
-  public synchronized void saveTo(Path target) {
-    file = target;
+  public synchronized void saveTo(Disk disk, Path file, Executor writer) {
+    target = new Target(disk, file, writer);
     saveIfDue();
   }
 
-  /** Stops saving the nodes' IP addresses to disk, and waits briefly for a write in progress. */
-  public void stopSaving() {
-    CompletableFuture<?> last;
-    synchronized (this) {
-      file = null;
-      last = saving;
-    }
-    await(last, 5 * OVERDUE_MILLIS);
+  /** Starts no further write of the nodes' IP addresses. */
+  public synchronized void stopSaving() {
+    target = null;
   }
 
   private void saveIfDue() {
-    Path target = file;
-    if (target == null
+    Target to = target;
+    if (to == null
         || !isUnsaved
         || !saving.isDone()
         || now() - failedSaveNanos < WARNING_NANOS) {
@@ -461,7 +458,7 @@ public final class NodeResolver {
     isUnsaved = false;
     names.values().removeIf(n -> !n.group.equals(SELF) && now() - n.usedNanos > UNUSED_NANOS);
     String text = names.entrySet().stream().map(NodeResolver::line).collect(Collectors.joining());
-    saving = CompletableFuture.runAsync(() -> write(target, text), background);
+    saving = CompletableFuture.runAsync(() -> write(to, text), to.writer);
   }
 
   private static String line(Map.Entry<String, Name> entry) {
@@ -471,13 +468,13 @@ public final class NodeResolver {
         : entry.getKey() + " " + good.getHostAddress() + " " + entry.getValue().group + "\n";
   }
 
-  private void write(Path target, String text) {
+  private void write(Target to, String text) {
     try {
-      AtomicFileWriter.replace(target, text.getBytes(UTF_8));
+      to.disk.replace(to.file, text.getBytes(UTF_8));
     } catch (IOException e) {
       LOG.warn(
           "Cannot save the addresses of the other nodes in {}, so a restart may need DNS: {}",
-          target,
+          to.file,
           FileErrors.describe(e));
       synchronized (this) {
         isUnsaved = true;

@@ -158,7 +158,12 @@ public final class ReplicatedKeyspace {
 
   /** Creates a buffer for an RDB file, which spills to the data directory if there is one. */
   SpillBuffer newSpillBuffer() {
-    return new SpillBuffer(persistence::directoryIfAny);
+    return new SpillBuffer(this::directoryForNewFile);
+  }
+
+  private @Nullable Path directoryForNewFile() throws IOException {
+    persistence.disk().requireOpen(persistence.file());
+    return persistence.directoryIfAny();
   }
 
   /**
@@ -288,7 +293,7 @@ public final class ReplicatedKeyspace {
    * overwrites it. Needs no lock.
    */
   Path keepAside(GroupSnapshot snapshot) throws IOException {
-    Path directory = persistence.directoryIfAny();
+    Path directory = directoryForNewFile();
     return DivergedFiles.write(
         persistence.disk(),
         directory == null ? Files.createTempDirectory("mini-redis-diverged") : directory,

@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.type.IpNetwork;
+import io.miniredis.server.engine.clock.BackgroundTasks;
 import io.miniredis.server.engine.clock.Scheduler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,7 +49,7 @@ public final class LocalNetwork implements ClusterProvider {
   }
 
   @Override
-  public Services open(Config config, NodeAddress self, List<NodeAddress> members) {
+  public Services open(Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks) {
     LocalGroup group =
         groups.computeIfAbsent(members, m -> new LocalGroup(needsMajority ? m.size() / 2 + 1 : 1));
     return new Services(group.logOf(self), new Bus(self));

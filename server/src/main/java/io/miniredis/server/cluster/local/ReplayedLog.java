@@ -33,10 +33,10 @@ public final class ReplayedLog implements GroupLog {
    * @param files the provider that has written the directory
    */
   public static ClusterProvider provider(ClusterProvider files, Path directory) {
-    return (config, self, members) ->
+    return (config, self, members, tasks) ->
         new ClusterProvider.Services(
             new ReplayedLog(files, directory),
-            new LocalNetwork().open(config, self, members).bus());
+            new LocalNetwork().open(config, self, members, tasks).bus());
   }
 
   @Override

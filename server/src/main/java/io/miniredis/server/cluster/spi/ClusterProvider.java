@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.spi;
 
 import io.miniredis.server.config.Config;
+import io.miniredis.server.engine.clock.BackgroundTasks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,9 +22,10 @@ public interface ClusterProvider {
    *
    * @param members this node's group according to the settings, including {@code self}; the members
    *     in an existing log take precedence
+   * @param tasks the owner of the services' threads, which is closed after them
    * @throws IOException with a one-line message for the operator
    */
-  Services open(Config config, NodeAddress self, List<NodeAddress> members) throws IOException;
+  Services open(Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks) throws IOException;
 
   /**
    * Reads the Raft log directory of a stopped member, without changing it. The reader receives the

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,12 @@ import org.jspecify.annotations.Nullable;
 public final class SpillBuffer implements WritableByteChannel {
   public static final int MAX_HEAP_BYTES = 256 << 10;
 
-  private final Supplier<@Nullable Path> directory;
+  /** Chooses the directory of the file, when one is needed. */
+  public interface Directory {
+    @Nullable Path get() throws IOException;
+  }
+
+  private final Directory directory;
   private byte[] bytes = {};
   private @Nullable FileChannel file;
   private long size;
@@ -38,7 +42,7 @@ public final class SpillBuffer implements WritableByteChannel {
    * @param directory returns the directory for the file, or null for the system's temporary
    *     directory, which is often small or in memory
    */
-  public SpillBuffer(Supplier<@Nullable Path> directory) {
+  public SpillBuffer(Directory directory) {
     this.directory = directory;
   }
 

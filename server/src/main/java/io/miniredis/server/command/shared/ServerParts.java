@@ -27,7 +27,7 @@ public record ServerParts(
   public static ServerParts around(Engine engine, Disk disk) {
     LazyScripting scripting = new LazyScripting(engine);
     RespConnectionCache outbound =
-        new RespConnectionCache(engine.timerQueue(), engine.clock(), engine.scheduler());
+        new RespConnectionCache(engine.timerQueue(), engine.clock(), engine.tasks().detached());
     engine.atEnd(outbound::close);
     Persistence persistence = new Persistence(engine, disk, scripting);
     Replication replication = new Replication(engine, persistence, scripting);

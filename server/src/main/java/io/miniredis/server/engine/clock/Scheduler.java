@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.clock;
 
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -62,11 +63,16 @@ public interface Scheduler {
   /** A loop that was created by {@link #newLoop}, and that its creator must close. */
   interface OwnedLoop extends Loop, AutoCloseable {
     /**
-     * Stops the loop, and discards pending and future tasks. A running task is not interrupted; a
-     * caller on another thread waits a few seconds for it to finish.
+     * Stops the loop, and discards pending and future tasks. It neither interrupts a running task
+     * nor waits for it; {@link BackgroundTasks} does.
      */
     @Override
     void close();
+
+    /** The loop's own thread; empty before its first task, and in a simulation. */
+    default Optional<Thread> thread() {
+      return Optional.empty();
+    }
   }
 
   /** A scheduled task. */

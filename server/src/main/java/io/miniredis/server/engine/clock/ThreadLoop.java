@@ -1,17 +1,17 @@
 package io.miniredis.server.engine.clock;
 
 import io.miniredis.backport.Threads;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A loop on a daemon thread, in real time. */
 final class ThreadLoop implements Scheduler.OwnedLoop {
-  private static final long CLOSE_MILLIS = 5000;
-
   private final String name;
   private final ScheduledThreadPoolExecutor executor;
   private volatile @Nullable Thread thread;
@@ -25,12 +25,9 @@ final class ThreadLoop implements Scheduler.OwnedLoop {
   }
 
   private Thread newThread(Runnable worker) {
-    return Threads.daemons(name)
-        .newThread(
-            () -> {
-              thread = Thread.currentThread();
-              worker.run();
-            });
+    Thread created = Threads.daemons(name).newThread(worker);
+    thread = created;
+    return created;
   }
 
   @Override
@@ -50,7 +47,12 @@ final class ThreadLoop implements Scheduler.OwnedLoop {
         task.run();
       }
     } catch (RuntimeException | Error e) { // the executor would hide it in a future
-      LoggerFactory.getLogger(ThreadLoop.class).error("A task of the thread {} failed", name, e);
+      Logger log = LoggerFactory.getLogger(ThreadLoop.class);
+      if (executor.isShutdown()) { // what the task uses may be closed already
+        log.debug("The last task of the thread {} failed", name, e);
+      } else {
+        log.error("A task of the thread {} failed", name, e);
+      }
     }
   }
 
@@ -62,13 +64,10 @@ final class ThreadLoop implements Scheduler.OwnedLoop {
   @Override
   public void close() {
     executor.shutdown();
-    Thread running = thread;
-    if (running != null && !inLoop()) {
-      try {
-        running.join(CLOSE_MILLIS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
+  }
+
+  @Override
+  public Optional<Thread> thread() {
+    return Optional.ofNullable(thread);
   }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.server.net.tls;
 
 import io.miniredis.server.engine.admission.PreAuthBudget;
+import io.miniredis.server.engine.clock.BackgroundTasks;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.miniredis.server.tls.TlsContext;
 import io.netty.channel.Channel;
@@ -23,7 +24,6 @@ import javax.net.ssl.SSLSession;
  */
 public final class TlsHandshakes implements AutoCloseable {
   private static final long IDLE_SECONDS = 10; // after which idle threads end
-  private static final long END_SECONDS = 2;
 
   /** Receives the reasons of failed handshakes. */
   public interface Failures {
@@ -54,7 +54,7 @@ public final class TlsHandshakes implements AutoCloseable {
   private final ThreadPoolExecutor workers;
 
   /** Creates a pool of up to {@code threads} handshake threads, which start on demand. */
-  public TlsHandshakes(PreAuthBudget budget, Failures failures, int threads) {
+  public TlsHandshakes(PreAuthBudget budget, Failures failures, int threads, BackgroundTasks tasks) {
     this.budget = budget;
     this.failures = failures;
     workers =
@@ -64,7 +64,7 @@ public final class TlsHandshakes implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new PriorityBlockingQueue<>(), // a connection has one task at most
-            new DefaultThreadFactory("mini-redis-tls", true));
+            tasks.own(new DefaultThreadFactory("mini-redis-tls", true)));
     workers.allowCoreThreadTimeOut(true);
   }
 
@@ -106,14 +106,9 @@ public final class TlsHandshakes implements AutoCloseable {
     workers.remove(task);
   }
 
-  /** Ends the threads. All connections must be closed. */
+  /** Tells the threads to end. All connections must be closed. */
   @Override
   public void close() {
     workers.shutdownNow();
-    try {
-      workers.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -105,7 +105,25 @@ public interface Disk {
     }
   }
 
+  /** Replaces the contents of a small file atomically and durably, by way of NAME.tmp. */
+  default void replace(Path file, byte[] contents) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".tmp");
+    try (Appender out = append(next)) {
+      out.truncate(0);
+      out.write(ByteBuffer.wrap(contents));
+      out.force();
+    }
+    rename(next, file);
+    forceDirectory(file.resolveSibling(""));
+  }
+
   void delete(Path file) throws IOException;
+
+  /**
+   * Throws if the server has closed; see {@link FencedDisk}. Call it before creating, renaming or
+   * deleting a file by other means than this disk.
+   */
+  default void requireOpen(Path file) throws IOException {}
 
   /** Fsyncs a directory, so that new and renamed files survive a crash. */
   void forceDirectory(Path directory) throws IOException;

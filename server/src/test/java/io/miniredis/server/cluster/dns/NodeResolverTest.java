@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -167,7 +168,7 @@ class NodeResolverTest {
     jobs.clear();
     resolver = new NodeResolver(new ManualScheduler(), this::lookUp, () -> {});
     resolver.load(directory.resolve("addresses"));
-    resolver.saveTo(directory.resolve("addresses"));
+    resolver.saveTo(Disk.real(), directory.resolve("addresses"), jobs::add);
   }
 
   private InetAddress[] lookUp(String host) throws UnknownHostException {

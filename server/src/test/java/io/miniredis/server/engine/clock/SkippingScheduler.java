@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.clock;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -95,6 +96,11 @@ public final class SkippingScheduler implements Scheduler {
     @Override
     public void close() {
       owned.close();
+    }
+
+    @Override
+    public Optional<Thread> thread() {
+      return owned.thread();
     }
   }
 

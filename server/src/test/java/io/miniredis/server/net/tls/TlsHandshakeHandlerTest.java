@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.admission.PreAuthBudget;
+import io.miniredis.server.engine.clock.BackgroundTasks;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
@@ -36,7 +38,7 @@ class TlsHandshakeHandlerTest {
   private final PreAuthBudget budget = PreAuthBudget.of(0, Ticker.system());
   private final List<String> refused = new ArrayList<>();
   private final TlsHandshakes handshakes =
-      new TlsHandshakes(budget, (channel, why) -> refused.add(why), 1);
+      new TlsHandshakes(budget, (channel, why) -> refused.add(why), 1, new BackgroundTasks(Scheduler.system()));
 
   @BeforeEach
   void prepare() throws Exception {
