@@ -63,6 +63,10 @@ public final class RaftGroupLog implements GroupLog {
   // Nodes never start at exactly the same time.
   private static final int QUIET_POLLS = 10;
 
+  static {
+    RaftLibrary.initialize();
+  }
+
   private final Config config;
   private final Disk files; // for writes that need neither the reserve nor a check for hangs
   private final WatchedDisk disk;
