@@ -9,9 +9,9 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
-import java.util.Properties;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,8 +60,7 @@ public final class MemberFile implements RaftMetaStorage {
       throw Checksums.damaged(file, Checksums.RESYNCHRONIZE);
     }
     try {
-      Properties fields = new Properties();
-      fields.load(new StringReader(new String(contents, UTF_8)));
+      Map<String, String> fields = fields(new String(contents, UTF_8));
       if (!field(fields, "format").equals(FORMAT)) {
         throw otherVersion(file);
       }
@@ -69,7 +68,7 @@ public final class MemberFile implements RaftMetaStorage {
       member.term = Long.parseLong(field(fields, "term"));
       member.savedIndex = Long.parseLong(field(fields, "synced-index"));
       member.syncedIndex = member.savedIndex;
-      if (!member.vote.parse(field(fields, "vote"))) {
+      if (!member.vote.parse(StoredPeers.read(field(fields, "vote")))) {
         throw new IllegalArgumentException("invalid vote");
       }
       return member;
@@ -79,6 +78,16 @@ public final class MemberFile implements RaftMetaStorage {
     }
   }
 
+  /** Avoids {@code Properties}, which takes the first colon of {@code ::1} for a separator. */
+  private static Map<String, String> fields(String text) {
+    Map<String, String> fields = new HashMap<>();
+    for (String line : text.lines().toList()) {
+      String[] parts = line.split(" ", 2);
+      fields.put(parts[0], parts.length == 2 ? parts[1] : "");
+    }
+    return fields;
+  }
+
   private static IOException otherVersion(Path file) {
     return new IOException(
         file
@@ -86,7 +95,7 @@ public final class MemberFile implements RaftMetaStorage {
             + " read. Run that version, take a backup with SAVE, and restore it into a new group");
   }
 
-  private static MemberIdentity identity(Properties fields) {
+  private static MemberIdentity identity(Map<String, String> fields) {
     return new MemberIdentity(
         NodeAddress.parse(field(fields, "address")),
         field(fields, "group"),
@@ -99,8 +108,8 @@ public final class MemberFile implements RaftMetaStorage {
             Long.parseLong(field(fields, "floor-term"))));
   }
 
-  private static String field(Properties fields, String name) {
-    String value = fields.getProperty(name);
+  private static String field(Map<String, String> fields, String name) {
+    String value = fields.get(name);
     if (value == null) {
       throw new IllegalArgumentException("no " + name);
     }

@@ -89,7 +89,7 @@ public final class RaftLogStorage implements LogStorage {
   }
 
   private void loadMembers(byte[] bytes, ConfigurationManager configurations) {
-    LogEntry entry = codec.decoder().decode(bytes);
+    LogEntry entry = StoredPeers.decode(bytes);
     if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
       var old =
           entry.getOldPeers() == null
@@ -148,7 +148,7 @@ public final class RaftLogStorage implements LogStorage {
   private @Nullable LogEntry read(long index) {
     try {
       byte[] bytes = log.read(index);
-      return bytes == null ? null : codec.decoder().decode(bytes);
+      return bytes == null ? null : StoredPeers.decode(bytes);
     } catch (IOException e) {
       failed.accept(e);
       throw new UncheckedIOException(e);

@@ -4,6 +4,7 @@ import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_MET
 import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_PREFIX;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RetryAgainException;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
@@ -334,6 +335,12 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
     Reader(long index) {
       super(RaftSnapshotStorage.this, null, address, options, path(index).toString());
       this.index = index;
+    }
+
+    @Override
+    public @Nullable SnapshotMeta load() {
+      SnapshotMeta stored = super.load();
+      return stored == null ? null : StoredPeers.read(stored);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.miniredis.cluster.storage;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import io.miniredis.server.cluster.spi.CommittedEntry.History;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -70,7 +69,7 @@ public record StoppedMember(Disk disk, Path directory) {
       segment.load(in, records::add);
     }
     for (byte[] record : records) {
-      LogEntry entry = LogEntryV2CodecFactory.getInstance().decoder().decode(record);
+      LogEntry entry = StoredPeers.decode(record);
       ByteBuffer data = entry.getData();
       if (entry.getId().getIndex() > after
           && entry.getType() == EntryType.ENTRY_TYPE_DATA

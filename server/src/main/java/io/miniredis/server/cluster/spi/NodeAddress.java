@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 /**
  * The address of a node, which is also its identity.
  *
+ * @param host a name or an IP address. Brackets around an IPv6 address are removed, since Redis's
+ *     replies have none
  * @param port the port for clients
  * @param busPort the port for other nodes
  */
@@ -19,7 +21,8 @@ public record NodeAddress(String host, int port, int busPort) {
   private static final Pattern IPV4 = Pattern.compile("[0-9.]+");
 
   public NodeAddress {
-    if (host.isEmpty() || port < 1 || port > MAX_PORT || busPort < 0 || busPort > MAX_PORT) {
+    host = withoutBrackets(host);
+    if (host.isEmpty() || host.contains("[") || host.contains("]") || port < 1 || port > MAX_PORT || busPort < 0 || busPort > MAX_PORT) {
       throw new IllegalArgumentException(
           "Invalid node address specified: " + host + ":" + port + "@" + busPort);
     }
@@ -28,6 +31,13 @@ public record NodeAddress(String host, int port, int busPort) {
   /** An address with the default bus port: {@code port + 10000}. */
   public NodeAddress(String host, int port) {
     this(host, port, port + BUS_OFFSET);
+  }
+
+  /** Returns the IPv6 address of {@code [::1]}, and any other host unchanged. */
+  public static String withoutBrackets(String host) {
+    return host.startsWith("[") && host.endsWith("]") && host.contains(":")
+        ? host.substring(1, host.length() - 1)
+        : host;
   }
 
   /**

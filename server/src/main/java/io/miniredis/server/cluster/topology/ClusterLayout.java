@@ -165,7 +165,7 @@ public record ClusterLayout(
 
   private static NodeAddress findSelf(
       Config config, List<NodeAddress> nodes, List<Integer> ports, int busPort) {
-    String announced = config.get(Settings.CLUSTER_ANNOUNCE_IP);
+    String announced = NodeAddress.withoutBrackets(config.get(Settings.CLUSTER_ANNOUNCE_IP));
     if (nodes.stream().map(NodeAddress::endpoint).distinct().count() < nodes.size()) {
       throw new ConfigException("cluster-nodes names a node twice");
     }
