@@ -16,7 +16,8 @@ import java.util.List;
 /** Provides a node with a Raft log in {@code dir/raft}, and with the cluster bus over TCP. */
 public final class RaftClusterProvider implements ClusterProvider {
   @Override
-  public Services open(Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks)
+  public Services open(
+      Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks)
       throws IOException {
     TcpBus bus = new TcpBus(config, self);
     return new Services(new RaftGroupLog(config, Disk.real(), bus, self, members, tasks), bus);

@@ -53,7 +53,9 @@ class SharedJvmTest {
 
       patiently(
           "there is a sample",
-          () -> BigInteger.probablePrime(512, ThreadLocalRandom.current()).signum() > 0 && hasSample.get());
+          () ->
+              BigInteger.probablePrime(512, ThreadLocalRandom.current()).signum() > 0
+                  && hasSample.get());
     }
   }
 

@@ -96,7 +96,9 @@ public final class Engine {
       HeapLimits heapLimits,
       ServerControl serverControl) {
     tasks = new BackgroundTasks(environment.scheduler());
-    base = new BaseParts(config, environment.withScheduler(tasks), eventLoops, serverControl, this::cluster);
+    base =
+        new BaseParts(
+            config, environment.withScheduler(tasks), eventLoops, serverControl, this::cluster);
     parts = new EngineAssembly(base, extensions, eventLoops, databaseCount, heapLimits);
     keyspace = parts.keyspace;
     memory = parts.memory;
@@ -301,7 +303,10 @@ public final class Engine {
     return base.busy;
   }
 
-  /** Registers work for the end of the server, when no command runs any more. It should tell its tasks to stop, and leave the wait to {@link #tasks}. */
+  /**
+   * Registers work for the end of the server, when no command runs any more. It should tell its
+   * tasks to stop, and leave the wait to {@link #tasks}.
+   */
   public void atEnd(Runnable work) {
     atEnd.add(work);
   }

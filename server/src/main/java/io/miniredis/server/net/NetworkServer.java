@@ -106,7 +106,9 @@ public final class NetworkServer implements AutoCloseable {
     }
     tls = new TlsContextHolder(engine.config());
     int workers = engine.memory().ownLimits().workers(Runtime.getRuntime().availableProcessors());
-    handshakes = new TlsHandshakes(engine.preAuthBudget(), rejectionLog, Math.max(1, workers / 2), engine.tasks());
+    handshakes =
+        new TlsHandshakes(
+            engine.preAuthBudget(), rejectionLog, Math.max(1, workers / 2), engine.tasks());
     buffers =
         new NetworkBuffers(
             ByteBufAllocator.DEFAULT, NettyInternals.maxDirectMemory(), engine.memory()::unread);

@@ -290,7 +290,8 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     /** Writes data that keeps the given bytes of the keyspace alive while it is encoded. */
     private void stream(Consumer<RdbOutput> encoding, long bytes) throws IOException {
       if (bytes > engine.snapshotLimiter().share()) {
-        new EncoderThread(encoding, newOutput(), engine.tasks()).writeTo(this::addAndForce, snapshot.memory());
+        new EncoderThread(encoding, newOutput(), engine.tasks())
+            .writeTo(this::addAndForce, snapshot.memory());
       } else {
         stream(encoding);
       }

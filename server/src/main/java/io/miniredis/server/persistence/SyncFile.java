@@ -60,7 +60,8 @@ public final class SyncFile implements AutoCloseable {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  private static SyncFile createIn(Disk disk, Path directory, Executor background) throws IOException {
+  private static SyncFile createIn(Disk disk, Path directory, Executor background)
+      throws IOException {
     disk.requireOpen(directory);
     return new SyncFile(
         FileChannel.open(

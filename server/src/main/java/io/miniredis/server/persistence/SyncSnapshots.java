@@ -70,7 +70,8 @@ public final class SyncSnapshots {
 
   /** Creates an empty temporary file. */
   public SyncFile newFile() throws SyncFile.StorageException {
-    return SyncFile.create(persistence.disk(), directory(), engine.scheduler().background("mini-redis-sync"));
+    return SyncFile.create(
+        persistence.disk(), directory(), engine.scheduler().background("mini-redis-sync"));
   }
 
   private Path directory() {

@@ -99,6 +99,7 @@ class ImportTest {
         ClusterLayout.amongShards(
             self, List.of(List.of(self)), server.parts().persistence().initialData()),
         (config, address, all, tasks) ->
-            new ClusterProvider.Services(own, new LocalNetwork().open(config, address, all, tasks).bus()));
+            new ClusterProvider.Services(
+                own, new LocalNetwork().open(config, address, all, tasks).bus()));
   }
 }

@@ -43,7 +43,8 @@ final class PendingEntries {
    * @param count the number of its entries
    * @param size the bytes of their data; 0 for a heartbeat
    */
-  synchronized boolean admit(long lastIndex, int count, int size, long appliedIndex, long committedIndex) {
+  synchronized boolean admit(
+      long lastIndex, int count, int size, long appliedIndex, long committedIndex) {
     dropThrough(appliedIndex);
     boolean admitted = size == 0 || bytes() < limit || appliedIndex >= committedIndex;
     if (admitted && size > 0) {

@@ -93,7 +93,12 @@ public final class RaftGroupLog implements GroupLog {
    * list. The directory stays locked until {@code tasks} is closed.
    */
   public RaftGroupLog(
-      Config config, Disk disk, TcpBus bus, NodeAddress self, List<NodeAddress> configured, BackgroundTasks tasks) {
+      Config config,
+      Disk disk,
+      TcpBus bus,
+      NodeAddress self,
+      List<NodeAddress> configured,
+      BackgroundTasks tasks) {
     this.config = config;
     this.bus = bus;
     this.self = self;

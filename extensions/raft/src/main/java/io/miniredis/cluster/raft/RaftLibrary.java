@@ -41,7 +41,8 @@ final class RaftLibrary {
     MethodHandles.Lookup lookup = MethodHandles.publicLookup();
     Class<?> signal = lookup.findClass("sun.misc.Signal");
     Class<?> handler = lookup.findClass("sun.misc.SignalHandler");
-    Object usr2 = lookup.findConstructor(signal, methodType(void.class, String.class)).invoke("USR2");
+    Object usr2 =
+        lookup.findConstructor(signal, methodType(void.class, String.class)).invoke("USR2");
     MethodHandle swap =
         lookup.findStatic(signal, "handle", methodType(handler, signal, handler)).bindTo(usr2);
 

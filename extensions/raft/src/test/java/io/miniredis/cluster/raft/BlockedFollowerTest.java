@@ -201,7 +201,8 @@ class BlockedFollowerTest {
             .setServerId(Peers.peer(leader).toString())
             .setPeerId(Peers.peer(follower.address).toString())
             .setTerm(TERM)
-            .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(999_999).setLastIncludedTerm(TERM))
+            .setMeta(
+                SnapshotMeta.newBuilder().setLastIncludedIndex(999_999).setLastIncludedTerm(TERM))
             .setUri("remote://" + Peers.peer(leader).getEndpoint() + "/1")
             .build());
   }

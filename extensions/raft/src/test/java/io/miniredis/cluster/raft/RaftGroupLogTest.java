@@ -424,7 +424,7 @@ class RaftGroupLogTest {
         () ->
             Arrays.toString(new Throwable().getStackTrace()).contains("." + writer + "(")
                 && !hasBegun.getAndSet(true)
-                && outlastsTheStop.complete(stopped.await(delay.toMillis(), MILLISECONDS)));
+                && outlastsTheStop.complete(awaitStop(stopped, delay)));
     patiently(
         "the operation has begun",
         () -> {
@@ -436,6 +436,14 @@ class RaftGroupLogTest {
     a.stop();
     stopped.countDown();
     return outlastsTheStop.join();
+  }
+
+  private static boolean awaitStop(CountDownLatch stopped, Duration delay) {
+    try {
+      return stopped.await(delay.toMillis(), MILLISECONDS);
+    } catch (InterruptedException e) { // by a stop that has given up waiting
+      return true;
+    }
   }
 
   @Test

@@ -449,10 +449,7 @@ public final class NodeResolver {
 
   private void saveIfDue() {
     Target to = target;
-    if (to == null
-        || !isUnsaved
-        || !saving.isDone()
-        || now() - failedSaveNanos < WARNING_NANOS) {
+    if (to == null || !isUnsaved || !saving.isDone() || now() - failedSaveNanos < WARNING_NANOS) {
       return;
     }
     isUnsaved = false;

@@ -49,7 +49,8 @@ public final class LocalNetwork implements ClusterProvider {
   }
 
   @Override
-  public Services open(Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks) {
+  public Services open(
+      Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks) {
     LocalGroup group =
         groups.computeIfAbsent(members, m -> new LocalGroup(needsMajority ? m.size() / 2 + 1 : 1));
     return new Services(group.logOf(self), new Bus(self));

@@ -25,7 +25,8 @@ public interface ClusterProvider {
    * @param tasks the owner of the services' threads, which is closed after them
    * @throws IOException with a one-line message for the operator
    */
-  Services open(Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks) throws IOException;
+  Services open(Config config, NodeAddress self, List<NodeAddress> members, BackgroundTasks tasks)
+      throws IOException;
 
   /**
    * Reads the Raft log directory of a stopped member, without changing it. The reader receives the

@@ -22,7 +22,13 @@ public record NodeAddress(String host, int port, int busPort) {
 
   public NodeAddress {
     host = withoutBrackets(host);
-    if (host.isEmpty() || host.contains("[") || host.contains("]") || port < 1 || port > MAX_PORT || busPort < 0 || busPort > MAX_PORT) {
+    if (host.isEmpty()
+        || host.contains("[")
+        || host.contains("]")
+        || port < 1
+        || port > MAX_PORT
+        || busPort < 0
+        || busPort > MAX_PORT) {
       throw new IllegalArgumentException(
           "Invalid node address specified: " + host + ":" + port + "@" + busPort);
     }

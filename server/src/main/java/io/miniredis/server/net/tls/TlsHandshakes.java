@@ -54,7 +54,8 @@ public final class TlsHandshakes implements AutoCloseable {
   private final ThreadPoolExecutor workers;
 
   /** Creates a pool of up to {@code threads} handshake threads, which start on demand. */
-  public TlsHandshakes(PreAuthBudget budget, Failures failures, int threads, BackgroundTasks tasks) {
+  public TlsHandshakes(
+      PreAuthBudget budget, Failures failures, int threads, BackgroundTasks tasks) {
     this.budget = budget;
     this.failures = failures;
     workers =

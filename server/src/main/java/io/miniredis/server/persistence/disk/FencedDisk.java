@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * A server's disk, which creates, renames and deletes nothing once that server has closed. A task
- * that outlasts the server so leaves alone a directory that is being deleted, or that another server
- * has taken over.
+ * that outlasts the server so leaves alone a directory that is being deleted, or that another
+ * server has taken over.
  */
 public record FencedDisk(Disk disk, BackgroundTasks tasks) implements Disk {
   @Override

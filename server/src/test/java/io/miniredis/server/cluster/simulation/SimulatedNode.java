@@ -142,7 +142,9 @@ final class SimulatedNode {
               config, address.host(), List.of(address.port()), parts.persistence().initialData());
       ClusterNode cluster =
           MemberMode.join(
-              parts, layout, (settings, self, members, tasks) -> new ClusterProvider.Services(log, bus));
+              parts,
+              layout,
+              (settings, self, members, tasks) -> new ClusterProvider.Services(log, bus));
       cluster.watch(engine, List.of(transport.eventLoop()));
       server = new Server(host, engine, cluster, log, bus, transport, parts.persistence());
     } catch (IOException e) {

@@ -38,7 +38,8 @@ class TlsHandshakeHandlerTest {
   private final PreAuthBudget budget = PreAuthBudget.of(0, Ticker.system());
   private final List<String> refused = new ArrayList<>();
   private final TlsHandshakes handshakes =
-      new TlsHandshakes(budget, (channel, why) -> refused.add(why), 1, new BackgroundTasks(Scheduler.system()));
+      new TlsHandshakes(
+          budget, (channel, why) -> refused.add(why), 1, new BackgroundTasks(Scheduler.system()));
 
   @BeforeEach
   void prepare() throws Exception {
