@@ -116,11 +116,7 @@ public final class BackgroundTasks implements Scheduler {
   public void detachCaller() {
     Thread caller = Thread.currentThread();
     threads.remove(caller);
-    for (Job job : jobs) {
-      if (caller.equals(job.thread)) {
-        jobs.remove(job);
-      }
-    }
+    jobs.removeIf(job -> caller.equals(job.thread));
   }
 
   /** Whether the wait of {@link #close} is over, after which no task may change a directory. */
