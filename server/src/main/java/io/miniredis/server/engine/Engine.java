@@ -155,7 +155,7 @@ public final class Engine {
     return base.environment.scheduler();
   }
 
-  /** The {@link #scheduler} as the owner of the server's threads. */
+  /** The {@link #scheduler()} as the owner of the server's threads. */
   public BackgroundTasks tasks() {
     return tasks;
   }
@@ -305,7 +305,7 @@ public final class Engine {
 
   /**
    * Registers work for the end of the server, when no command runs any more. It should tell its
-   * tasks to stop, and leave the wait to {@link #tasks}.
+   * tasks to stop, and leave the wait to {@link #tasks()}.
    */
   public void atEnd(Runnable work) {
     atEnd.add(work);
