@@ -153,7 +153,7 @@ public final class BlockedClientRunner {
       }
       for (ObservedKey key : ready) {
         if (key.whole == key) {
-          key.valueChanged(observedKeys.valueOf(key.name, loop.millis));
+          observedKeys.refresh(key, loop.millis);
         }
         for (int i = key.queues().size() - 1; i >= 0; i--) { // backwards, as a queue may be removed
           serve(key, key.queues().get(i));
@@ -225,7 +225,7 @@ public final class BlockedClientRunner {
         }
         held |= more;
         serve(blockedClient);
-        if (blockedClient.strictFifo && !blockedClient.isCompleted()) {
+        if (blockedClient.strictFifo && blockedClient.waitsAt(place)) {
           return; // strict order: later clients must wait
         }
       }
@@ -265,7 +265,7 @@ public final class BlockedClientRunner {
       if (hasTimedOut) {
         sendReply(blockedClient);
       } else if (call.block().isRequested()) {
-        blockedClients.waitOn(blockedClient, call.block().request());
+        blockedClients.waitOn(blockedClient, call.block().request(), loop.millis);
       } else if (blockedClient.tryComplete()) {
         blockedClients.leave(blockedClient);
         sendReply(blockedClient);

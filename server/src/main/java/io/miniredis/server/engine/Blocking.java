@@ -11,6 +11,7 @@ import io.miniredis.server.engine.blocking.WakeFilter;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -228,6 +229,34 @@ public final class Blocking {
    */
   public boolean hasEarlierWaiters(int arg, ValueType<?> type, int kind) {
     return keys.mode != CallMode.SERVED && waiting(arg, type, kind) > 0;
+  }
+
+  /**
+   * Whether another client is first in a {@linkplain #strictFifo strict} line. Unlike {@link
+   * #hasEarlierWaiters}, it also holds for a blocked command that comes from another line.
+   *
+   * @param part null for the line of the whole value
+   */
+  public boolean isBehindOthers(int arg, ValueType<?> type, int kind, @Nullable Slice part) {
+    WaitQueue line = waitQueue(arg, type, part == null ? kind : BlockRequest.NOTHING);
+    if (line != null && part != null) {
+      line = observedKeys.of(keys.hash(arg)).waitingForPart(line, part.toBytes(), type, kind);
+    }
+    WaitQueue.Node first = line == null ? null : line.first();
+    while (first != null && first.waiter.session.closing()) {
+      first = first.after; // as when the line is served
+    }
+    return first != null && first.waiter.session != keys.session;
+  }
+
+  /** Visits the clients that are blocked on any part of a value. */
+  public void forEachWaiterOfParts(int arg, ValueType<?> type, Consumer<BlockedClient> visitor) {
+    forEachWaiter(arg, type, BlockRequest.NOTHING, visitor);
+  }
+
+  /** Wakes the clients of all parts of a value. */
+  public void changedAllParts(int arg, ValueType<?> type) {
+    forEachWaiterOfParts(arg, type, observedKeys::makeReady);
   }
 
   /**

@@ -63,6 +63,12 @@ public abstract class Value {
     return true;
   }
 
+  /**
+   * Visits and forgets the parts that clients are blocked on, and that the last changes may have
+   * made ready for them. For a value whose commands cannot tell which parts they change.
+   */
+  public void takeChangedParts(Consumer<byte[]> visitor) {}
+
   /** A past time on the clock of {@link #nextDue}, as late as the value knows one; 0 for none. */
   public long lastTick() {
     return 0;

@@ -63,6 +63,11 @@ public final class BlockedClient implements Session.BlockingState {
    */
   final boolean hasTimeout;
 
+  /** What it waits for, and in which part of the value. Its command may ask for another later. */
+  public int kind;
+
+  byte @Nullable [] part;
+
   final List<WaitQueue.Node> places = new ArrayList<>(1);
   TimerQueue.@Nullable TimerHandle deadline; // null if it waits forever
   TimerQueue.@Nullable TimerHandle again; // when its command runs again without a change
@@ -82,6 +87,8 @@ public final class BlockedClient implements Session.BlockingState {
     this.wakeOnValueLoss = blockRequest.wakeOnValueLoss;
     this.hasTimeout = blockRequest.timeoutMillis > 0;
     this.onTimeout = blockRequest.onTimeout;
+    this.kind = blockRequest.kind;
+    this.part = blockRequest.part;
   }
 
   @Override
@@ -91,8 +98,13 @@ public final class BlockedClient implements Session.BlockingState {
 
   /** The next client in line, or null. Only for a client that waits for a single key. */
   @Nullable BlockedClient after() {
-    WaitQueue.Node after = places.isEmpty() ? null : places.get(0).after;
+    WaitQueue.Node after = places.isEmpty() ? null : places.get(places.size() - 1).after;
     return after == null ? null : after.waiter;
+  }
+
+  /** Whether it still has this place: it has neither been served, nor moved to another line. */
+  public boolean waitsAt(WaitQueue.Node place) {
+    return !isCompleted() && places.contains(place);
   }
 
   boolean needsSeveralShards() {

@@ -14,6 +14,7 @@ import io.miniredis.server.engine.keyspace.DatabaseKey;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Hashing;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -99,13 +100,11 @@ public final class BlockedClients {
       limited.incrementAndGet();
     }
     try {
-      for (int i = blockRequest.firstKey; i < blockRequest.firstKey + blockRequest.keys; i++) {
-        enter(blockedClient, i, blockRequest, now);
-      }
+      enterAll(blockedClient, blockRequest, now);
       if (blockedClient.hasTimeout) {
         blockedClient.deadline = after(blockRequest.timeoutMillis, () -> timeOut(blockedClient));
       }
-      waitOn(blockedClient, blockRequest);
+      scheduleRetry(blockedClient, blockRequest);
       if (blockRequest.awaited != null) {
         blockedClient.cancelExternalEvent =
             blockRequest.awaited.onEvent(() -> timeOut(blockedClient));
@@ -124,10 +123,23 @@ public final class BlockedClients {
   }
 
   /**
-   * Updates a blocked client's timeout reply, and schedules a timed retry of its command if the
-   * request asks for one. The shards of its keys must be locked.
+   * Lets a client go on waiting after its command has run and blocked again. If it now waits for
+   * something else, it goes to the end of that line. The shards of its keys must be locked.
    */
-  public void waitOn(BlockedClient blockedClient, BlockRequest blockRequest) {
+  public void waitOn(BlockedClient blockedClient, BlockRequest blockRequest, long now) {
+    if (blockRequest.kind != blockedClient.kind
+        || !Arrays.equals(blockRequest.part, blockedClient.part)) {
+      leavePlaces(blockedClient);
+      blockedClient.places.clear();
+      blockedClient.kind = blockRequest.kind;
+      blockedClient.part = blockRequest.part;
+      enterAll(blockedClient, blockRequest, now);
+    }
+    scheduleRetry(blockedClient, blockRequest);
+  }
+
+  /** Updates the reply at the timeout, and runs the command again later if it asks for that. */
+  private void scheduleRetry(BlockedClient blockedClient, BlockRequest blockRequest) {
     blockedClient.onTimeout = blockRequest.onTimeout;
     forget(blockedClient.again);
     blockedClient.again =
@@ -144,6 +156,18 @@ public final class BlockedClients {
   private void forget(TimerQueue.@Nullable TimerHandle deadline) {
     if (deadline != null) {
       timerQueue.remove(deadline);
+    }
+  }
+
+  private void enterAll(BlockedClient blockedClient, BlockRequest blockRequest, long now) {
+    for (int i = blockRequest.firstKey; i < blockRequest.firstKey + blockRequest.keys; i++) {
+      enter(blockedClient, i, blockRequest, now);
+    }
+  }
+
+  private void leavePlaces(BlockedClient blockedClient) {
+    for (WaitQueue.Node place : blockedClient.places) {
+      observedKeys.of(place.key.name.hash()).leave(place);
     }
   }
 
@@ -170,9 +194,7 @@ public final class BlockedClients {
    * ended. The keys' shards must be locked.
    */
   public void leave(BlockedClient blockedClient) {
-    for (WaitQueue.Node place : blockedClient.places) {
-      observedKeys.of(place.key.name.hash()).leave(place);
-    }
+    leavePlaces(blockedClient);
     if (blockedClient.hasTimeout) {
       limited.decrementAndGet();
     }

@@ -59,6 +59,10 @@ public final class ObservedKey {
 
   // ---- waiters
 
+  boolean hasAwaitedParts(ValueType<?> type) {
+    return queue(type, BlockRequest.NOTHING) != null;
+  }
+
   boolean isWaitedFor() {
     return !queues.isEmpty();
   }
@@ -113,7 +117,7 @@ public final class ObservedKey {
    * Records the key's current value. If it replaces a different object, blocked clients are told
    * that the value they were waiting on is gone.
    */
-  public void valueChanged(@Nullable Value now) {
+  void valueChanged(@Nullable Value now) {
     if (value != null && value != now) {
       queues.forEach(WaitQueue::markValueLost);
     }

@@ -114,6 +114,15 @@ public final class ObservedKeys {
     }
   }
 
+  /** Tells a changed key its value, and wakes the clients of the parts that the value reports. */
+  public void refresh(ObservedKey key, long now) {
+    Value value = valueOf(key.name, now);
+    key.valueChanged(value);
+    if (value != null && key.hasAwaitedParts(value.type())) {
+      value.takeChangedParts(part -> of(key.name.hash()).changedPart(key, part));
+    }
+  }
+
   /**
    * The value of a key whose shard is locked; null for a missing key or an inline string. A small
    * collection may be returned as a copy, so do not compare those by identity.

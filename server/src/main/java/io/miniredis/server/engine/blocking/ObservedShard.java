@@ -95,7 +95,13 @@ public final class ObservedShard {
   /** Wakes the clients that are blocked on a part of a key. */
   public void changedPart(int database, byte[] a, int offset, int length, long hash, byte[] part) {
     ObservedKey whole = size == 0 ? null : find(database, a, offset, length, hash);
-    ObservedKey observedKey = whole == null ? null : find(nameOf(whole.name, part));
+    if (whole != null) {
+      changedPart(whole, part);
+    }
+  }
+
+  void changedPart(ObservedKey whole, byte[] part) {
+    ObservedKey observedKey = find(nameOf(whole.name, part));
     if (observedKey != null) {
       makeReady(observedKey);
     }
@@ -169,6 +175,18 @@ public final class ObservedShard {
   public @Nullable WaitQueue waiting(
       int database, byte[] a, int offset, int length, long hash, ValueType<?> type, int kind) {
     ObservedKey observedKey = size == 0 ? null : find(database, a, offset, length, hash);
+    return observedKey == null ? null : observedKey.queue(type, kind);
+  }
+
+  /**
+   * The clients that are blocked on a part of a value; null if there are none.
+   *
+   * @param ofWhole any line of the value's key
+   */
+  public @Nullable WaitQueue waitingForPart(
+      WaitQueue ofWhole, byte[] part, ValueType<?> type, int kind) {
+    WaitQueue.Node any = ofWhole.first();
+    ObservedKey observedKey = any == null ? null : find(nameOf(any.key.name, part));
     return observedKey == null ? null : observedKey.queue(type, kind);
   }
 
