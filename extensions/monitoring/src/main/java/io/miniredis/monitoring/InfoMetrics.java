@@ -159,6 +159,14 @@ final class InfoMetrics {
       counter queue_jobs_total{event="stale"} total_stale
       """;
 
+  /** As {@link #QUEUES}, for a line such as {@code queue0_largest0:jobs=7,group=acme}. */
+  private static final String LARGEST_GROUPS =
+      "gauge queue_group_jobs jobs Jobs in any state of the five largest groups of a queue.";
+
+  private static final String OLDEST_GROUPS =
+      "gauge queue_group_next_age_seconds next_age_ms Time since the put of the next job, for the"
+          + " five longest-waiting groups of a queue.";
+
   /** As {@link #QUEUES}, for a line such as {@code cluster_member0:lag=0,address=a:6379}. */
   private static final String MEMBERS =
       """
@@ -173,6 +181,8 @@ final class InfoMetrics {
   private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
   private static final Pattern QUEUE =
       Pattern.compile("queue(?:\\d+|_others):(.*?),key=(.*)", Pattern.DOTALL); // any name
+  private static final Pattern GROUP =
+      Pattern.compile("queue\\d+_(largest|oldest)\\d+:(.*?),group=(.*)", Pattern.DOTALL);
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
   private static final Pattern DURATION =
       Pattern.compile("(?:cmdstat|latency_percentiles_usec)_(.+?)\\.(calls|usec|p([0-9.]+))");
@@ -180,6 +190,9 @@ final class InfoMetrics {
   private final Map<String, String> fields = new LinkedHashMap<>();
   private final Map<String, Map<String, String>> queues = new LinkedHashMap<>(); // by labels
   private final Map<String, Map<String, String>> members = new LinkedHashMap<>(); // by labels
+  private final Map<String, Map<String, String>> largestGroups = new LinkedHashMap<>();
+  private final Map<String, Map<String, String>> oldestGroups = new LinkedHashMap<>();
+  private String lastQueue = ""; // its labels; the lines of its groups follow its own
   private final StringBuilder text = new StringBuilder();
 
   private InfoMetrics(String info) {
@@ -199,6 +212,8 @@ final class InfoMetrics {
         .lines()
         .map(row -> row.split(" ", 4))
         .forEach(row -> metrics.addLabelledRow(row, metrics.queues));
+    metrics.addLabelledRow(LARGEST_GROUPS.split(" ", 4), metrics.largestGroups);
+    metrics.addLabelledRow(OLDEST_GROUPS.split(" ", 4), metrics.oldestGroups);
     MEMBERS
         .lines()
         .map(row -> row.split(" ", 4))
@@ -211,6 +226,12 @@ final class InfoMetrics {
     Matcher queue = QUEUE.matcher(line);
     if (queue.matches()) {
       addQueue(queue.group(1), queue.group(2));
+      return;
+    }
+    Matcher group = GROUP.matcher(line);
+    if (group.matches()) {
+      (group.group(1).equals("largest") ? largestGroups : oldestGroups)
+          .put(lastQueue + ",group=\"" + escaped(group.group(3)) + '"', parts(group.group(2)));
       return;
     }
     Matcher member = MEMBER.matcher(line);
@@ -242,7 +263,8 @@ final class InfoMetrics {
 
   private void addQueue(String figures, String key) {
     Map<String, String> values = parts(figures);
-    queues.put("db=\"" + values.get("db") + "\",queue=\"" + escaped(key) + '"', values);
+    lastQueue = "db=\"" + values.get("db") + "\",queue=\"" + escaped(key) + '"';
+    queues.put(lastQueue, values);
   }
 
   private void addLabelledRow(String[] row, Map<String, Map<String, String>> byLabels) {

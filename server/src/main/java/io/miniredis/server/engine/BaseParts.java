@@ -26,6 +26,7 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.engine.stats.HotKeys;
 import io.miniredis.server.engine.stats.ServerIdentity;
@@ -116,6 +117,12 @@ final class BaseParts {
     unblockedStats = new UnblockedStats(CommandTable.MAX_ROWS, settings);
     errors = new ErrorStats(stats.lazyFreed, config::loggable);
     access = new AccessControl(users, commands, sessionRegistry, stats, config, clock);
+  }
+
+  /** The active feature version; on a single server, the newest. */
+  int featureVersion() {
+    ClusterRouting group = cluster.get();
+    return group == null ? FeatureVersion.newest() : group.featureVersion();
   }
 
   Ticker ticker() {

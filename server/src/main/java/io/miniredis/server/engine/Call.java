@@ -19,6 +19,7 @@ import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.Value;
@@ -181,6 +182,27 @@ public final class Call extends Arguments {
   /** Whether this is a logged change that is replayed while data is loaded. */
   public boolean isReplayed() {
     return keys.isReplayed();
+  }
+
+  /**
+   * Whether the command may apply the rules of a feature version, and log what that has added. A
+   * replayed command never does: the log has what came of them.
+   */
+  public boolean hasFeatures(int version) {
+    return !isReplayed() && version <= parts.featureVersion().getAsInt();
+  }
+
+  /**
+   * Refuses an option or a value that not all members of the group can replay yet. A whole command
+   * declares its version in its specification instead.
+   *
+   * @param feature its name in the error
+   */
+  public void requireFeatures(int version, String feature) {
+    if (!isReplayed() && version > FeatureVersion.FIRST && !hasFeatures(version)) {
+      throw CommandError.of(
+          FeatureVersion.refusal(feature, version, parts.featureVersion().getAsInt()));
+    }
   }
 
   // ---- subjects

@@ -19,6 +19,7 @@ import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.value.ValueLimits;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /** The parts of the engine that a {@link Call} and its helpers use. All event loops share them. */
 record CallParts(
@@ -42,6 +43,7 @@ record CallParts(
     MonitorClients monitorClients,
     CommandListener commandListener,
     VersionGate version,
+    IntSupplier featureVersion,
     Randomness randomness,
     ErrorStats errors,
     LinkPermissions.Authority authority) {}

@@ -54,6 +54,7 @@ final class DispatcherFactory {
             memory.monitorClients,
             base.commandListener,
             base.version,
+            base::featureVersion,
             base.randomness,
             base.errors,
             base.access);

@@ -9,11 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Builds the {@code queues} section of INFO, with one line of metrics per queue. Non-empty queues
- * come first, ordered by database and key. Queues beyond the first 1000 are summed up in one line.
+ * Builds the {@code queues} section of INFO, with one line of metrics per queue, followed by lines
+ * for its largest and longest-waiting job groups. Non-empty queues come first, ordered by database
+ * and key. Queues beyond the first 1000 are summed up in one line.
  */
 final class InfoQueues {
   private static final int MAX_LISTED = 1000;
@@ -25,8 +27,10 @@ final class InfoQueues {
    *
    * @param isVisible whether a queue's key may be shown; hidden queues are only summed up in {@code
    *     queue_others}
+   * @param millis the wall-clock time
    */
-  static Map<String, String> lines(List<QueueMetrics> queues, Predicate<byte[]> isVisible) {
+  static Map<String, String> lines(
+      List<QueueMetrics> queues, Predicate<byte[]> isVisible, long millis) {
     queues.sort(
         Comparator.comparing(QueueMetrics::isEmpty)
             .thenComparingInt(QueueMetrics::database)
@@ -37,9 +41,14 @@ final class InfoQueues {
     QueueMetrics rest = null;
     for (QueueMetrics queue : queues) {
       if (listed < MAX_LISTED && isVisible.test(queue.key())) {
-        lines.put(
-            "queue" + listed++,
-            "db=" + queue.database() + line(queue) + ",key=" + name(queue.key()));
+        String field = "queue" + listed++;
+        lines.put(field, "db=" + queue.database() + line(queue) + ",key=" + name(queue.key()));
+        addGroups(lines, field + "_largest", queue.largest(), group -> "jobs=" + group.jobs());
+        addGroups(
+            lines,
+            field + "_oldest",
+            queue.longestWaiting(),
+            group -> "next_age_ms=" + Math.max(0, millis - group.nextPutAt()));
       } else {
         rest = rest == null ? queue : rest.plus(queue);
       }
@@ -48,6 +57,17 @@ final class InfoQueues {
       lines.put("queue_others", "db=*" + line(rest) + ",key=*");
     }
     return lines;
+  }
+
+  private static void addGroups(
+      Map<String, String> lines,
+      String field,
+      List<QueueMetrics.Group> groups,
+      Function<QueueMetrics.Group, String> figure) {
+    for (int i = 0; i < groups.size(); i++) {
+      QueueMetrics.Group group = groups.get(i);
+      lines.put(field + i, figure.apply(group) + ",group=" + name(group.name().toBytes()));
+    }
   }
 
   private static String line(QueueMetrics queue) {

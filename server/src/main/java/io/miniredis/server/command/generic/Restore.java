@@ -125,7 +125,7 @@ final class Restore implements Command {
     Slice text = new Slice();
     Value value = read(call, text);
     if (value != null) {
-      cluster.get().requireFeatureVersion(call, value.featureVersion(), "This value");
+      call.requireFeatures(value.featureVersion(), "This value");
     }
     call.permissions().requireLinks(1, value);
     if (cluster.get().hasSlots() && !call.isReplayed()) {

@@ -4,7 +4,6 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.BackupSource;
 import io.miniredis.server.pubsub.MessageGate;
 import io.miniredis.server.value.bytes.Slice;
@@ -77,18 +76,6 @@ public interface ClusterMode {
 
   /** Hands the leadership over before a shutdown, if this server has it. Blocks. */
   void resign();
-
-  /**
-   * Refuses an option or a value that not all members of the group can replay yet. A whole command
-   * declares its version in its specification instead.
-   *
-   * @param feature its name in the error
-   */
-  default void requireFeatureVersion(Call call, int needed, String feature) {
-    if (!call.isReplayed() && needed > featureVersion()) {
-      throw CommandError.of(FeatureVersion.refusal(feature, needed, featureVersion()));
-    }
-  }
 
   /** Throws this error if keys have slots. */
   default void refuseWithSlots(String line) {

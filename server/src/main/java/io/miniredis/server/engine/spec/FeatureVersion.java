@@ -14,12 +14,15 @@ public final class FeatureVersion {
    */
   public static final int FIRST = 1;
 
+  /** Queues limit and erase job groups, and keep the ids of dead jobs. */
+  public static final int JOB_GROUP_LIMITS = 2;
+
   /** The version of a node that has not been part of a deployment yet. */
   public static final int NONE = 0;
 
   // private, since the compiler would copy them into other modules
   private static final int OLDEST = 1;
-  private static final int NEWEST = 1;
+  private static final int NEWEST = 2;
 
   private FeatureVersion() {}
 

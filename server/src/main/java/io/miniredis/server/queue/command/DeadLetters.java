@@ -54,7 +54,7 @@ final class DeadLetters {
       if (target != null && target != queue) {
         putLetter(other, target, job, call.arg(1).toString());
         History.finish(call, 1, queue, job, JobOutcome.MOVED);
-        QueueOperations.MOVE.apply(call, queue, job, leaseEnded);
+        DeadJobIds.move(call, queue, job).apply(call, queue, job, leaseEnded);
         ResultWaiters.wake(call, job);
         other.changed(1, QueueEvents.PUT);
         return;
@@ -88,6 +88,7 @@ final class DeadLetters {
             now - job.putAt());
     QueueOperations.ATTRIBUTE.apply(
         call, 1, target, letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
+    History.assignId(call, target, letter);
   }
 
   /**
@@ -222,7 +223,9 @@ final class DeadLetters {
     if (from != null) {
       QueueOperations.REWIND.apply(call, letters, letter, from);
     }
-    if (CommandOperations.sendBack(call, letters, letter, other, target, payload).hasFlow()) {
+    QueueJob job = CommandOperations.sendBack(call, letters, letter, other, target, payload);
+    History.assignId(other, target, job);
+    if (job.hasFlow()) {
       Flows.reportOnly(other, target);
     }
     other.changed(1, QueueEvents.PUT);

@@ -2,12 +2,15 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.memory.Headroom;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.value.JobHistory;
 import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the attempts and outcomes of jobs in a queue's history, and evicts history when memory is
@@ -169,5 +172,29 @@ final class History {
     for (int i = 0; i < count && id != null; i++, id = queue.oldestFinished()) {
       QueueOperations.FORGET.apply(call, queue, id);
     }
+  }
+
+  /** Assigns the id of a job that was just put to its group, if DEDUP keeps the id. */
+  static void assignId(Call call, QueueValue queue, QueueJob job) {
+    Slice group = queue.options().dedup() > 0 ? groupToAssign(call, job) : null;
+    if (group != null) {
+      QueueOperations.IDGROUP.apply(call, queue, job.id(new Slice()), group);
+    }
+  }
+
+  /** Assigns the results that were just stored to the groups of their jobs. */
+  static void assignResults(Call call, QueueValue queue, List<QueueJob> jobs) {
+    for (int i = 0; i < jobs.size() && queue.options().results() > 0; i++) {
+      Slice group = groupToAssign(call, jobs.get(i));
+      if (group != null) {
+        QueueOperations.RESULTGROUP.apply(call, queue, jobs.get(i).id(new Slice()), group);
+      }
+    }
+  }
+
+  private static @Nullable Slice groupToAssign(Call call, QueueJob job) {
+    return job.group() != null && call.hasFeatures(FeatureVersion.JOB_GROUP_LIMITS)
+        ? job.group(new Slice())
+        : null;
   }
 }

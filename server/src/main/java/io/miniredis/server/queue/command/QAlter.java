@@ -33,6 +33,7 @@ final class QAlter implements Command {
     QueueValue queue = QueueArguments.existing(call);
     QueueOptions wanted = QueueArguments.options(call, call.argc(), queue.options());
     CommandOperations.alter(call, queue, QueueArguments.permitted(call, queue.options(), wanted));
+    call.block().changedAllParts(1, QueueValue.TYPE); // their groups may have room
     call.reply().simple("OK");
     call.changed(1, QueueEvents.ALTER);
   }

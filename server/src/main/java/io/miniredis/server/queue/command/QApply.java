@@ -50,6 +50,7 @@ final class QApply implements Command {
       throw CommandError.of(
           "ERR Q.APPLY has no operation " + OperationReader.shortened(call.arg(name)));
     }
+    call.requireFeatures(operation.featureVersion(), operation.name);
     return operation;
   }
 }

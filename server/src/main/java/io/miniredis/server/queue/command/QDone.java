@@ -89,6 +89,9 @@ final class QDone implements Command {
     QueueValue queue = QueueArguments.existing(call);
     try {
       find(call, queue, end, delivery == 0 ? null : named.deliveries, repeatable, named.jobs);
+      for (int i = 0; i < named.jobs.size() && delivery == 0; i++) {
+        LateWorkers.check(call, queue, named.jobs.get(i));
+      }
       if (result > 0 && named.jobs.size() > 1) {
         call.memory().reserveWorking((named.jobs.size() - 1L) * call.length(result)); // a copy each
       }
@@ -125,6 +128,7 @@ final class QDone implements Command {
     }
     if (result > 0 && !jobs.isEmpty()) {
       QueueOperations.RESULT.apply(call, queue, call.arg(result), resultUntil(call, queue), jobs);
+      History.assignResults(call, queue, jobs);
       History.evictResults(call, queue, (long) jobs.size() * call.length(result));
     }
     call.changed(1, QueueEvents.DONE);

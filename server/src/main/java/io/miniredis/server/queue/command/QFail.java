@@ -48,6 +48,9 @@ final class QFail implements Command {
     QueueValue queue = QueueArguments.existing(call);
     checkLink(call, queue, options);
     QueueJob job = QueueArguments.held(call, queue, 2, options.delivery);
+    if (options.delivery == 0) {
+      LateWorkers.check(call, queue, job);
+    }
     if (options.release) {
       release(call, queue, job, options.delay);
       return;

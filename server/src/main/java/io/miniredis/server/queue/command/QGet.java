@@ -316,6 +316,7 @@ final class QGet implements Command {
         break;
       }
       delivery.add(job);
+      queue.fetchedBy(job, call.session().id());
       if (lease == 0) {
         ResultWaiters.wake(call, key, job);
       }

@@ -52,7 +52,7 @@ final class QInfo implements Command {
     QueueInfoReply.jobs(reply, queue, call.now());
     QueueInfoReply.totals(reply, queue.totals());
     reply.put("waiting-gets", call.block().waiting(1, QueueValue.TYPE, QueueValue.GET));
-    reply.put("waiting-puts", call.block().waiting(1, QueueValue.TYPE, QueueValue.PUT));
+    reply.put("waiting-puts", QueueCapacity.waitingPuts(call));
     reply.put("waiting-joins", call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN));
     QueueInfoReply.ends(reply, call, queue);
     reply.put("throttled", queue.isThrottled() ? 1 : 0);

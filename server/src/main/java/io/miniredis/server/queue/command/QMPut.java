@@ -23,7 +23,8 @@ import java.nio.ByteBuffer;
  * <p>Checked in this order: the right to put jobs (NOPERM), the options in their order, the number
  * of payloads, whether the queue was deleted while the client waited (NOQUEUE), the key's type, the
  * token, the ids, that new names are UTF-8, that it is not shut down (QUEUESHUTDOWN), that it has
- * priorities if one is given, that the batch is not larger than MAXSIZE, that there is room.
+ * priorities if one is given, that the batch is not larger than MAXSIZE or GROUPSIZE, that there is
+ * room.
  */
 final class QMPut implements Command {
   static final CommandError COUNT =
@@ -35,7 +36,7 @@ final class QMPut implements Command {
               -5,
               "key [PRIORITY p] [DELAY ms | AT unix-time-ms] [IDPREFIX prefix] [GROUP name] [TTL ms]"
                   + " [MAXDELIVERIES n] [TIMELIMIT ms]"
-                  + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [FORCE]"
+                  + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [BYJOB id] [FORCE]"
                   + " [TIMEOUT ms | NOWAIT | DRYRUN] VALUES n payload [payload ...]")
           .insertsInto(1)
           .reservesMore()
@@ -70,17 +71,13 @@ final class QMPut implements Command {
       return;
     }
     for (int i = 0; options.id != 0 && queue != null && i < n; i++) {
-      if (queue.isTaken(options.idInBatch(call, i), now)) {
+      if (DeadJobIds.isTaken(call, queue, options.idInBatch(call, i), options, now)) {
         call.reply().integer(0);
         return;
       }
     }
     options.checkAccepts(call, queue, now);
-    long maxSize = queue == null || options.force ? 0 : queue.options().maxSize();
-    if (maxSize > 0 && n > maxSize) {
-      throw QueueErrors.BATCH_TOO_LARGE;
-    }
-    if (options.blockIfFull(call, queue, n)) {
+    if (QueueCapacity.blockIfFull(call, queue, options, n)) {
       return;
     }
     options.reserveBatch(call, n);

@@ -4,15 +4,21 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.queue.value.GroupOrder;
+import io.miniredis.server.queue.value.JobGroup;
 import io.miniredis.server.queue.value.JobState;
+import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replies with jobs in a state (READY), each as Q.JOB replies, and takes none: from number {@code
  * start} (0) on, {@code count} (10) of them. Ready jobs come in the order in which they will be
  * taken, delayed and leased ones in that of their times, dead ones in that of their deaths.
- * FINISHED lists the history, the newest first. With CURSOR, it {@linkplain JobSearch searches}
- * instead.
+ * FINISHED lists the history, the newest first. GROUP lists only the jobs of that group. With
+ * CURSOR, it {@linkplain JobSearch searches} instead.
  *
  * <p>Checked in this order: the options in their order, the key's type.
  */
@@ -23,12 +29,12 @@ final class QPeek implements Command {
       CommandSpec.queue(
               "Q.PEEK",
               -2,
-              "key [CURSOR cursor [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]]"
-                  + " [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
+              "key [CURSOR cursor [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]]"
+                  + " [GROUP name] [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
           .reads(1)
           .docs(
               "0.1.0",
-              "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones; O(1) for a step with CURSOR",
+              "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones, or N of a GROUP; O(1) for a step with CURSOR",
               "Lists or searches the jobs of a queue without dequeuing them.");
 
   @Override
@@ -37,9 +43,13 @@ final class QPeek implements Command {
       JobSearch.reply(call);
       return;
     }
-    boolean finished = call.argc() > 3 && call.argIs(2, "STATE") && call.argIs(3, "FINISHED");
-    JobState state = finished ? null : QueueArguments.parse(call, 2);
-    int from = state == null && !finished ? 2 : 4;
+    Slice group =
+        call.argc() > 3 && call.argIs(2, "GROUP") ? QueueArguments.groupName(call, 3) : null;
+    int at = group == null ? 2 : 4;
+    boolean finished =
+        call.argc() > at + 1 && call.argIs(at, "STATE") && call.argIs(at + 1, "FINISHED");
+    JobState state = finished ? null : QueueArguments.parse(call, at);
+    int from = state == null && !finished ? at : at + 2;
     if (call.argc() != from && call.argc() != from + 2) {
       throw CommandError.SYNTAX;
     }
@@ -50,16 +60,21 @@ final class QPeek implements Command {
     long array = call.reply().beginArray();
     int[] n = {0};
     if (queue != null && finished) {
-      queue.forEachFinished(
-          start,
-          count,
-          call.monotonicMillis().now(),
-          job -> {
-            JobReply.describe(call, job);
-            n[0]++;
-          });
+      queue
+          .history()
+          .forEachFinished(
+              group,
+              start,
+              count,
+              call.monotonicMillis().now(),
+              job -> {
+                JobReply.describe(call, job);
+                n[0]++;
+              });
     } else if (queue != null) {
-      queue.forEach(
+      forEach(
+          queue,
+          group,
           state == null ? JobState.READY : state,
           start,
           count,
@@ -69,5 +84,25 @@ final class QPeek implements Command {
           });
     }
     call.reply().endArray(array, n[0]);
+  }
+
+  private static void forEach(
+      QueueValue queue,
+      @Nullable Slice name,
+      JobState state,
+      long start,
+      long count,
+      Consumer<QueueJob> visitor) {
+    if (name == null) {
+      queue.forEach(state, start, count, visitor);
+      return;
+    }
+    JobGroup group = queue.group(name);
+    if (group != null && group.count(state) > start) {
+      GroupOrder.inState(queue.options(), group, state).stream()
+          .skip(start)
+          .limit(count)
+          .forEach(visitor);
+    }
   }
 }

@@ -4,33 +4,31 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.JobAttribute;
-import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
-import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Puts a job into a queue, created with default options if absent, and replies with the job's id:
  * the given one, or the next number. While the queue is full (MAXSIZE jobs are ready, or delayed
  * after a failure) the client blocks, in order of priority and arrival. After the timeout in
  * milliseconds (default 0: no timeout) the reply is nil. With NOWAIT, in a transaction and in a
- * script, a full queue is an error (QUEUEFULL). FORCE ignores MAXSIZE, for work that cannot be
- * taken back.
+ * script, a full queue is an error (QUEUEFULL). The same holds for GROUPSIZE, except for a put by a
+ * running job of that group: BYJOB names the job, unless this connection is its consumer. FORCE
+ * ignores both limits, for work that cannot be taken back.
  *
  * <p>Groups take turns. Jobs of a GROUP are delivered one at a time and in the order of their puts,
  * unless the queue has another GROUPLEASED.
  *
  * <p>The reply is 0, and nothing is put, if the id is taken: by a ready, delayed or leased job, or
- * in a queue with DEDUP by one that was put so recently. The id of a dead job is free. REPLACE puts
- * the job in any case: a ready or delayed one gets its payload, priority, delay, headers and TTL,
- * and a leased one is followed by it as soon as that delivery has ended. The job keeps its
- * deliveries, errors and backoff; it starts afresh after a success or a death, and with RESET.
- * MAXDELAY is the longest wait of a debounced job, counted from its first put.
+ * in a queue with DEDUP by one that was put so recently. {@link DeadJobIds} has the rules for the
+ * id of a dead job. REPLACE puts the job in any case: a ready or delayed one gets its payload,
+ * priority, delay, headers and TTL, and a leased one is followed by it as soon as that delivery has
+ * ended. The job keeps its deliveries, errors and backoff; it starts afresh after a success or a
+ * death, and with RESET. MAXDELAY is the longest wait of a debounced job, counted from its first
+ * put.
  *
  * <p>With TTL the job is dropped unless it was delivered within that many milliseconds. Each HEADER
  * stays with the job, apart from its payload. MAXDELIVERIES and TIMELIMIT override the queue's
@@ -54,7 +52,7 @@ final class QPut implements Command {
               "key payload [PRIORITY p] [DELAY ms | AT unix-time-ms] [ID id [REPLACE [MAXDELAY ms] [RESET]]]"
                   + " [GROUP name] [TTL ms]"
                   + " [MAXDELIVERIES n] [TIMELIMIT ms]"
-                  + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [FORCE]"
+                  + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [BYJOB id] [FORCE]"
                   + " [TIMEOUT ms | NOWAIT | DRYRUN]")
           .insertsInto(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING, CommandFlag.FAST)
@@ -88,7 +86,7 @@ final class QPut implements Command {
       }
       return;
     }
-    if (id != null && queue != null && !options.replace && queue.isTaken(id, now)) {
+    if (id != null && queue != null && DeadJobIds.isTaken(call, queue, id, options, now)) {
       call.reply().integer(0);
       return;
     }
@@ -99,7 +97,7 @@ final class QPut implements Command {
         id != null && queue != null && queue.isUnfinished(id) ? queue.find(id) : null;
     if (replaced != null) {
       DeadLetters.requireRightAtOrigin(call, replaced);
-    } else if (options.blockIfFull(call, queue, 1)) {
+    } else if (QueueCapacity.blockIfFull(call, queue, options, 1)) {
       return;
     }
     if (options.dryRun) {
@@ -109,25 +107,9 @@ final class QPut implements Command {
 
     QueueValue target = queue == null ? QCreate.implicitly(call) : queue;
     long due = replaced == null ? options.due(call) : options.due(call, replaced);
-    Slice keptGroup = replaced == null || options.group > 0 ? null : groupOfSuccessor(replaced);
     QueueJob job = options.put(call, target, id, call.arg(2), due, now);
-    if (keptGroup != null) {
-      QueueOperations.ATTRIBUTE.apply(call, 1, target, job, JobAttribute.GROUP, keptGroup);
-    }
     options.token.keep(call, target, now);
     call.reply(job.id(call.scratch()));
     call.changed(1, QueueEvents.PUT); // wakes a consumer that is blocked in Q.GET
-  }
-
-  /**
-   * The group for a job that replaces a leased one, if its put names none: that of the job's latest
-   * version. Null if the replaced job is not leased, since it is then updated in place.
-   */
-  private static @Nullable Slice groupOfSuccessor(QueueJob replaced) {
-    if (replaced.state() != JobState.LEASED) {
-      return null;
-    }
-    QueueJob former = replaced.successor();
-    return (former == null ? replaced : former).group(new Slice());
   }
 }

@@ -2,12 +2,13 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.JobHeaders;
 import io.miniredis.server.queue.value.JobLimits;
+import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueOrder;
@@ -17,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The options of Q.PUT and Q.MPUT, and the wait for room in the queue. */
+/** The options of Q.PUT and Q.MPUT. */
 final class QPutOptions {
   static final CommandError HEADERS =
       CommandError.of(
@@ -48,6 +49,9 @@ final class QPutOptions {
   /** The argument index of the payload count, which the payloads follow; 0 if absent. */
   int values;
 
+  /** The argument index of the id of the running job that sends the put; 0 if absent. */
+  int byJob;
+
   /** Whether the job replaces one with the same id. */
   boolean replace;
 
@@ -69,14 +73,14 @@ final class QPutOptions {
   boolean hasPriority;
   long priority;
   long delay;
+  long timeout;
+  boolean noWait;
   private long maxDelay; // 0 for no limit
   private boolean hasDelay;
   private boolean hasInstant;
   private int maxDeliveries;
   private long timeLimit;
-  private long timeout;
   private boolean followUp;
-  private boolean noWait;
   private boolean hasTimeout;
 
   private @Nullable ByteBuffer headers; // created with the first one, and reused
@@ -134,6 +138,7 @@ final class QPutOptions {
     id = 0;
     group = 0;
     values = 0;
+    byJob = 0;
     replace = false;
     reset = false;
     maxDelay = 0;
@@ -186,6 +191,9 @@ final class QPutOptions {
       token.parse(call, options.value());
     } else if (options.accept("FOLLOWUP")) {
       followUp = true;
+    } else if (options.option("BYJOB")) {
+      byJob = options.value();
+      call.requireFeatures(FeatureVersion.JOB_GROUP_LIMITS, "BYJOB");
     } else if (options.accept("FORCE")) {
       force = true;
     } else if (batch && options.option("IDPREFIX")) {
@@ -226,8 +234,10 @@ final class QPutOptions {
     attributes += (group > 0 ? 1 : 0) + (ttl > 0 ? 1 : 0);
     long idBytes = id == 0 ? 0 : call.length(id);
     long each = attributes * ATTRIBUTE_OVERHEAD + headerBytes + idBytes;
-    long stored = jobs * (each + idBytes); // DEDUP keeps a copy of the id
-    long logged = each + PUT_BYTES + attributes * idBytes + (group > 0 ? call.length(group) : 0);
+    long groupBytes = group > 0 ? call.length(group) : 0;
+    long remembered = id == 0 ? 0 : idBytes + groupBytes; // DEDUP keeps a copy of both
+    long stored = jobs * (each + remembered);
+    long logged = each + PUT_BYTES + attributes * idBytes + groupBytes + remembered;
     call.memory().reserve(stored, 0, call.bytes() + jobs * logged);
   }
 
@@ -279,29 +289,6 @@ final class QPutOptions {
   }
 
   /**
-   * Blocks the client and returns true if the queue has no room for the jobs, or earlier producers
-   * are waiting. Throws QUEUEFULL instead if the command may not wait.
-   */
-  boolean blockIfFull(Call call, @Nullable QueueValue queue, long jobs) {
-    if (queue == null
-        || force
-        || (queue.fits(jobs)
-            && !call.block().hasEarlierWaiters(1, QueueValue.TYPE, QueueValue.PUT))) {
-      return false;
-    }
-    if (noWait || call.isNested()) {
-      throw QueueErrors.FULL;
-    }
-    call.block()
-        .onKeys(1, 1, QueueValue.TYPE)
-        .kind(QueueValue.PUT)
-        .strictFifo()
-        .rank(priority)
-        .until(timeout, TimeoutReply.NIL);
-    return true;
-  }
-
-  /**
    * Returns the monotonic time in milliseconds. Puts without an id, a delay or a token need less
    * precision, and reuse a reading from the same millisecond.
    */
@@ -335,6 +322,10 @@ final class QPutOptions {
   /** Puts a job with these options. */
   QueueJob put(
       Call call, QueueValue queue, @Nullable Slice jobId, Slice payload, long due, long now) {
+    QueueJob former = jobId == null ? null : queue.find(jobId);
+    boolean hasLateWorker = former != null && former.hasLostLease();
+    Slice keptGroup = former == null || group > 0 ? null : groupOfSuccessor(former);
+    DeadJobIds.free(call, queue, former, this);
     QueueJob job =
         QueueOperations.PUT.apply(call, queue, jobId, payload, call.time(), due, priority, now);
     token.add(job);
@@ -356,6 +347,27 @@ final class QPutOptions {
       Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));
       QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.EXPIRY, expiry);
     }
+    if (keptGroup != null) {
+      QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.GROUP, keptGroup);
+    }
+    if (hasLateWorker) {
+      LateWorkers.guard(call, queue, job);
+    }
+    if (jobId != null) {
+      History.assignId(call, queue, job);
+    }
     return job;
+  }
+
+  /**
+   * The group for a job that replaces a leased one, if its put names none: that of the job's latest
+   * version. Null if the replaced job is not leased, since it is then updated in place.
+   */
+  private static @Nullable Slice groupOfSuccessor(QueueJob replaced) {
+    if (replaced.state() != JobState.LEASED) {
+      return null;
+    }
+    QueueJob former = replaced.successor();
+    return (former == null ? replaced : former).group(new Slice());
   }
 }

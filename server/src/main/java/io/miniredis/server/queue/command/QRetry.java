@@ -5,10 +5,11 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.ChildOutcome;
 import io.miniredis.server.queue.value.CommandOperations;
+import io.miniredis.server.queue.value.GroupOrder;
 import io.miniredis.server.queue.value.JobChildren;
+import io.miniredis.server.queue.value.JobGroup;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
@@ -20,9 +21,11 @@ import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * ready at once; with ALL, all dead jobs. A dead letter that is not leased goes back to the queue
  * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
  * job that is not retried keeps its own.
+ *
+ * <p>GROUP restricts ALL to one job group, in the order of the deaths, and ORIGIN to the letters of
+ * one queue. WAKE retries no dead job, but ends the backoff of the group's failed ones.
  *
  * <p>With FROM, a dead job runs that step and the later ones again; with ALL, each job that has
  * died in that step. Without FROM, a job that has died of a step whose outcome is final, or of such
@@ -46,28 +52,22 @@ final class QRetry implements Command {
   private static final long EFFECT_BYTES = 40; // of a logged command, without key and id
 
   static final CommandSpec Q_RETRY =
-      CommandSpec.queue("Q.RETRY", -3, "key <id [FROM step] [PAYLOAD payload] | ALL [FROM step]>")
+      CommandSpec.queue(
+              "Q.RETRY",
+              -3,
+              "key <id [FROM step] [PAYLOAD payload] | ALL [GROUP name [WAKE]] [ORIGIN queue] [FROM step]>")
           .updates(1)
           .locksAll() // letters come from any queue
-          .docs("0.1.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
+          .docs(
+              "0.1.0",
+              "O(1); O(N) for N dead jobs with ALL; O(N log N) for N jobs of a GROUP",
+              "Makes dead jobs ready again.");
 
   @Override
   public void execute(Call call) {
-    Slice payload = null;
-    Slice step = null;
-    OptionReader options = call.options(3);
-    while (options.hasNext()) {
-      if (payload == null && options.option("PAYLOAD")) {
-        payload = call.arg(options.value(), new Slice());
-      } else if (step == null && options.option("FROM")) {
-        step = call.arg(options.value(), new Slice());
-      } else {
-        throw CommandError.SYNTAX;
-      }
-    }
-    if (payload != null && call.argIs(2, "ALL")) {
-      throw CommandError.SYNTAX;
-    }
+    QRetryOptions options = new QRetryOptions(call);
+    Slice payload = options.payload;
+    Slice step = options.step;
     if (payload != null) {
       call.permissions().require(Right.PUT_JOBS, call.arg(1));
     }
@@ -75,16 +75,13 @@ final class QRetry implements Command {
     if (queue.isEmptied()) {
       throw QueueErrors.SHUT_DOWN;
     }
-    List<QueueJob> jobs = new ArrayList<>();
-    QueueJob job = queue.find(call.arg(2));
-    if (call.argIs(2, "ALL")) {
-      addDead(queue, jobs);
-      queue.forEach(JobState.DELAYED, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
-      queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
-      if (step != null) {
-        keepFailedIn(jobs, step);
-      }
-    } else if (job != null) {
+    if (options.wakes) {
+      wake(call, queue, Objects.requireNonNull(options.group));
+      return;
+    }
+    QueueJob job = options.all ? null : queue.find(call.arg(2));
+    List<QueueJob> jobs = options.all ? select(queue, options) : new ArrayList<>();
+    if (job != null) {
       jobs.add(job);
     }
     checkOrigins(call, jobs);
@@ -112,24 +109,60 @@ final class QRetry implements Command {
     }
   }
 
-  /**
-   * Collects the dead jobs in retry order. Those that block their group return to its front, so
-   * they are collected in reverse.
-   */
-  private static void addDead(QueueValue queue, List<QueueJob> jobs) {
+  /** The jobs of ALL, in the order in which they are retried. */
+  private static List<QueueJob> select(QueueValue queue, QRetryOptions options) {
+    List<QueueJob> jobs = new ArrayList<>();
+    if (options.group == null) {
+      queue.forEach(JobState.DEAD, 0, Integer.MAX_VALUE, jobs::add);
+      reverseHolders(queue, jobs);
+      queue.forEach(JobState.DELAYED, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
+      queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
+    } else {
+      JobGroup group = queue.group(options.group);
+      jobs.addAll(group == null ? List.of() : GroupOrder.byDeath(group));
+      reverseHolders(queue, jobs);
+    }
+    String origin = options.origin;
+    if (origin != null) {
+      jobs.removeIf(job -> !comesFrom(job, origin));
+    }
+    if (options.step != null) {
+      keepFailedIn(jobs, options.step);
+    }
+    return jobs;
+  }
+
+  private static boolean comesFrom(QueueJob job, String queue) {
+    JobOrigin origin = job.origin();
+    return origin != null && origin.queue().equals(queue);
+  }
+
+  /** Jobs that hold their group return to its front, so they go last and in reverse. */
+  private static void reverseHolders(QueueValue queue, List<QueueJob> jobs) {
+    Predicate<QueueJob> holds =
+        job ->
+            job.origin() == null && queue.holdsGroupIfDead(job) && queue.options().ordersGroups();
     Deque<QueueJob> holding = new ArrayDeque<>();
-    queue.forEach(
-        JobState.DEAD,
-        0,
-        Integer.MAX_VALUE,
-        job -> {
-          if (queue.holdsGroupIfDead(job) && queue.options().ordersGroups()) {
-            holding.push(job);
-          } else {
-            jobs.add(job);
-          }
-        });
+    jobs.stream().filter(holds).forEach(holding::push);
+    jobs.removeIf(holds);
     jobs.addAll(holding);
+  }
+
+  /** Ends the backoff of a group's failed jobs, and replies with their number. */
+  private static void wake(Call call, QueueValue queue, Slice name) {
+    JobGroup group = queue.group(name);
+    List<QueueJob> jobs =
+        group == null
+            ? new ArrayList<>()
+            : GroupOrder.inState(queue.options(), group, JobState.DELAYED);
+    jobs.removeIf(job -> !job.awaitsRetry());
+    jobs.sort(Comparator.comparingLong(QueueJob::putAt));
+    reserveEffects(call, jobs, null);
+    jobs.forEach(job -> QueueOperations.RESCHEDULE.apply(call, queue, job, 0, job.priority()));
+    call.reply().integer(jobs.size());
+    if (!jobs.isEmpty()) {
+      call.changed(1, QueueEvents.RETRY);
+    }
   }
 
   /**
@@ -246,6 +279,8 @@ final class QRetry implements Command {
       JobOrigin origin = job.origin();
       bytes += step == null ? retry : 2 * retry + step.length();
       bytes += origin == null ? 0 : EFFECT_BYTES + origin.queue().length();
+      Slice group = origin == null ? null : job.group(call.scratch());
+      bytes += group == null ? 0 : retry + group.length(); // to assign its id
     }
     call.memory().reserveEffects(bytes);
   }
@@ -285,7 +320,11 @@ final class QRetry implements Command {
     if (from != null) {
       QueueOperations.REWIND.apply(call, queue, job, from);
     }
+    boolean hasLateWorker = payload != null && job.hasLostLease();
     CommandOperations.retry(call, queue, job, payload);
+    if (hasLateWorker) {
+      LateWorkers.guard(call, queue, job);
+    }
     return true;
   }
 }

@@ -78,7 +78,11 @@ final class QUpdate implements Command {
     if (payload == 0) {
       QueueOperations.RESCHEDULE.apply(call, queue, job, due, newPriority);
     } else {
+      boolean hasLateWorker = job.hasLostLease();
       QueueOperations.UPDATE.apply(call, queue, job, call.arg(payload), due, newPriority);
+      if (hasLateWorker) {
+        LateWorkers.guard(call, queue, job);
+      }
     }
     if (reset) {
       QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.RESET, new Slice());

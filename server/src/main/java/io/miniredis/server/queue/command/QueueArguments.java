@@ -120,6 +120,7 @@ final class QueueArguments {
       if (i + 1 == end) {
         throw CommandError.of("ERR " + option + " needs a value");
       }
+      call.requireFeatures(option.featureVersion(), option.name());
       if (option == QueueOption.DEADLETTER) {
         checkDeadLetter(call, i, linked);
         linked = true;

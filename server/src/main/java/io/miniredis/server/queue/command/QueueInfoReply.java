@@ -74,12 +74,13 @@ final class QueueInfoReply {
   }
 
   /**
-   * Writes the counts of finished jobs, in total and by outcome. Unless they are 0, it adds {@code
-   * dead-letters}, this queue's jobs in its dead-letter queue, and {@code letters}, the dead jobs
-   * of other queues in this one.
+   * Writes the counts of finished jobs, in total and by outcome, and the age of the oldest. Unless
+   * they are 0, it adds {@code dead-letters}, this queue's jobs in its dead-letter queue, and
+   * {@code letters}, the dead jobs of other queues in this one.
    */
   static void ends(ReplyMap map, Call call, QueueValue queue) {
-    int[] outcomes = queue.countOutcomes(call.monotonicMillis().now());
+    long now = call.monotonicMillis().now();
+    int[] outcomes = queue.countOutcomes(now);
     map.put("finished", Arrays.stream(outcomes).sum());
     for (JobOutcome outcome : JobOutcome.values()) {
       if (outcome != JobOutcome.DONE) {
@@ -88,6 +89,8 @@ final class QueueInfoReply {
     }
     putUnlessZero(map, "dead-letters", DeadLetters.count(call, queue));
     putUnlessZero(map, "letters", queue.letters());
+    long oldest = queue.history().reachesBackTo(now);
+    map.put("history-age", oldest < 0 ? -1 : Math.max(0, now - oldest));
   }
 
   /** Writes gathers-waiting and no-worker, which count suspended jobs, unless they are 0. */

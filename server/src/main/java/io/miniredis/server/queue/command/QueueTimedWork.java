@@ -152,15 +152,21 @@ final class QueueTimedWork implements TimedWork {
     if (exceeded || queue.isSpent(job)) {
       QueueOperations.ERROR.apply(call, queue, job, reason);
     }
-    if (queue.isSpent(job)) {
+    boolean isReplaced = job.successor() != null;
+    boolean dies = queue.isSpent(job);
+    if (dies) {
       DeadLetters.deadLetter(call, queue, job, true);
-      call.changed(1, QueueEvents.EXPIRE);
-      call.changed(1, QueueEvents.DEAD);
-      return;
+    } else {
+      QueueOperations.EXPIRE.apply(call, 1, queue, job, 0); // no backoff: the lease was the wait
+      wakeIfDropped(call, job);
     }
-    QueueOperations.EXPIRE.apply(call, 1, queue, job, 0); // no backoff: the lease was the wait
-    wakeIfDropped(call, job);
+    if (isReplaced) {
+      LateWorkers.guard(call, queue, queue.find(job.id(new Slice())));
+    }
     call.changed(1, QueueEvents.EXPIRE);
+    if (dies) {
+      call.changed(1, QueueEvents.DEAD);
+    }
   }
 
   /** Makes a delayed job ready. */

@@ -59,7 +59,8 @@ public final class CommandOperations {
 
   public static void shutDown(Call call, QueueValue queue, boolean immediately) {
     requireCommand(call, "Q.SHUTDOWN");
-    queue.shutDown(immediately, job -> ResultWaiters.wake(call, job));
+    queue.shutDown(immediately, job -> {});
+    call.block().changedAllParts(1, QueueValue.TYPE); // those who wait for a job, or for a group
     logCommand(call);
   }
 

@@ -29,7 +29,8 @@ public record FinishedJob(
     JobProgress progress,
     List<JobAttempt> attempts,
     List<JobStep.Summary> steps) {
-  private static final int HEAD = 5 * Long.BYTES + 1 + Integer.BYTES + 5 * Short.BYTES;
+  private static final int TEXTS = 5 * Long.BYTES + 1 + Integer.BYTES; // where they begin
+  private static final int HEAD = TEXTS + 5 * Short.BYTES;
   private static final int MAX_ERROR_LENGTH = 1024;
   private static final int NO_ATTEMPT = -1;
   private static final Slice NOTHING = new Slice();
@@ -122,6 +123,20 @@ public record FinishedJob(
   /** The sequence number of a packed record, which orders the history. */
   static long order(byte[] record) {
     return ByteBuffer.wrap(record).getLong(PackedRecord.valueOffset(record));
+  }
+
+  /** The tick at which the job of a record that expires at {@code until} has finished. */
+  static long finishedAt(byte[] record, long until) {
+    int at = PackedRecord.valueOffset(record) + TEXTS - 2 * Long.BYTES;
+    return until - ByteBuffer.wrap(record).getLong(at);
+  }
+
+  /** Whether the job of a packed record was in a group. */
+  static boolean isInGroup(byte[] record, Slice group) {
+    ByteBuffer in = ByteBuffer.wrap(record);
+    int consumer = PackedRecord.valueOffset(record) + TEXTS;
+    int at = consumer + Short.BYTES + in.getShort(consumer);
+    return group.contentEquals(new Slice().wrap(record, at + Short.BYTES, in.getShort(at)));
   }
 
   /** The ordinal of a record's outcome. */

@@ -64,5 +64,8 @@ public enum JobAttribute {
    */
   DEFERRED,
   /** The name of the step in which the last delivery has failed. */
-  FAILED_STEP
+  FAILED_STEP,
+
+  /** The job is one of the {@link GuardedJobs}. A flag without a value. */
+  GUARDED
 }

@@ -5,11 +5,12 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The jobs of a queue that have the same group name. {@link JobGroups} has the rules. */
 public final class JobGroup extends RecordTable.Holder {
-  private static final int OBJECT_BYTES = 72;
+  private static final int OBJECT_BYTES = 88;
   static final long NO_BACKLOG = Long.MAX_VALUE;
 
   final JobLine line = new JobLine();
@@ -30,6 +31,13 @@ public final class JobGroup extends RecordTable.Holder {
 
   /** The heap size of this group when it was last added to the queue's total. */
   long accountedBytes;
+
+  // For GroupsBySize:
+  int members;
+  int sizeRank;
+
+  /** Whether a producer of this server waits for room in the group. Not saved. */
+  boolean isAwaited;
 
   // Two rings hold all members. A job that can block the group is first in its ring.
   private @Nullable JobMembership active; // leased jobs, then retrying and suspended ones
@@ -64,6 +72,22 @@ public final class JobGroup extends RecordTable.Holder {
   /** The number of jobs in any state. */
   public int size() {
     return ready + scheduled + retrying + leased + suspended + dead;
+  }
+
+  /** The number of jobs that count for GROUPSIZE: those that are ready, or wait for a retry. */
+  int backlog() {
+    return ready + retrying;
+  }
+
+  /** Whether any leased job of the group matches. */
+  public boolean hasLeased(Predicate<QueueJob> filter) {
+    for (JobMembership m = active; m != null && m.place == Place.LEASED; ) {
+      if (filter.test(m.job)) {
+        return true;
+      }
+      m = m.next == active ? null : m.next;
+    }
+    return false;
   }
 
   public boolean isPaused() {
@@ -116,6 +140,12 @@ public final class JobGroup extends RecordTable.Holder {
   /** The ready job at the front of the group; null if there is none. */
   public @Nullable QueueJob firstReady() {
     return older(offered(), oldestInLine());
+  }
+
+  /** The put time of {@link #firstReady}; Long.MAX_VALUE without one. */
+  long waitingSince() {
+    QueueJob first = firstReady();
+    return first == null ? Long.MAX_VALUE : first.putAt();
   }
 
   /** The oldest job that this group has placed in the queue's ready list; null if there is none. */

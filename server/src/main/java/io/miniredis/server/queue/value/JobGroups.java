@@ -9,8 +9,10 @@ import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Nothing here reads a clock, so a replica arrives at the same offers.
  */
 final class JobGroups {
-  private static final int OBJECT_BYTES = 48 + 16 + 48;
+  private static final int OBJECT_BYTES = 56 + 16 + 48 + 24;
   private static final int BACKLOG_ENTRY_BYTES = 40;
   private static final Comparator<RecordTable.Holder> BY_NAME =
       (a, b) -> Arrays.compareUnsigned(a.record, b.record);
@@ -52,6 +54,11 @@ final class JobGroups {
    */
   private final TreeSet<JobGroup> backlog = new TreeSet<>(BY_BACKLOG);
 
+  private final GroupsBySize bySize = new GroupsBySize();
+
+  /** The names of {@linkplain JobGroup#isAwaited awaited} groups whose backlog has shrunk. */
+  private final List<byte[]> relieved = new ArrayList<>(0);
+
   private long bytes = OBJECT_BYTES;
   private int paused;
   private int withDead;
@@ -64,6 +71,7 @@ final class JobGroups {
     return bytes
         + byName.heapBytes()
         + holds.heapBytes()
+        + bySize.bytes()
         + (long) holds.size() * GroupHold.BYTES
         + (long) backlog.size() * BACKLOG_ENTRY_BYTES;
   }
@@ -105,6 +113,14 @@ final class JobGroups {
 
   // ---- members
 
+  /** Adds a job to a group, in which it has no place yet. */
+  JobMembership join(Slice name, QueueJob job) {
+    JobMembership member = new JobMembership(named(name), job);
+    member.group.add(member);
+    bySize.grow(member.group);
+    return member;
+  }
+
   /**
    * Removes a job from its group, which may release the group's next job. The job must already be
    * unlinked from any ready list.
@@ -112,6 +128,7 @@ final class JobGroups {
   void leave(JobMembership member) {
     move(member, Place.NONE);
     member.group.remove(member);
+    bySize.shrink(member.group);
     settle(member.group, null);
   }
 
@@ -121,11 +138,22 @@ final class JobGroups {
    */
   void move(JobMembership member, Place place) {
     JobGroup group = member.group;
+    int backlogBefore = group.backlog();
     withDead -= Math.min(1, group.count(JobState.DEAD));
     group.remove(member);
     member.place = place;
     group.add(member);
     withDead += Math.min(1, group.count(JobState.DEAD));
+    if (group.isAwaited && group.backlog() < backlogBefore) {
+      group.isAwaited = false;
+      relieved.add(group.name(new Slice()).toBytes());
+    }
+  }
+
+  /** Visits and forgets the names of the awaited groups that may have room now. */
+  void takeRelieved(Consumer<byte[]> visitor) {
+    relieved.forEach(visitor);
+    relieved.clear();
   }
 
   /**
@@ -396,6 +424,14 @@ final class JobGroups {
     changed(hold);
   }
 
+  /** Ends a group's pause and its wait for the rate limit. */
+  void release(JobGroup group) {
+    if (group.hold != null) {
+      holdToChange(group).throttleEnd = 0;
+      pause(group, 0);
+    }
+  }
+
   /** Sets the tick until which a group waits for its rate limit; 0 ends the wait. */
   void throttle(JobGroup group, long end) {
     GroupHold hold = holdToChange(group);
@@ -426,6 +462,31 @@ final class JobGroups {
   }
 
   // ---- all groups
+
+  /** Up to {@code count} groups with the most jobs, the largest first. */
+  List<JobGroup> largest(int count) {
+    return bySize.largest(count);
+  }
+
+  /**
+   * Up to {@code count} groups whose next job was put the longest ago, the oldest first. It
+   * considers the groups whose waiting lines are oldest, and those whose turn comes next.
+   */
+  List<JobGroup> longestWaiting(int count) {
+    Set<JobGroup> candidates = new HashSet<>();
+    backlog.stream().limit(count).forEach(candidates::add);
+    QueueNode node = jobs.oldestReady();
+    for (int i = 0; i < count && node instanceof QueueJob job; i++, node = job.after) {
+      JobGroup group = job.group();
+      if (group != null) {
+        candidates.add(group);
+      }
+    }
+    return candidates.stream()
+        .sorted(Comparator.comparingLong(JobGroup::waitingSince).thenComparing(BY_NAME))
+        .limit(count)
+        .toList();
+  }
 
   /** The oldest job at the front of any group's waiting line; null if all are empty. */
   @Nullable QueueJob oldestInLine() {

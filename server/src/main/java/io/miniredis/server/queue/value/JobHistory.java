@@ -228,14 +228,21 @@ public final class JobHistory {
         : PackedRecord.key(finished.inOrder().after.record, new Slice());
   }
 
-  /** Visits finished jobs, the newest first, after skipping {@code start} of them. */
-  void forEachFinished(long start, long count, long now, Consumer<FinishedJob> visitor) {
+  /**
+   * Visits finished jobs, the newest first, after skipping {@code start} of them.
+   *
+   * @param group null for all
+   */
+  public void forEachFinished(
+      @Nullable Slice group, long start, long count, long now, Consumer<FinishedJob> visitor) {
     QueueNode end = finished == null ? QueueNode.end() : finished.inOrder();
     long index = 0;
     for (QueueNode entry = end.before;
         entry != end && index < start + count;
         entry = entry.before) {
-      if (entry.due > now && index++ >= start) {
+      if (entry.due > now
+          && (group == null || FinishedJob.isInGroup(entry.record, group))
+          && index++ >= start) {
         visitor.accept(unpack(entry));
       }
     }
@@ -261,6 +268,32 @@ public final class JobHistory {
     if (results != null) {
       results.forget(id);
     }
+  }
+
+  /** Removes the finished jobs, results and ids of a job group. It looks at all entries. */
+  void erase(Slice group) {
+    if (finished != null) {
+      for (Slice id : finished.idsOf(entry -> FinishedJob.isInGroup(entry.record, group))) {
+        forget(id);
+        forgetId(id);
+      }
+    }
+    forEachOf(table -> table.forgetGroup(group), ids, results);
+  }
+
+  /** Whether any id or result has a job group. */
+  boolean hasGroups() {
+    return (ids != null && ids.hasGroups()) || (results != null && results.hasGroups());
+  }
+
+  /** The tick at which the oldest job of the history has finished; -1 if there is none. */
+  public long reachesBackTo(long now) {
+    QueueNode end = finished == null ? QueueNode.end() : finished.inOrder();
+    QueueNode entry = end.after;
+    while (entry != end && entry.due <= now) {
+      entry = entry.after;
+    }
+    return entry == end ? -1 : FinishedJob.finishedAt(entry.record, entry.due);
   }
 
   void forgetFinished(Slice id) {
@@ -375,10 +408,10 @@ public final class JobHistory {
 
   private void visit(QueueVisitor image, BiConsumer<RecentIds, RecentIds.Visitor> visit) {
     if (ids != null) {
-      visit.accept(ids, (id, value, until) -> image.entry(QueueEntry.RECENT_ID, id, value, until));
+      visit.accept(ids, new WithGroups(image, QueueEntry.RECENT_ID, QueueEntry.ID_GROUP));
     }
     if (results != null) {
-      visit.accept(results, (id, value, until) -> image.entry(QueueEntry.RESULT, id, value, until));
+      visit.accept(results, new WithGroups(image, QueueEntry.RESULT, QueueEntry.RESULT_GROUP));
     }
     if (tokens != null) {
       visit.accept(
@@ -387,6 +420,19 @@ public final class JobHistory {
     if (finished != null) {
       visit.accept(
           finished, (id, value, until) -> image.entry(QueueEntry.FINISHED, id, value, until));
+    }
+  }
+
+  private record WithGroups(QueueVisitor image, QueueEntry kind, QueueEntry groupKind)
+      implements RecentIds.Visitor {
+    @Override
+    public void remembered(Slice id, Slice numberedValue, long until) {
+      image.entry(kind, id, numberedValue, until);
+    }
+
+    @Override
+    public void inGroup(Slice id, Slice group) {
+      image.entry(groupKind, id, group, 0);
     }
   }
 

@@ -42,6 +42,11 @@ public record JobOrigin(String queue, int deliveries, long priority, String id, 
     return id.isEmpty() ? letter.id(new Slice()) : Slice.of(idBytes());
   }
 
+  /** Returns this origin for a letter that loses the id that it had in its original queue. */
+  JobOrigin withId(Slice former) {
+    return new JobOrigin(queue, deliveries, priority, former.toString(), died);
+  }
+
   private byte[] idBytes() {
     return id.getBytes(StandardCharsets.ISO_8859_1);
   }

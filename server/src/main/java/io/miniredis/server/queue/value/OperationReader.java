@@ -31,6 +31,7 @@ public final class OperationReader {
      * expired and it was not delivered again.
      */
     HELD("leased job"),
+    DEAD("dead job"),
     DISCARDABLE("dead job"),
     SUSPENDED("suspended job"),
     /**
@@ -53,6 +54,7 @@ public final class OperationReader {
         case LEASED -> job.state() == JobState.LEASED;
         case HELD -> job.isHeld();
         case SUSPENDED -> job.state() == JobState.SUSPENDED;
+        case DEAD -> job.state() == JobState.DEAD;
         case DISCARDABLE -> job.isDiscardable();
       };
     }

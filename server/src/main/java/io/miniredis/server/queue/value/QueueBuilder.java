@@ -165,6 +165,8 @@ final class QueueBuilder implements QueueVisitor {
       case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
       case RECENT_ID -> queue.history.ids().restore(key, value, time);
       case RESULT -> queue.history.results().restore(key, value, time);
+      case ID_GROUP -> queue.history.ids().assignGroup(key, value);
+      case RESULT_GROUP -> queue.history.results().assignGroup(key, value);
       case TOKEN -> queue.history.receipts().restore(key, value, time);
       case CLOCK -> queue.clock(time);
       case INHERITED_ID -> {

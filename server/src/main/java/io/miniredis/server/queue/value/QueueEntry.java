@@ -55,5 +55,11 @@ public enum QueueEntry {
    * Children that must still be cancelled, since their parent is gone. The entry has no key and no
    * time.
    */
-  ORPHANS
+  ORPHANS,
+
+  /** The job group of the preceding {@link #RECENT_ID}, by that id. It has no time. */
+  ID_GROUP,
+
+  /** The job group of the preceding {@link #RESULT}, by its id. It has no time. */
+  RESULT_GROUP
 }

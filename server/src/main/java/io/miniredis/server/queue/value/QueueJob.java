@@ -255,6 +255,11 @@ public class QueueJob extends QueueNode {
     return isolation() != JobIsolation.NONE;
   }
 
+  /** Whether the job is not leased, but the worker whose lease has expired may still run it. */
+  public final boolean hasLostLease() {
+    return state != JobState.LEASED && (isHeld() || isSuspect());
+  }
+
   /** Whether the job is delayed because it has failed. */
   public final boolean awaitsRetry() {
     return state == JobState.DELAYED && deliveries > 0 && !throttled;

@@ -42,6 +42,7 @@ final class QueueJobs {
   @Nullable QueueFlows flows; // created with the first step or child
   private boolean restoring;
   private @Nullable LetterIndex letters; // null without dead letters
+  final GuardedJobs guarded = new GuardedJobs();
   private long bytes;
   long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
 
@@ -99,6 +100,7 @@ final class QueueJobs {
         + (w == null ? 0 : w.bytes())
         + (suspects == null ? 0 : suspects.bytes())
         + (letters == null ? 0 : letters.bytes())
+        + guarded.bytes()
         + (flows == null ? 0 : flows.bytes())
         + (consumers == null ? 0 : consumers.bytes())
         + (g == null ? 0 : g.bytes());
@@ -272,7 +274,7 @@ final class QueueJobs {
     }
   }
 
-  private static void show(QueueJob job, QueueVisitor image) {
+  private void show(QueueJob job, QueueVisitor image) {
     image.job(job);
     QueueConsumer consumer = job.consumer;
     if (consumer != null && job.isHeld()) {
@@ -283,6 +285,9 @@ final class QueueJobs {
     }
     if (job.resets) {
       image.attribute(JobAttribute.RESET, new Slice());
+    }
+    if (guarded.contains(job)) {
+      image.attribute(JobAttribute.GUARDED, new Slice());
     }
     JobDetails details = job.details;
     if (details != null) {
@@ -382,6 +387,7 @@ final class QueueJobs {
     scheduled(job, false);
     bytes -= job.bytes();
     job.ended = true;
+    guarded.remove(job);
     countLetter(job, -1);
     stopExpiry(job);
     leaveGroup(job);
@@ -567,6 +573,20 @@ final class QueueJobs {
     }
   }
 
+  /** Gives a dead job another id. It keeps its place among the dead, and in its group. */
+  void rename(QueueJob job, Slice id) {
+    JobOrigin origin = job.origin();
+    if (origin != null && origin.id().isEmpty()) {
+      attribute(job, JobAttribute.ORIGIN, Slice.of(origin.withId(job.id(new Slice())).toString()));
+    }
+    beforeChange(job);
+    byId.remove(job);
+    bytes -= job.bytes();
+    job.record = QueueJob.record(id, job.payload(new Slice()), job.putAt());
+    bytes += job.bytes();
+    byId.insert(job);
+  }
+
   /** Replaces a job's payload. Its last consumer can then no longer acknowledge it. */
   void payload(QueueJob job, Slice payload) {
     beforeChange(job);
@@ -727,6 +747,10 @@ final class QueueJobs {
         details(job, details -> details.limits = limits);
       }
       case RESET -> reset(job);
+      case GUARDED -> {
+        beforeChange(inQueue(job));
+        guarded.add(job);
+      }
       case PARENT, STEP, FLOW, SENT, DEFERRED, FAILED_STEP ->
           flows().restore(inQueue(job), attribute, value);
       case ORIGIN -> {
@@ -749,7 +773,7 @@ final class QueueJobs {
 
   private QueueJob inQueue(QueueJob job) {
     if (!isIndexed(job)) {
-      throw new IllegalArgumentException("a successor has a step or a parent");
+      throw new IllegalArgumentException("a successor has a step, a parent or a guard");
     }
     return job;
   }
@@ -895,8 +919,7 @@ final class QueueJobs {
   private JobMembership changeGroup(QueueJob job, Slice name) {
     beforeChange(job);
     leaveGroup(job);
-    JobMembership member = new JobMembership(groups().named(name), job);
-    member.group.add(member);
+    JobMembership member = groups().join(name, job);
     details(job, details -> details.member = member);
     return member;
   }
@@ -1167,6 +1190,7 @@ final class QueueJobs {
    */
   void suspend(QueueJob job, long due, long now) {
     unlink(job);
+    guarded.remove(job);
     isolate(job, JobIsolation.NONE);
     timed(job, JobState.SUSPENDED, due, now);
     job.delivery = 0;

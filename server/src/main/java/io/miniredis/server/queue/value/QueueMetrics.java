@@ -1,6 +1,8 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.PinnedValue;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.List;
 
 /**
  * The metrics of a queue for monitoring: jobs by state, and counters since its creation.
@@ -12,6 +14,8 @@ import io.miniredis.server.value.PinnedValue;
  * @param unattendedMillis how long a job could have been taken, while none was leased; or 0
  * @param busySince the tick of the last delivery to a worker that renews its leases and holds some,
  *     or 0
+ * @param largest the few job groups with the most jobs
+ * @param longestWaiting the few job groups whose next job is oldest
  */
 public record QueueMetrics(
     int database,
@@ -32,11 +36,28 @@ public record QueueMetrics(
     long expired,
     long died,
     long stale,
-    long busySince)
+    long busySince,
+    List<Group> largest,
+    List<Group> longestWaiting)
     implements PinnedValue.Metrics {
+  private static final int TOP_GROUPS = 5;
+
+  /**
+   * A job group that stands out.
+   *
+   * @param jobs in any state
+   * @param nextPutAt when its next ready job was put, in milliseconds since the epoch
+   */
+  public record Group(Slice name, int jobs, long nextPutAt) {
+    private static Group of(JobGroup group) {
+      return new Group(group.name(new Slice()), group.members, group.waitingSince());
+    }
+  }
+
   static QueueMetrics of(int database, byte[] key, QueueValue queue, long now) {
     QueueStats totals = queue.totals();
     FlowIndex flows = queue.flowIndex();
+    JobGroups groups = queue.jobs.groupsIfAny();
     return new QueueMetrics(
         database,
         key,
@@ -58,7 +79,13 @@ public record QueueMetrics(
         totals.expired(),
         totals.dead(),
         totals.stale(),
-        queue.lastDeliveryToBusyWorker());
+        queue.lastDeliveryToBusyWorker(),
+        groups == null ? List.of() : copies(groups.largest(TOP_GROUPS)),
+        groups == null ? List.of() : copies(groups.longestWaiting(TOP_GROUPS)));
+  }
+
+  private static List<Group> copies(List<JobGroup> groups) {
+    return groups.stream().map(Group::of).toList();
   }
 
   @Override
@@ -73,7 +100,7 @@ public record QueueMetrics(
 
   /**
    * Combines the metrics of two queues: counts are added, and times take the maximum. The result
-   * has the database and key of this one.
+   * has the database and key of this one, and no groups.
    */
   public QueueMetrics plus(QueueMetrics other) {
     return new QueueMetrics(
@@ -95,6 +122,8 @@ public record QueueMetrics(
         expired + other.expired,
         died + other.died,
         stale + other.stale,
-        Math.max(busySince, other.busySince));
+        Math.max(busySince, other.busySince),
+        List.of(),
+        List.of());
   }
 }

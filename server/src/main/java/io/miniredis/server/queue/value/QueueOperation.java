@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
 import java.util.List;
@@ -38,6 +39,11 @@ public abstract class QueueOperation {
     this.arguments = words.subList(1, words.size());
     this.required = arguments.size() - (usage.endsWith("]") ? 1 : 0);
     this.allowed = usage.endsWith("...]") ? Integer.MAX_VALUE : arguments.size();
+  }
+
+  /** The {@link FeatureVersion} that has added the operation. */
+  public int featureVersion() {
+    return FeatureVersion.FIRST;
   }
 
   /**

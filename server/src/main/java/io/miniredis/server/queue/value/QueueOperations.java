@@ -10,11 +10,13 @@ import static io.miniredis.server.queue.value.OperationReader.Jobs.NEWEST;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +170,9 @@ public final class QueueOperations {
   public static final Attribute ATTRIBUTE = register(new Attribute());
 
   public static final class Attribute extends QueueOperation {
-    private static final JobAttribute[] NAMES = JobAttribute.values();
+    private static final JobAttribute[] NAMES =
+        EnumSet.complementOf(EnumSet.of(JobAttribute.GUARDED)) // it has an operation of its own
+            .toArray(JobAttribute[]::new);
 
     private Attribute() {
       super("ATTRIBUTE id name value", UNNAMED);
@@ -554,6 +558,10 @@ public final class QueueOperations {
   public static final Death MOVE =
       register(new Death("MOVE", (queue, job, now) -> queue.removeDead(job)));
 
+  /** As {@link #MOVE}, but the job's id stays taken for the rest of the DEDUP window. */
+  public static final Death MOVEKEEP =
+      register(new Death("MOVEKEEP", (queue, job, now) -> queue.removeDeadKeepingId(job)));
+
   public static final class Death extends QueueOperation {
     private enum Cause {
       FAIL,
@@ -567,6 +575,11 @@ public final class QueueOperations {
     private Death(String name, OfJob.JobChange change) {
       super(name + " id cause", QueueEvents.DEAD);
       this.change = change;
+    }
+
+    @Override
+    public int featureVersion() {
+      return this == MOVEKEEP ? FeatureVersion.JOB_GROUP_LIMITS : FeatureVersion.FIRST;
     }
 
     public void apply(Call call, QueueValue queue, QueueJob job, boolean leaseEnded) {
@@ -605,6 +618,15 @@ public final class QueueOperations {
               QueueEvents.DISCARD,
               DISCARDABLE,
               (queue, job, now) -> queue.discard(job)));
+
+  /** All that the queue has of a job group is removed. */
+  public static final GroupOperations.Erase ERASE = register(new GroupOperations.Erase());
+
+  /** A dead job gets a generated id, so that a new job can have its own. */
+  public static final GroupOperations.Renumber RENUMBER = register(new GroupOperations.Renumber());
+
+  /** A job becomes one of the {@link GuardedJobs}. */
+  public static final GroupOperations.Guard GUARD = register(new GroupOperations.Guard());
 
   // ---- steps
 
@@ -682,6 +704,14 @@ public final class QueueOperations {
       apply(in.call(), 1, in.queue(), in.job(ANY), in.time(), in.constant(OUTCOMES));
     }
   }
+
+  /** An id that is kept for DEDUP is assigned to a job group, with which it is erased. */
+  public static final GroupOperations.AssignGroup IDGROUP =
+      register(new GroupOperations.AssignGroup("IDGROUP", JobHistory::ids));
+
+  /** As {@link #IDGROUP}, for a result. */
+  public static final GroupOperations.AssignGroup RESULTGROUP =
+      register(new GroupOperations.AssignGroup("RESULTGROUP", JobHistory::results));
 
   /** The history evicts a finished job. */
   public static final Forget FORGET = register(new Forget());

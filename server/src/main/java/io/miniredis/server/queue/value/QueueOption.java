@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.backport.ShortestDecimal;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Locale;
@@ -61,7 +62,10 @@ public enum QueueOption {
   GROUPLEASED(Kind.COUNT, 1),
 
   /** Whether a job group continues past a dead job (0), or is blocked by it (1). */
-  GROUPDEAD(Kind.SKIP_OR_HOLD, 0);
+  GROUPDEAD(Kind.SKIP_OR_HOLD, 0),
+
+  /** The capacity of each group, counted as for MAXSIZE. 0 for no limit. */
+  GROUPSIZE(Kind.COUNT, 0);
 
   private static final double MAX_FACTOR = 1000;
 
@@ -107,6 +111,11 @@ public enum QueueOption {
   QueueOption(Kind kind, long byDefault) {
     this.kind = kind;
     this.byDefault = byDefault;
+  }
+
+  /** The {@link FeatureVersion} that has added the option. */
+  public int featureVersion() {
+    return this == GROUPSIZE ? FeatureVersion.JOB_GROUP_LIMITS : FeatureVersion.FIRST;
   }
 
   /** Whether the value is text, and not a number. */

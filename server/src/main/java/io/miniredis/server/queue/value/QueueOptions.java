@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +85,10 @@ public final class QueueOptions {
     return value(QueueOption.MAXSIZE);
   }
 
+  public long groupSize() {
+    return value(QueueOption.GROUPSIZE);
+  }
+
   public QueueOrder order() {
     return order;
   }
@@ -141,12 +146,17 @@ public final class QueueOptions {
     return (long) Math.min(millis, max == 0 ? MAX_MILLIS : max);
   }
 
-  /** The options as arguments of Q.CREATE. */
+  /**
+   * The options as arguments of Q.CREATE. The digest covers this text, so it leaves out an option
+   * that is not set and that the first feature version lacks.
+   */
   @Override
   public String toString() {
     StringBuilder all = new StringBuilder();
     for (QueueOption option : QueueOption.values()) {
-      all.append(option).append(' ').append(text(option)).append(' ');
+      if (option.featureVersion() == FeatureVersion.FIRST || value(option) != option.byDefault) {
+        all.append(option).append(' ').append(text(option)).append(' ');
+      }
     }
     return all.toString().strip();
   }

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.Value;
@@ -41,6 +42,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final int PUT = 1;
   public static final int JOIN = 2;
   public static final int RESULT = 3;
+  public static final int PUT_IN_GROUP = 4;
 
   public static final ValueType<QueueValue> TYPE =
       new ValueType<>(
@@ -51,7 +53,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final ModuleType MODULE_TYPE =
       new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
-  private static final int OBJECT_BYTES = 552; // including options, counters and slices
+  private static final int OBJECT_BYTES = 576; // including options, counters and slices
 
   /** The longest time for which a worker keeps a job that it has not started. */
   private static final long WORKER_WAIT_MILLIS = 1000;
@@ -110,6 +112,14 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       case JOIN -> unfinished() == 0;
       default -> true;
     };
+  }
+
+  @Override
+  public void takeChangedParts(Consumer<byte[]> visitor) {
+    JobGroups groups = jobs.groupsIfAny();
+    if (groups != null) {
+      groups.takeRelieved(visitor);
+    }
   }
 
   // ---- state
@@ -182,6 +192,20 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   public boolean fits(long more) {
     return options.maxSize() == 0 || waiting() - jobs.scheduled() + more <= options.maxSize();
+  }
+
+  /** Whether {@code more} jobs fit into a group within GROUPSIZE, counted as by {@link #fits}. */
+  public boolean fitsGroup(Slice name, long more) {
+    JobGroup group = group(name);
+    return (group == null ? 0 : group.backlog()) + more <= options.groupSize();
+  }
+
+  /** Has {@link #takeChangedParts} report a group once it has fewer jobs that count. */
+  public void awaitRoomIn(Slice name) {
+    JobGroup group = group(name);
+    if (group != null) {
+      group.isAwaited = true;
+    }
   }
 
   public boolean isPaused() {
@@ -424,6 +448,26 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     jobs.groups().throttle(jobs.groups().named(name), end);
   }
 
+  /**
+   * Removes all that the queue has of a group: its jobs in any state, its history, and its pause
+   * and rate limit. Passes the jobs to {@code visitor}, and returns their number.
+   */
+  int erase(Slice name, Consumer<QueueJob> visitor) {
+    int n = 0;
+    for (JobState state : JobState.values()) { // the replacements of leased jobs before those
+      n += purge(state, name, visitor);
+    }
+    JobGroup group = group(name);
+    if (group != null) {
+      jobs.groups().release(group);
+    }
+    if (rates != null) {
+      rates.forgetGroup(name);
+    }
+    history.erase(name);
+    return n;
+  }
+
   // ---- jobs
 
   /** Returns the job with this id, or null. */
@@ -445,10 +489,15 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /**
    * Whether a job with this id is ready, delayed or leased, or was put so recently that it counts
-   * as a duplicate. The id of a dead job is free.
+   * as a duplicate. It leaves a dead job out of account.
    */
   public boolean isTaken(Slice id, long now) {
-    return isUnfinished(id) || (jobs.find(id) == null && history.knows(id, now));
+    return isUnfinished(id) || (jobs.find(id) == null && isRecent(id, now));
+  }
+
+  /** Whether a job with this id was put within the DEDUP window. */
+  public boolean isRecent(Slice id, long now) {
+    return history.knows(id, now);
   }
 
   /** Whether a job with this id is ready, delayed or leased. */
@@ -942,6 +991,16 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return job.origin() == null ? job.limits() : JobLimits.NONE;
   }
 
+  /** Notes the client that has just got a job, in case it is one of the {@link GuardedJobs}. */
+  public void fetchedBy(QueueJob job, long client) {
+    jobs.guarded.fetched(job, client);
+  }
+
+  /** Whether a client that names no delivery might mean an earlier payload of this leased job. */
+  public boolean isGuardedFrom(QueueJob job, long client) {
+    return jobs.guarded.excludes(job, client);
+  }
+
   /** Changes the end of a job's lease. */
   void extend(QueueJob job, long until, long now) {
     jobs.unlink(job);
@@ -995,11 +1054,6 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return history.countOutcomes(now);
   }
 
-  /** Visits finished jobs, the newest first, after skipping {@code start} of them. */
-  public void forEachFinished(long start, long count, long now, Consumer<FinishedJob> visitor) {
-    history.forEachFinished(start, count, now, visitor);
-  }
-
   /**
    * Visits the jobs of one step of a scan, in no order.
    *
@@ -1046,6 +1100,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void fail(QueueJob job, boolean leaseEnded) {
     totals.countFailure(leaseEnded);
+    if (jobs.guarded.contains(job)) {
+      jobs.beforeChange(job);
+      jobs.guarded.remove(job);
+    }
     jobs.clearExpiry(job);
     jobs.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
     if (!leaseEnded) {
@@ -1183,11 +1241,21 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     jobs.remove(letter, JobOutcome.MOVED);
   }
 
-  /** Removes a dead job that moves to the dead-letter queue. */
+  /** Gives a dead job the next free number as its id. */
+  void renumber(QueueJob job) {
+    jobs.rename(job, nextId());
+  }
+
+  /** Removes a dead job that moves to the dead-letter queue, and frees its id. */
   void removeDead(QueueJob job) {
+    forgetId(job);
+    removeDeadKeepingId(job);
+  }
+
+  /** As {@link #removeDead}, but its id stays taken for the rest of the DEDUP window. */
+  void removeDeadKeepingId(QueueJob job) {
     letterCheck = 0;
     totals.dead++;
-    forgetId(job);
     jobs.remove(job, JobOutcome.MOVED);
   }
 
@@ -1309,6 +1377,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   @Override
   public QueueMetrics metrics(int database, byte[] key, long now) {
     return QueueMetrics.of(database, key, this, now);
+  }
+
+  @Override
+  public int featureVersion() {
+    return options.groupSize() > 0 || history.hasGroups() || !jobs.guarded.isEmpty()
+        ? FeatureVersion.JOB_GROUP_LIMITS
+        : FeatureVersion.FIRST;
   }
 
   @Override

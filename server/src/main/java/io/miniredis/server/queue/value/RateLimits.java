@@ -145,6 +145,10 @@ final class RateLimits {
     return Math.min(slide, groups.next());
   }
 
+  void forgetGroup(Slice group) {
+    groups.forget(group);
+  }
+
   /** Removes the windows of groups that have ended, with a limited amount of work. */
   void expireGroups(long now) {
     groups.expire(now, MAX_EXPIRED_GROUPS);

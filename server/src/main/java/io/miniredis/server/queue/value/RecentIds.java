@@ -6,7 +6,10 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * that all servers evict the same entries.
  */
 final class RecentIds {
-  private static final class Remembered extends QueueNode {
+  private static class Remembered extends QueueNode {
     private static final int OBJECT_BYTES = 32;
 
     private Remembered(byte[] record, long until) {
@@ -24,8 +27,23 @@ final class RecentIds {
       due = until;
     }
 
-    private long bytes() {
+    long bytes() {
       return OBJECT_BYTES + PackedRecord.heapBytes(record);
+    }
+  }
+
+  /** An entry that is erased with a job group. */
+  private static final class OfGroup extends Remembered {
+    private final byte[] group;
+
+    private OfGroup(Remembered entry, byte[] group) {
+      super(entry.record, entry.due);
+      this.group = group;
+    }
+
+    @Override
+    long bytes() {
+      return super.bytes() + Long.BYTES + PackedRecord.heapBytes(group);
     }
   }
 
@@ -38,6 +56,7 @@ final class RecentIds {
   private final ToIntFunction<byte[]> kindOf;
   private final int[] byKind;
   private long bytes = BYTES;
+  private int withGroup;
 
   RecentIds() {
     this(1, record -> 0);
@@ -112,10 +131,50 @@ final class RecentIds {
     forget(id, hash);
     idView.clear();
     Remembered entry = new Remembered(record, until);
-    byId.insert(entry, hash);
     inOrder.precededBy(entry);
+    index(entry, hash);
+  }
+
+  private void index(Remembered entry, long hash) {
+    byId.insert(entry, hash);
     bytes += entry.bytes();
-    byKind[kindOf.applyAsInt(record)]++;
+    byKind[kindOf.applyAsInt(entry.record)]++;
+  }
+
+  /** Notes the job group of an id's entry, if it has one. The entry keeps its place. */
+  void assignGroup(Slice id, Slice group) {
+    if (byId.find(id) instanceof Remembered plain) {
+      OfGroup entry = new OfGroup(plain, group.toBytes());
+      plain.precededBy(entry);
+      long hash = Hashing.hash(id);
+      forget(id, hash);
+      index(entry, hash);
+      withGroup++;
+    }
+  }
+
+  /** Whether any entry has a job group. */
+  boolean hasGroups() {
+    return withGroup > 0;
+  }
+
+  /** Removes the entries that were assigned to a job group. */
+  void forgetGroup(Slice group) {
+    if (hasGroups()) {
+      idsOf(entry -> entry instanceof OfGroup its && group.contentEquals(its.group))
+          .forEach(this::forget);
+    }
+  }
+
+  /** The ids of the entries that match, in a new list. */
+  List<Slice> idsOf(Predicate<QueueNode> filter) {
+    List<Slice> ids = new ArrayList<>();
+    for (QueueNode n = inOrder.after; n != inOrder; n = n.after) {
+      if (filter.test(n)) {
+        ids.add(PackedRecord.key(n.record, new Slice()));
+      }
+    }
+    return ids;
   }
 
   int size() {
@@ -179,6 +238,7 @@ final class RecentIds {
       Remembered gone = (Remembered) byId.removeAt(token);
       gone.leave();
       bytes -= gone.bytes();
+      withGroup -= gone instanceof OfGroup ? 1 : 0;
       byKind[kindOf.applyAsInt(gone.record)]--;
     }
   }
@@ -215,6 +275,9 @@ final class RecentIds {
 
   interface Visitor {
     void remembered(Slice id, Slice numberedValue, long until);
+
+    /** Follows an entry that has a job group. */
+    default void inGroup(Slice id, Slice group) {}
   }
 
   /** Visits the entries of one step of a scan, and returns the next cursor; 0 at the end. */
@@ -237,8 +300,11 @@ final class RecentIds {
   }
 
   private static void show(QueueNode n, Visitor visitor) {
-    visitor.remembered(
-        PackedRecord.key(n.record, new Slice()), PackedRecord.value(n.record, new Slice()), n.due);
+    Slice id = PackedRecord.key(n.record, new Slice());
+    visitor.remembered(id, PackedRecord.value(n.record, new Slice()), n.due);
+    if (n instanceof OfGroup entry) {
+      visitor.inGroup(id, Slice.of(entry.group));
+    }
   }
 
   /** Visits all ids, the earliest expiry first. */

@@ -63,25 +63,71 @@ class QueueIdTest extends QueueTestBase {
     assertThat(send("Q.PUT q d ID x")).as("it is still there").isEqualTo(TAKEN);
   }
 
-  @Test
-  void aDeadJobDoesNotBlockItsId() {
-    send("Q.CREATE q DEDUP 60000");
-    send("Q.PUT q old ID user-17");
+  private void givenDead(String options, String put) {
+    send("Q.CREATE q " + options);
+    send("Q.PUT q old ID x" + put);
     send("Q.GET q");
-    send("Q.FAIL q user-17 DEAD");
-    assertThat(send("Q.PUT q new ID user-17")).isEqualTo("user-17");
-    assertThat(jobs(send("Q.GET q"))).isEqualTo("[[q user-17 new :1]]");
+    send("Q.FAIL q x DEAD ERROR refused");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DEDUP 1000", "DEDUP 1000 DEADLETTER d"})
+  void aDeadJobKeepsItsIdUntilTheWindowEnds(String options) {
+    givenDead(options, "");
+    reload();
+    assertThat(send("Q.PUT q again ID x")).isEqualTo(TAKEN);
+    pass(1000);
+    assertThat(send("Q.PUT q new ID x")).isEqualTo("x");
+  }
+
+  @Test
+  void aDeadJobStaysUnderAGeneratedIdIfAPutTakesItsOwn() {
+    givenDead("GROUPDEAD HOLD", " GROUP held");
+    assertThat(send("Q.PUT q new ID x GROUP other")).isEqualTo("x");
+    reload();
+
+    assertThat(send("Q.JOB q 1")).contains("payload old", "state dead", "error refused");
+    assertThat(send("Q.INFO q GROUP held")).contains("waits-for dead blocked-by 1");
+    assertThat(send("Q.RETRY q ALL")).isEqualTo(":1");
+    assertThat(jobs(send("Q.GET q COUNT 9"))).isEqualTo("[[q x new :1] [q 1 old :1]]");
+  }
+
+  @Test
+  void aBatchKeepsTheDeadJobsOfItsIdsToo() {
+    send("Q.MPUT q IDPREFIX p VALUES 2 a b");
+    send("Q.GET q COUNT 2");
+    send("Q.FAIL q p0 DEAD");
+    send("Q.FAIL q p1 DEAD");
+
+    assertThat(send("Q.MPUT q IDPREFIX p VALUES 2 c d")).isEqualTo("[p0 p1]");
+    assertThat(send("Q.INFO q")).contains("ready :2 delayed :0 leased :0 dead :2");
+  }
+
+  @Test
+  void aLetterThatLosesItsIdReturnsUnderIt() {
+    givenDead("DEADLETTER d", "");
+    send("Q.GET d");
+    send("Q.FAIL d x DEAD");
+    send("Q.PUT d own ID x");
+
+    assertThat(send("Q.RETRY d 1")).isEqualTo(":1");
+    assertThat(jobs(send("Q.GET q"))).isEqualTo("[[q x old :1]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SKIP, GROUP g REPLACE", "HOLD, GROUP g", "HOLD, NOWAIT"})
+  void aPutThatIsMeantToTakeItsPlaceDeletesADeadJob(String policy, String put) {
+    givenDead("DEDUP 60000 GROUPDEAD " + policy, " GROUP g");
+    assertThat(send("Q.PUT q new ID x " + put)).isEqualTo("x");
+    assertThat(jobs(send("Q.GET q"))).isEqualTo("[[q x new :1]]");
     assertThat(send("Q.PEEK q STATE DEAD")).isEqualTo("[]");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Q.PURGE q", "Q.CANCEL q x", "Q.FAIL q x DEAD"})
+  @ValueSource(strings = {"Q.PURGE q", "Q.CANCEL q x"})
   void theIdOfARemovedJobIsFreeDespiteDeduplication(String command) {
-    send("Q.CREATE q DEDUP 60000 DEADLETTER d");
+    send("Q.CREATE q DEDUP 60000");
     send("Q.PUT q wrong ID x");
-    if (command.startsWith("Q.FAIL")) {
-      send("Q.GET q");
-    }
     send(command);
     assertThat(send("Q.PUT q right ID x")).isEqualTo("x");
     assertThat(jobs(send("Q.GET q"))).isEqualTo("[[q x right :1]]");
@@ -128,7 +174,7 @@ class QueueIdTest extends QueueTestBase {
       send(end);
     }
     assertThat(jobs(worker.read())).isEqualTo("[[q x newest :" + deliveries + "]]");
-    send("Q.DONE q x");
+    worker.send("Q.DONE", "q", "x");
     assertThat(send("Q.JOIN q")).isEqualTo("+OK");
     assertThat(send("Q.INFO q")).contains("ready :0 delayed :0 leased :0 dead :0");
   }

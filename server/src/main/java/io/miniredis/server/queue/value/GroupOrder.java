@@ -1,0 +1,66 @@
+package io.miniredis.server.queue.value;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Lists the jobs of one group in order, which the group's own rings do not keep. */
+public final class GroupOrder {
+  private static final Comparator<QueueJob> BY_RANK = Comparator.comparingLong(QueueJob::rank);
+
+  /** The rank of an offered job is its place in the queue, not in its group. */
+  private static final Comparator<QueueJob> OFFERED_FIRST =
+      Comparator.comparing(QueueJob::waitsForGroup);
+
+  /** Letters of one millisecond have arrived in the order of their deaths. */
+  private static final Comparator<QueueJob> BY_DEATH =
+      Comparator.comparingLong(GroupOrder::diedAt)
+          .thenComparing(OFFERED_FIRST)
+          .thenComparing(BY_RANK);
+
+  private GroupOrder() {}
+
+  /**
+   * The jobs in a state: ready ones in the order of their delivery, dead ones in that of their
+   * deaths, the others by their times.
+   */
+  public static List<QueueJob> inState(QueueOptions options, JobGroup group, JobState state) {
+    Comparator<QueueJob> order = state == JobState.READY ? ofDelivery(options) : BY_RANK;
+    return sorted(group, job -> job.state == state, order.thenComparingLong(QueueJob::putAt));
+  }
+
+  private static Comparator<QueueJob> ofDelivery(QueueOptions options) {
+    if (options.ordersGroups()) {
+      return Comparator.comparing((QueueJob job) -> !job.isSuspect())
+          .thenComparing(OFFERED_FIRST)
+          .thenComparing(BY_RANK);
+    }
+    return OFFERED_FIRST
+        .thenComparingLong(QueueJob::priority)
+        .thenComparing(options.order() == QueueOrder.LIFO ? BY_RANK.reversed() : BY_RANK);
+  }
+
+  /** The dead jobs and the dead letters of other queues, in the order of their deaths. */
+  public static List<QueueJob> byDeath(JobGroup group) {
+    return sorted(group, job -> job.state == JobState.DEAD || job.origin() != null, BY_DEATH);
+  }
+
+  private static long diedAt(QueueJob job) {
+    JobOrigin origin = job.origin();
+    return origin == null ? QueueJobs.diedAt(job) : job.putAt() + origin.died();
+  }
+
+  private static List<QueueJob> sorted(
+      JobGroup group, Predicate<QueueJob> filter, Comparator<QueueJob> order) {
+    List<QueueJob> jobs = new ArrayList<>();
+    group.forEach(
+        job -> {
+          if (filter.test(job)) {
+            jobs.add(job);
+          }
+        });
+    jobs.sort(order);
+    return jobs;
+  }
+}

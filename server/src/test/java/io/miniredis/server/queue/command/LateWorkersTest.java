@@ -1,0 +1,78 @@
+package io.miniredis.server.queue.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.testkit.TestClient;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Q.DONE and Q.FAIL without DELIVERY, from a worker that has lost its lease. */
+class LateWorkersTest extends QueueTestBase {
+  private static final String REFUSED = "-NOTLEASED the job has a new payload";
+
+  private TestClient next;
+
+  @BeforeEach
+  void leaseAJob() {
+    send("Q.CREATE q LEASE 100 BACKOFF 0");
+    send("Q.PUT q v1 ID x");
+    send("Q.GET q");
+    next = server.client();
+  }
+
+  private void happen(String steps) {
+    for (String step : steps.split("; ", -1)) {
+      if (step.equals("expire")) {
+        pass(100);
+      } else if (step.equals("reload")) {
+        reload();
+      } else {
+        assertThat(next.send(step.split(" "))).as(step).doesNotStartWith("-").isNotEqualTo("nil");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "expire; Q.PUT q v2 ID x REPLACE",
+        "expire; Q.PUT q v2 ID x REPLACE RESET; reload",
+        "Q.PUT q v2 ID x REPLACE; expire",
+        "Q.PUT q v2 ID x REPLACE RESET; expire",
+        "expire; Q.UPDATE q x DELAY 0; Q.UPDATE q x PAYLOAD v2",
+        "expire; Q.PUT q v2 ID x REPLACE; Q.GET q; Q.FAIL q x RELEASE",
+        "Q.ALTER q MAXDELIVERIES 1; expire; Q.RETRY q x PAYLOAD v2",
+        "Q.ALTER q MAXDELIVERIES 1; expire; Q.PUT q v2 ID x",
+        "Q.ALTER q MAXDELIVERIES 1; Q.PUT q v2 ID x REPLACE; expire"
+      })
+  void itCannotEndANewPayload(String steps) {
+    happen(steps);
+    assertThat(next.send("Q.GET", "q", "NOWAIT")).startsWith("[[q x v2 ");
+
+    assertThat(send("Q.DONE q x")).startsWith(REFUSED);
+    assertThat(send("Q.FAIL q x DEAD")).startsWith(REFUSED);
+    assertThat(next.send("Q.DONE", "q", "x")).isEqualTo(":1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "expire; Q.GET q",
+        "Q.FAIL q x; Q.PUT q v2 ID x REPLACE; Q.GET q",
+        "expire; Q.PUT q v2 ID x REPLACE; Q.GET q; Q.FAIL q x; Q.GET q",
+        "expire; Q.PUT q v2 ID x REPLACE; Q.GET q; Q.DONE q x; Q.PUT q v3 ID x; Q.GET q"
+      })
+  void inAnyOtherDeliveryEveryConnectionMayEndTheJob(String steps) {
+    happen(steps);
+    assertThat(send("Q.DONE q x")).isEqualTo(":1");
+  }
+
+  @Test
+  void theNumberOfTheDeliveryWorksFromEveryConnection() {
+    happen("expire; Q.PUT q v2 ID x REPLACE");
+    String delivery = next.send("Q.GET", "q").replaceAll(".* :(\\d+)]]$", "$1");
+    assertThat(send("Q.DONE q x DELIVERY " + delivery)).isEqualTo(":1");
+  }
+}
