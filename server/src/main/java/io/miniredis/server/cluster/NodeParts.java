@@ -408,6 +408,7 @@ final class NodeParts {
               rpc,
               loop,
               group.keyspace,
+              peers.features::raise,
               engine.users(),
               files.lines());
       editor =
@@ -432,8 +433,7 @@ final class NodeParts {
               health.loadHandover,
               health.progress,
               health.failover,
-              bootstrap,
-              peers.features);
+              bootstrap);
     }
   }
 

@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
@@ -54,6 +55,7 @@ class GroupBootstrapTest {
     try (MiniRedis single = single(first).config("appendonly", appends).start()) {
       single.execute(3, "SET", "k", "v");
       single.execute("SETRANGE", "large", "600000", "x");
+      single.execute("Q.CREATE", "jobs", "GROUPSIZE", "5"); // of a later feature version
       single.execute("Q.PUT", "jobs", "work");
       single.execute(
           "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)");
@@ -73,6 +75,15 @@ class GroupBootstrapTest {
           .containsExactly(":600001", ":1", "+OK", "v");
       assertThat(client.send("FUNCTION", "LIST")).contains("library_name");
     }
+  }
+
+  @Test
+  void aNewGroupHasTheNewestFeaturesFromItsFirstCommand() throws IOException {
+    startAll();
+
+    Await.until("a member leads", () -> nodes.stream().anyMatch(ClusterNode::leads));
+    ClusterNode leader = nodes.stream().filter(ClusterNode::leads).findFirst().orElseThrow();
+    assertThat(leader.featureVersion()).isEqualTo(FeatureVersion.newest());
   }
 
   @Test

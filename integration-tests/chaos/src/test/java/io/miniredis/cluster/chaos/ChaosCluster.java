@@ -5,6 +5,7 @@ import static io.miniredis.testkit.Await.patiently;
 import static java.util.stream.Collectors.joining;
 
 import io.miniredis.cluster.testing.Addresses;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ final class ChaosCluster implements Closeable {
     settings.addAll(List.of("--cluster-previous-secret", previousSecret));
     settings.addAll(List.of("--cluster-snapshot-log-size", "16kb"));
     settings.addAll(List.of("--cluster-digest-interval", "2"));
-    settings.addAll(List.of("--cluster-max-feature-version", "1"));
+    settings.addAll(List.of("--cluster-max-feature-version", "" + FeatureVersion.newest()));
     settings.addAll(List.of("--io-threads", "2", "--enable-debug-command", "yes"));
     settings.addAll(List.of("--protected-mode", virtualNetwork == null ? "yes" : "no"));
     settings.addAll(extraSettings);

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.testkit.Build;
 import io.miniredis.testkit.Launcher.Result;
 import java.io.IOException;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradesPageTest {
   private static final DocPage PAGE = DocPage.of("guides/cluster-upgrades.md");
   private static final int SHARDS = Integer.getInteger("upgrade.shards", 1);
-  private static final String REFUSED = "needs feature version 2, but the active version is 1";
+  private static final int OLD = FeatureVersion.newest();
+  private static final int NEW = OLD + 1;
+  private static final String REFUSED =
+      "needs feature version " + NEW + ", but the active version is " + OLD;
 
   @TempDir static Path builds;
   private static Build current;
@@ -76,7 +80,7 @@ class UpgradesPageTest {
     try (CountedWrites writes = new CountedWrites(ports.stream().map(shell::port).toList())) {
       writes.during(() -> shell.run(PAGE.block("1. Hold the feature version")));
       writes.during(() -> shell.run(PAGE.block("2. Restart the nodes one by one")));
-      shell.await("field 7000 cluster_feature_version_available", "2");
+      shell.await("field 7000 cluster_feature_version_available", "" + NEW);
       assertThat(writes.send("TALLY", "tally")).contains(REFUSED);
       assertThat(writes.send("EVAL", "return redis.call('TALLY', KEYS[1])", "1", "tally"))
           .contains(REFUSED);
@@ -92,8 +96,8 @@ class UpgradesPageTest {
       assertThat(writes.stopAndFindLost()).isEmpty();
     }
     assertThat(shell.logs()).doesNotContain("Fatal error", "incompatible-version");
-    assertThat(shell.run("redis-cli -p 7000 CONFIG SET cluster-max-feature-version 1"))
-        .contains("feature version 2 is active already");
+    assertThat(shell.run("redis-cli -p 7000 CONFIG SET cluster-max-feature-version " + OLD))
+        .contains("feature version " + NEW + " is active already");
 
     stop(7002);
     Map<Path, Integer> files = filesOf(7002);
@@ -151,7 +155,7 @@ class UpgradesPageTest {
         .contains(REFUSED, "EXECABORT");
     for (String sides : List.of("7000 7002", "7002 7000")) {
       assertThat(shell.run("set " + sides + "; redis-cli -p $1 CLUSTER MEET 127.0.0.1 $2"))
-          .contains("127.0.0.1:7001 runs a release too old for feature version 2");
+          .contains("127.0.0.1:7001 runs a release too old for feature version " + NEW);
     }
 
     stop(7001);
@@ -167,11 +171,11 @@ class UpgradesPageTest {
     start("later", 7003, "cluster-enabled yes", "cluster-join 127.0.0.1:7000");
     shell.await("grep Alarm .shell/log", "incompatible-version: this release is too new");
     assertThat(shell.run("redis-cli -p 7000 CLUSTER MEET 127.0.0.1 7003"))
-        .contains("127.0.0.1:7003 runs a release too new for feature version 1");
+        .contains("127.0.0.1:7003 runs a release too new for feature version " + OLD);
 
     shell.run("new/bin/mini-redis 7001.conf &");
     shell.await("redis-cli -p 7000 -x RESTORE b 0 <payload", "OK");
-    shell.await("field 7001 cluster_feature_version", "2");
+    shell.await("field 7001 cluster_feature_version", "" + NEW);
     shell.await("grep Alarm .shell/log", "incompatible-version is cleared");
   }
 
@@ -183,9 +187,9 @@ class UpgradesPageTest {
     awaitReady(7001);
 
     stop(7001);
-    shell.run("new/bin/mini-redis 7001.conf --cluster-max-feature-version 1 &");
+    shell.run("new/bin/mini-redis 7001.conf --cluster-max-feature-version " + OLD + " &");
     awaitReady(7001);
-    shell.await("field 7000 cluster_feature_version_available", "2");
+    shell.await("field 7000 cluster_feature_version_available", "" + NEW);
     shell.run("redis-cli -e -p 7000 CLUSTER MEET 127.0.0.1 7001"); // runs the leader's maintenance
     shell.run("redis-cli -e -p 7000 CLUSTER VERIFY");
 

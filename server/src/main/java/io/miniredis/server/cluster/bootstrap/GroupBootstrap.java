@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ public final class GroupBootstrap {
   private final ClusterRpc rpc;
   private final ControlLoop loop;
   private final ReplicatedKeyspace keyspace;
+  private final Supplier<CompletableFuture<Void>> raiseFeatureVersion;
 
   private final BootstrapMember self;
 
@@ -74,6 +76,7 @@ public final class GroupBootstrap {
   /**
    * Creates the bootstrap logic and registers its request handlers.
    *
+   * @param raiseFeatureVersion fails if a node does not answer
    * @param users the users from this node's configuration, before it has received the group's users
    * @param files the users and group-wide settings in this node's configuration files
    */
@@ -86,6 +89,7 @@ public final class GroupBootstrap {
       ClusterRpc rpc,
       ControlLoop loop,
       ReplicatedKeyspace keyspace,
+      Supplier<CompletableFuture<Void>> raiseFeatureVersion,
       Users users,
       Map<String, String> files) {
     this.layout = layout;
@@ -96,6 +100,7 @@ public final class GroupBootstrap {
     this.rpc = rpc;
     this.loop = loop;
     this.keyspace = keyspace;
+    this.raiseFeatureVersion = raiseFeatureVersion;
 
     warnedNanos = loop.nanos() - WARNING_NANOS;
     self = describe(layout, users, files);
@@ -318,16 +323,32 @@ public final class GroupBootstrap {
       return refuse(conflict).thenApply(done -> false);
     }
     if (self.hasData()) {
-      return Futures.all(
-              layout.otherShards().stream().map(shard -> hasFile(shard.iterator())).toList())
+      return chooseFeatureVersion()
+          .thenCompose(
+              raised ->
+                  Futures.all(
+                      layout.otherShards().stream()
+                          .map(shard -> hasFile(shard.iterator()))
+                          .toList()))
           .thenApply(shards -> adopt(next, !shards.contains(false)));
     }
     if (next.holders().isEmpty()) {
-      return CompletableFuture.completedFuture(adopt(next, false));
+      // Without data, it need not wait for the nodes of other shards.
+      return Futures.succeeds(
+              this::chooseFeatureVersion, e -> LOG.debug("The feature version rises later", e))
+          .thenApply(raised -> adopt(next, false));
     }
     NodeAddress holder = next.holders().get(0);
     LOG.info("Passing the leadership to {}, which has the data to import", holder.endpoint());
     return member.passLeadership(holder).thenApply(done -> false);
+  }
+
+  /**
+   * Lets the group start at the newest feature version that all nodes allow, which its data may
+   * need. A shard without slots takes that of the cluster that it joins.
+   */
+  private CompletableFuture<Void> chooseFeatureVersion() {
+    return layout.slots().isEmpty() ? Futures.done() : raiseFeatureVersion.get();
   }
 
   private boolean adopt(BootstrapPlan next, boolean allShardsHaveFile) {

@@ -33,6 +33,7 @@ public final class GroupStateCopy implements ReplicatedState {
   private final AtomicLong slotVersion = new AtomicLong();
 
   private volatile GroupState lastCommitted;
+  private volatile int firstFeatureVersion = FeatureVersion.NONE;
   private @Nullable InitialData unchecked;
 
   /**
@@ -104,6 +105,9 @@ public final class GroupStateCopy implements ReplicatedState {
   }
 
   private void replace(GroupState next) {
+    if (firstFeatureVersion == FeatureVersion.NONE) {
+      firstFeatureVersion = next.metadata.featureVersion();
+    }
     GroupState last = status.changeTopology(topology -> topology.with(next)).state();
     if (!next.servedSlots().equals(last.servedSlots())
         || !next.copiedSlots().minus(last.copiedSlots()).isEmpty()) {
@@ -173,6 +177,11 @@ public final class GroupStateCopy implements ReplicatedState {
   @Override
   public int featureVersion() {
     return Math.max(FeatureVersion.oldest(), get().metadata.featureVersion());
+  }
+
+  @Override
+  public int firstFeatureVersion() {
+    return firstFeatureVersion;
   }
 
   @Override

@@ -321,7 +321,7 @@ public final class ReplicatedData implements CommittedEntry.History {
         Math.max(
             offset() - snapshotOffset,
             entries > MIN_SNAPSHOT_ENTRIES ? entries * BYTES_PER_ENTRY : 0);
-    return state.featureVersion() > snapshotVersion
+    return state.featureVersion() > Math.max(snapshotVersion, state.firstFeatureVersion())
         || (keepsLog
             ? logged / KEPT_THRESHOLDS > Math.max(MIN_KEPT_THRESHOLD, snapshotThreshold())
             : logged > snapshotThreshold());

@@ -26,6 +26,9 @@ public interface ReplicatedState {
    */
   int featureVersion();
 
+  /** The feature version of the first state that this node has seen; 0 if there was none. */
+  int firstFeatureVersion();
+
   /** Resets this state to what it was before the first log entry was applied. */
   void clear();
 

@@ -7,7 +7,6 @@ import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupClock;
 import io.miniredis.server.cluster.group.GroupMember;
-import io.miniredis.server.cluster.state.FeatureNegotiation;
 import io.miniredis.server.cluster.topology.Topology;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,7 +25,6 @@ public final class Eligibility {
   private final ProgressWatchdog progress;
   private final Failover failover;
   private final GroupBootstrap bootstrap;
-  private final FeatureNegotiation features;
 
   public Eligibility(
       ClusterView view,
@@ -37,8 +35,7 @@ public final class Eligibility {
       LoadHandover loadHandover,
       ProgressWatchdog progress,
       Failover failover,
-      GroupBootstrap bootstrap,
-      FeatureNegotiation features) {
+      GroupBootstrap bootstrap) {
     this.view = view;
     this.member = member;
     this.heartbeats = heartbeats;
@@ -48,7 +45,6 @@ public final class Eligibility {
     this.progress = progress;
     this.failover = failover;
     this.bootstrap = bootstrap;
-    this.features = features;
   }
 
   /**
@@ -93,10 +89,8 @@ public final class Eligibility {
     if (!alarmsAllowLeading()) {
       return alarmHandover.handOverLeadership().thenApply(done -> false);
     }
-    // A new group's first leader needs the memory limits of all members. If it starts the group
-    // from a data file, that data may need a newer version of the log format.
+    // A new group's first leader needs the memory limits of all members.
     return (view.state().isBootstrapped() ? Futures.done() : heartbeats.askMembers())
-        .thenCompose(done -> bootstrap.hasData() ? features.raise() : Futures.done())
         .thenCompose(done -> bootstrap.prepare());
   }
 

@@ -107,21 +107,27 @@ public final class FeatureNegotiation {
    */
   public CompletableFuture<Void> raiseIfReported() {
     FeatureSupport own = own();
+    // A shard without slots has not joined its cluster yet, and will take that cluster's version.
     boolean isDue =
         own.allowed() > own.active()
+            && !view.topology().assigned().isEmpty()
             && lowestReported(nodes(), FeatureSupport::allowed) > own.active();
-    return isDue ? raise() : Futures.done();
+    return isDue
+        ? Futures.withoutResult(
+            Futures.succeeds(
+                this::raise,
+                e -> LOG.debug("The feature version stays, since a node does not answer", e)))
+        : Futures.done();
   }
 
   /**
    * Asks every node which feature version (level of log and message formats) it allows, and raises
-   * the deployment's to the highest that all allow. Only for a leader.
+   * the deployment's to the highest that all allow. It fails if a node does not answer. Only for a
+   * leader.
    */
   public CompletableFuture<Void> raise() {
     FeatureSupport own = own();
-    // A shard without slots has not joined its cluster yet, and will take that cluster's feature
-    // version (its level of log and message formats).
-    if (own.allowed() <= own.active() || view.topology().assigned().isEmpty()) {
+    if (own.allowed() <= own.active()) {
       return Futures.done();
     }
     Set<NodeAddress> nodes = nodes();
@@ -129,10 +135,7 @@ public final class FeatureNegotiation {
     // its last heartbeat.
     List<CompletableFuture<FeatureSupport>> answers =
         nodes.stream().map(node -> ask(node, FeatureVersion.NONE)).toList();
-    return Futures.withoutResult(
-        Futures.succeeds(
-            () -> Futures.all(answers).thenAccept(supports -> raise(nodes, supports)),
-            e -> LOG.debug("The feature version stays, since a node does not answer", e)));
+    return Futures.all(answers).thenAccept(supports -> raise(nodes, supports));
   }
 
   private void raise(Set<NodeAddress> nodes, List<FeatureSupport> supports) {

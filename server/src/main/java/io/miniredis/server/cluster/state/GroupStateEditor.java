@@ -170,8 +170,9 @@ public final class GroupStateEditor {
     update(state -> state.group = state.group.withMembers(layout.self(), member.members()));
   }
 
+  /** Members without files are all in this process. Others have agreed on a version by now. */
   private int firstFeatureVersion() {
-    return layout.seeds().size() == 1
+    return layout.seeds().size() == 1 || layout.initialData() == null
         ? requireNonNull(heartbeats.report(layout.self())).features().allowed()
         : FeatureVersion.oldest();
   }

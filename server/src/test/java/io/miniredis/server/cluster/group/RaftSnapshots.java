@@ -55,6 +55,11 @@ public final class RaftSnapshots {
     }
 
     @Override
+    public int firstFeatureVersion() {
+      return 1;
+    }
+
+    @Override
     public void clear() {}
 
     @Override
