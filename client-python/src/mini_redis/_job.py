@@ -31,7 +31,7 @@ class Job(Generic[T]):
         self.headers = {name: text(value) for name, value in fields(headers or []).items()}
         self.group = text(group) if group else None
         self._result_codec = result_codec
-        self._lease = Lease(leases, id, delivery, lease)
+        self._lease = Lease(leases, id, delivery, lease, self.group)
         self._steps = Steps(self._lease, deliveries)
 
     def __repr__(self) -> str:

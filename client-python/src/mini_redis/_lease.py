@@ -121,8 +121,11 @@ class Leases:
 class Lease:
     """One delivery. With a duration of 0, the job was finished by it, and nothing is sent."""
 
-    def __init__(self, leases: Leases, id: bytes, delivery: int, millis: int) -> None:
+    def __init__(
+        self, leases: Leases, id: bytes, delivery: int, millis: int, group: str | None
+    ) -> None:
         self.queue = leases.queue
+        self.group = group
         self.id = id
         self.delivery = delivery
         self.millis = millis

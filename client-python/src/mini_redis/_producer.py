@@ -11,7 +11,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack, overload
 import redis
 
 from ._codecs import JSON, Codec, encode_value
-from ._errors import QueueError
+from ._errors import QueueError, QueueFull
 from ._protocol import (
     DEFAULT_URL,
     PATIENCE,
@@ -30,6 +30,7 @@ from ._protocol import (
     text,
     with_wait,
 )
+from ._room import Put
 from ._url import connection_pool
 
 T = TypeVar("T")
@@ -67,9 +68,10 @@ class Producer(Generic[T]):
     def put(self, item: T, *, timeout: float | None = None, **options: Any) -> str | None:
         """Adds a job, and returns its ID, or None if the given ID is taken.
 
-        Raises QueueFull if the queue stays full for `timeout` seconds.
+        Raises QueueFull if the queue or the group stays full for `timeout` seconds.
         """
-        return job_id(self._put(put_command(self.name, self.codec.encode(item), options), timeout))
+        command = put_command(self.name, self.codec.encode(item), options)
+        return job_id(self._put(Put(command, options.get("group")), timeout))
 
     def put_nowait(self, item: T, **options: Unpack[PutOptions]) -> str | None:
         """Like `put`, but waits neither for room nor for a server that is down."""
@@ -80,8 +82,8 @@ class Producer(Generic[T]):
     ) -> list[str]:
         """Like `put`, for all of these jobs or none."""
         payloads = [self.codec.encode(item) for item in items]
-        command = put_all_command(self.name, payloads, options)
-        return [text(id) for id in self._put(command, timeout)] if payloads else []
+        put = Put(put_all_command(self.name, payloads, options), options.get("group"))
+        return [text(id) for id in self._put(put, timeout)] if payloads else []
 
     def send(
         self,
@@ -114,10 +116,15 @@ class Producer(Generic[T]):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _put(self, command: Command, timeout: float | None) -> Any:
+    def _put(self, put: Put, timeout: float | None) -> Any:
         deadline, reply = _deadline(timeout), None
         while reply is None:
-            reply = self._call(command, deadline, blocking=True)
+            if put.by_job:  # only an error tells whether it is its own group that is full
+                try:
+                    return self._call(with_wait(put.command, "NOWAIT"), deadline)
+                except QueueFull as error:
+                    put.passes_limit(error)
+            reply = self._call(put.command, deadline, blocking=True)
         return reply
 
     def _call(self, command: Command, deadline: float, blocking: bool = False) -> Any:

@@ -88,6 +88,7 @@ class QueueOptions(TypedDict, total=False):
     max_leased: int
     group_leased: int
     group_dead: Literal["skip", "hold"]
+    group_size: int
     rate: int
     rate_window: float
     group_rate: int
@@ -166,7 +167,7 @@ def _put_words() -> Command:
 
 
 def with_wait(command: Command, *wait: Any) -> Command:
-    """Adds TIMEOUT or NOWAIT to a blocking command."""
+    """Adds an option such as TIMEOUT or NOWAIT to a blocking command."""
     return (*command[:2], *wait, *command[2:]) if command[0] == "Q.MPUT" else (*command, *wait)
 
 
@@ -229,7 +230,7 @@ _TYPES = {
 }
 
 #: Not repeated after a lost reply, since they would change other jobs.
-_ONCE = ("Q.RETRY", "DEL")
+_ONCE = ("Q.RETRY", "Q.PURGE", "DEL")
 #: Their repetition proves only success: a lost attempt may be why it finds nothing to do.
 _CHANGES = ("Q.CANCEL", "Q.RESUME", "Q.SEND", "Q.UNREPEAT")
 

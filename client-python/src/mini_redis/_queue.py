@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import math
 import sys
 import time
@@ -39,8 +40,8 @@ from ._protocol import (
     put_command,
     send_result,
     text,
-    with_wait,
 )
+from ._room import Put, Room
 from ._url import connection_pool
 
 T = TypeVar("T")
@@ -125,34 +126,36 @@ class Queue(Generic[T]):
     async def put(self, item: T, **options: Unpack[PutOptions]) -> str | None: ...
 
     async def put(self, item: T, **options: Any) -> str | None:
-        """Adds a job, and waits while the queue is full.
+        """Adds a job, and waits while the queue or its group is full.
 
         Returns its ID once the server has it, or None if the given ID is taken. If the call is
         cancelled, the job is added either once or not at all.
         """
-        return job_id(await self._put(put_command(self.name, self.codec.encode(item), options)))
+        command = put_command(self.name, self.codec.encode(item), options)
+        return job_id(await self._put(command, options.get("group")))
 
     async def put_all(self, items: Iterable[T], **options: Unpack[JobOptions]) -> list[str]:
         """Adds all of these jobs or none, once there is room, and returns their IDs.
 
-        Raises QueueFull if they are more than the queue's maximum size.
+        Raises QueueFull if they are more than the maximum size of the queue or the group.
         """
         payloads = [self.codec.encode(item) for item in items]
         command = put_all_command(self.name, payloads, options)
-        return [text(id) for id in await self._put(command)] if payloads else []
+        ids = await self._put(command, options.get("group")) if payloads else []
+        return [text(id) for id in ids]
 
-    async def _put(self, command: Command) -> Any:
-        link = self._connect()
+    async def _put(self, command: Command, group: str | None) -> Any:
+        self._connect()
+        return await self._room.put(self._describe_put(command, group))
+
+    def _describe_put(self, command: Command, group: str | None) -> Put:
+        task = _calling_task()
+        owned = self._owned.get(task, ()) if task else ()
+        return Put(command, group, (job._lease for job, _ in owned))
+
+    async def _send_put(self, link: Link, command: Command, blocking: bool) -> Any:
         await drain(link.barriers)
-        try:
-            return await self._send(link, with_wait(command, "NOWAIT"))
-        except QueueFull:
-            pass
-        async with self._putting:
-            while True:
-                await drain(link.barriers)
-                if (reply := await self._send(link, command, blocking=True)) is not None:
-                    return reply
+        return await self._send(link, command, blocking=blocking)
 
     def put_nowait(self, item: T, **options: Unpack[PutOptions]) -> Awaitable[str | None]:
         """Sends a job in the background, in the order of the calls.
@@ -160,9 +163,9 @@ class Queue(Generic[T]):
         Await the result for the ID, or for QueueFull and the other errors. Otherwise `join` or
         `aclose` raises them.
         """
-        return self._send_soon(
-            (*put_command(self.name, self.codec.encode(item), options), "NOWAIT")
-        )
+        command = put_command(self.name, self.codec.encode(item), options)
+        put = self._describe_put(command, options.get("group"))
+        return self._send_soon(command, put)
 
     def get(self) -> Coroutine[Any, Any, T]:
         """Waits for a job, and returns its payload. The calling task holds it until `task_done`.
@@ -266,13 +269,29 @@ class Queue(Generic[T]):
         command = ("Q.RETRY", self.name, id, *optional("FROM", from_step))
         return bool(await self._call(*command))
 
-    async def retry_all(self, *, from_step: str | None = None) -> int:
-        """Makes the dead jobs ready, and returns their number.
+    async def retry_all(
+        self, *, group: str | None = None, origin: str | None = None, from_step: str | None = None
+    ) -> int:
+        """Makes the dead jobs ready, and returns their number. Dead letters return to their queues.
 
-        With `from_step`, only those that have died in that step, which then runs again.
+        With `group`, only those of that job group, in the order of their deaths. With `origin`,
+        only the dead letters of that queue. With `from_step`, only those that have died in that
+        step, which then runs again.
         """
-        command = ("Q.RETRY", self.name, "ALL", *optional("FROM", from_step))
+        only = (*optional("GROUP", group), *optional("ORIGIN", origin))
+        command = ("Q.RETRY", self.name, "ALL", *only, *optional("FROM", from_step))
         return int(await self._call(*command))
+
+    async def wake_group(self, group: str) -> int:
+        """Ends the backoff of a group's failed jobs, and returns their number."""
+        return int(await self._call("Q.RETRY", self.name, "ALL", "GROUP", group, "WAKE"))
+
+    async def erase_group(self, group: str) -> int:
+        """Removes a group's jobs, also running ones, and returns their number.
+
+        Its history, results and IDs go too, but not its letters in a dead-letter queue.
+        """
+        return int(await self._call("Q.PURGE", self.name, "GROUP", group, "ERASE"))
 
     async def pause(self, seconds: float | None = None, *, group: str | None = None) -> None:
         """Stops the deliveries of the queue or of one job group, for a time or until `resume`."""
@@ -351,7 +370,8 @@ class Queue(Generic[T]):
         if link is None or link.closed or link.loop.is_closed():
             link = self._link = Link(self._url)
             self._leases = Leases(self.name, link)
-            self._getting, self._putting = asyncio.Lock(), asyncio.Lock()
+            self._getting = asyncio.Lock()
+            self._room = Room(functools.partial(self._send_put, link))
             self._declaring, self._ordering = asyncio.Lock(), asyncio.Lock()
             self._keeper = _close_in_the_end(link, self._leases, name=f"{self!r}")
         elif link.loop is not asyncio.get_running_loop():
@@ -386,13 +406,17 @@ class Queue(Generic[T]):
         await drain(link.chores)
         return await self._send(link, command)
 
-    def _send_soon(self, command: Command) -> _Sending:
+    def _send_soon(self, command: Command, put: Put | None = None) -> _Sending:
         link, sending = self._connect(), _Sending()
 
         async def send() -> None:
             try:
                 async with self._ordering:
-                    sending.reply = await self._send(link, command)
+                    sending.reply = await (
+                        put.send_nowait(lambda each: self._send(link, each))
+                        if put
+                        else self._send(link, command)
+                    )
             except Exception as error:
                 sending.error = error
                 if not sending.awaited:
