@@ -12,7 +12,7 @@ from . import RESULTS, ROOT, Failure, builds, catalogue, charts, conditions
 from .figures import Figures
 
 # The most important ones come first, in case the time runs out.
-PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "durable", "embedded-startup", "memory", "steady-state", "growth", "queue", "queue-durable",
+PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "durable", "embedded-startup", "memory", "steady-state", "growth", "queue", "queue-durable", "tenants",
              "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup", "startup")
 IDLE_SECONDS = 3
