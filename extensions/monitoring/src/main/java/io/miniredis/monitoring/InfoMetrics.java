@@ -164,7 +164,7 @@ final class InfoMetrics {
       "gauge queue_group_jobs jobs Jobs in any state of the five largest groups of a queue.";
 
   private static final String OLDEST_GROUPS =
-      "gauge queue_group_next_age_seconds next_age_ms Time since the put of the next job, for the"
+      "gauge queue_group_oldest_ready_seconds oldest_ready_ms Time since the oldest job became ready, for the"
           + " five longest-waiting groups of a queue.";
 
   /** As {@link #QUEUES}, for a line such as {@code cluster_member0:lag=0,address=a:6379}. */

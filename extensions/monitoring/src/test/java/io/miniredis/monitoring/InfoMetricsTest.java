@@ -65,6 +65,21 @@ class InfoMetricsTest {
   }
 
   @Test
+  void theGroupsOfAQueueHaveItsLabelsAndTheirNames() {
+    String info =
+        """
+        queue0:db=0,ready=1,key=mail
+        queue1:db=2,ready=9,key=hooks
+        queue1_largest0:jobs=7,group=a"b,jobs=1,group=c
+        queue1_oldest0:oldest_ready_ms=1500,group=acme
+        """;
+    assertThat(InfoMetrics.of(info))
+        .contains(
+            "queue_group_jobs{db=\"2\",queue=\"hooks\",group=\"a\\\"b,jobs=1,group=c\"} 7\n",
+            "queue_group_oldest_ready_seconds{db=\"2\",queue=\"hooks\",group=\"acme\"} 1.5\n");
+  }
+
+  @Test
   void theFiguresOfAQueueHaveItsDatabaseAndKeyAsLabels() {
     String figures =
         "ready=3,oldest_ready_ms=1500,delayed=0,leased=1,suspended=0,dead=2,total_put=9,total_done=3,"

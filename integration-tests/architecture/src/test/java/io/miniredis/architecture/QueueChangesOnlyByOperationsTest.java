@@ -50,6 +50,7 @@ class QueueChangesOnlyByOperationsTest {
             "QueueValue.isIdle",
             "QueueValue.checkLettersAt",
             "QueueValue.firstOutsideFlows",
+            "QueueValue.awaitRoomIn",
             "JobHistory.memoryChecked",
             "RepeatingJob.foundAt",
             // work whose outcome is logged

@@ -27,10 +27,8 @@ final class InfoQueues {
    *
    * @param isVisible whether a queue's key may be shown; hidden queues are only summed up in {@code
    *     queue_others}
-   * @param millis the wall-clock time
    */
-  static Map<String, String> lines(
-      List<QueueMetrics> queues, Predicate<byte[]> isVisible, long millis) {
+  static Map<String, String> lines(List<QueueMetrics> queues, Predicate<byte[]> isVisible) {
     queues.sort(
         Comparator.comparing(QueueMetrics::isEmpty)
             .thenComparingInt(QueueMetrics::database)
@@ -48,7 +46,7 @@ final class InfoQueues {
             lines,
             field + "_oldest",
             queue.longestWaiting(),
-            group -> "next_age_ms=" + Math.max(0, millis - group.nextPutAt()));
+            group -> "oldest_ready_ms=" + group.oldestMillis());
       } else {
         rest = rest == null ? queue : rest.plus(queue);
       }

@@ -37,7 +37,7 @@ public final class QueueExtension implements Extension {
 
   @Override
   public Map<String, String> infoSection(Engine engine, Predicate<byte[]> isVisible) {
-    return InfoQueues.lines(metrics(engine), isVisible, engine.clock().millis());
+    return InfoQueues.lines(metrics(engine), isVisible);
   }
 
   /** The metrics of all queues of a server, in a new list. Safe for use by any thread. */

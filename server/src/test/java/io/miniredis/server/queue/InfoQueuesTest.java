@@ -164,4 +164,24 @@ class InfoQueuesTest {
     client.send("Q.PAUSE", "q");
     assertThat(info()).contains("unattended_ms=0,");
   }
+
+  @Test
+  void namesTheFewLargestAndLongestWaitingGroups() {
+    client.send("Q.MPUT", "q", "GROUP", "down", "VALUES", "2", "a", "b");
+    client.send("Q.GET", "q");
+    client.send("Q.FAIL", "q", "1", "DELAY", "60000");
+    server.advance(Duration.ofMillis(700));
+    for (int i = 0; i < 100; i++) {
+      client.send("Q.PUT", "q", "a", "GROUP", "tenant-" + i);
+    }
+    client.send("Q.MPUT", "q", "GROUP", "large\n", "VALUES", "3", "a", "b", "c");
+    server.advance(Duration.ofMillis(50));
+
+    assertThat(info())
+        .contains(
+            "queue0_largest0:jobs=3,group=large\\x0a\r\nqueue0_largest1:jobs=2,group=down\r\n",
+            "queue0_largest4:jobs=1,",
+            "queue0_oldest0:oldest_ready_ms=750,group=down\r\nqueue0_oldest1:oldest_ready_ms=50,")
+        .doesNotContain("largest5", "oldest5");
+  }
 }

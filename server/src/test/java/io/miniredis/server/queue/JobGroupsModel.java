@@ -3,6 +3,7 @@ package io.miniredis.server.queue;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueOrder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ final class JobGroupsModel {
   static final int MAX_DELIVERIES = 3;
 
   static final class Job {
-    final String id;
+    String id;
     final String group;
     final int priority;
     JobState state = JobState.READY;
@@ -23,6 +24,7 @@ final class JobGroupsModel {
     int deliveries;
     boolean hasStarted; // was delivered, and has not been dead since
     String delivery = "";
+    int death; // its number among the deaths
 
     Job(String id, String group, int priority) {
       this.id = id;
@@ -37,8 +39,10 @@ final class JobGroupsModel {
   final Map<String, Long> pauseEnds = new HashMap<>();
   final QueueOrder order;
   int limit;
+  int size;
   boolean holds;
   long now;
+  private int deaths;
 
   JobGroupsModel(QueueOrder order, int limit) {
     this.order = order;
@@ -98,10 +102,37 @@ final class JobGroupsModel {
 
   void fail(Job job, long due) {
     if (job.deliveries >= MAX_DELIVERIES) {
-      job.state = JobState.DEAD;
+      die(job);
     } else {
       place(job, due);
     }
+  }
+
+  void die(Job job) {
+    job.state = JobState.DEAD;
+    job.death = deaths++;
+  }
+
+  /** Whether GROUPSIZE lets another job into a group. */
+  boolean hasRoom(String group) {
+    long retrying = jobs(group, JobState.DELAYED).filter(job -> job.hasStarted).count();
+    return size == 0 || jobs(group, JobState.READY).count() + retrying < size;
+  }
+
+  /** The dead jobs of a group, in the order of their deaths. */
+  List<Job> dead(String group) {
+    return jobs(group, JobState.DEAD).sorted(Comparator.comparingInt(job -> job.death)).toList();
+  }
+
+  /** The ready jobs of a group, in the order of their delivery. */
+  List<Job> line(String group) {
+    List<Job> line = new ArrayList<>(jobs(group, JobState.READY).toList());
+    if (limit != 1 && order == QueueOrder.LIFO) {
+      Collections.reverse(line);
+    } else if (limit != 1 && order == QueueOrder.PRIORITY) {
+      line.sort(Comparator.comparingInt(job -> job.priority));
+    }
+    return line;
   }
 
   void retryDead(Job job) {

@@ -11,7 +11,9 @@ import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.testing.SeededRandom;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,11 +36,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class JobGroupsModelTest {
   private static final int STEPS = Integer.getInteger("groups.steps", 1000);
+  private static final int DEDUP = 300;
+  private static final Pattern ID = Pattern.compile("\\[id (\\S+)");
   private static final List<String> GROUPS = List.of("a", "b", "c");
   private static final Pattern JOB = Pattern.compile("\\[\\[q (\\S+) p :\\d+ :(\\d+) .* (\\S+)]]");
 
   private final Random random = SeededRandom.random("job groups");
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  private final Map<String, Long> dedupEnds = new HashMap<>();
   private final Set<Long> deadlines = new HashSet<>();
 
   /** For each group that could deliver: those that have been served since. */
@@ -52,6 +57,7 @@ class JobGroupsModelTest {
   private int replicated;
   private boolean logs = true;
   private int puts;
+  private int generatedIds;
   private int deliveries;
 
   @ParameterizedTest
@@ -61,7 +67,8 @@ class JobGroupsModelTest {
     model = new JobGroupsModel(order, limit);
     newReplica();
     promoteReplica();
-    send("Q.CREATE q ORDER %s GROUPLEASED %d MAXDELIVERIES 3 LEASE 0", order, limit);
+    send(
+        "Q.CREATE q ORDER %s GROUPLEASED %d MAXDELIVERIES 3 LEASE 0 DEDUP %d", order, limit, DEDUP);
     for (int i = 0; i < STEPS; i++) {
       step();
       replicate();
@@ -80,7 +87,7 @@ class JobGroupsModelTest {
 
   private void step() {
     String group = GROUPS.get(random.nextInt(GROUPS.size()));
-    switch (random.nextInt(25)) {
+    switch (random.nextInt(26)) {
       case 0, 1, 2, 3, 4 -> put(group);
       case 5, 6, 7, 8, 9, 10 -> get();
       case 11, 12, 13, 14, 15 -> any(job -> job.state == JobState.LEASED, this::endDelivery);
@@ -89,6 +96,7 @@ class JobGroupsModelTest {
       case 19 -> administer(group);
       case 20 -> alter();
       case 21 -> reload();
+      case 22 -> repair(group);
       default -> advance(1 + random.nextInt(30));
     }
   }
@@ -97,7 +105,19 @@ class JobGroupsModelTest {
     Job job = new Job("j" + puts++, group, random.nextInt(3));
     long delay = random.nextInt(5) == 0 ? millis() : 0;
     String priority = model.order == QueueOrder.PRIORITY ? " PRIORITY " + job.priority : "";
-    send("Q.PUT q p ID %s GROUP %s DELAY %d%s", job.id, group, delay, priority);
+    String put =
+        String.format(Locale.ROOT, "Q.PUT q p ID %s GROUP %s DELAY %d", job.id, group, delay)
+            + priority;
+    if (model.hasRoom(group)) {
+      send("%s NOWAIT", put);
+    } else {
+      assertThat(client.send(put + " NOWAIT")).isEqualTo("-QUEUEFULL the group is full");
+      if (random.nextBoolean()) {
+        return;
+      }
+      send("%s FORCE", put);
+    }
+    dedupEnds.put(job.id, model.now + DEDUP);
     model.place(job, delay == 0 ? 0 : model.now + delay);
   }
 
@@ -137,7 +157,7 @@ class JobGroupsModelTest {
       }
       case 1 -> {
         send("Q.FAIL q %s DEAD", job.id);
-        job.state = JobState.DEAD;
+        model.die(job);
       }
       case 2, 3 -> {
         long delay = random.nextBoolean() ? millis() : 0;
@@ -145,7 +165,7 @@ class JobGroupsModelTest {
         model.fail(job, delay == 0 ? 0 : model.now + delay);
       }
       default -> {
-        send("Q.DONE q %s", job.id);
+        send("Q.DONE q %s RESULT r", job.id);
         model.jobs.remove(job);
       }
     }
@@ -166,6 +186,52 @@ class JobGroupsModelTest {
   private void retry(Job job) {
     assertThat(send("Q.RETRY q %s", job.id)).isEqualTo(":1");
     model.retryDead(job);
+  }
+
+  /** What an operator does for one tenant. */
+  private void repair(String group) {
+    overtaken.clear();
+    switch (random.nextInt(8)) {
+      case 0 -> {
+        List<Job> erased = model.jobs.stream().filter(job -> job.group.equals(group)).toList();
+        assertThat(send("Q.PURGE q GROUP %s ERASE", group)).isEqualTo(":" + erased.size());
+        assertThat(send("Q.PEEK q GROUP %s STATE FINISHED", group)).isEqualTo("[]");
+        model.jobs.removeAll(erased);
+        model.pauseEnds.remove(group);
+      }
+      case 1, 2 -> {
+        List<Job> woken =
+            model.jobs(group, JobState.DELAYED).filter(job -> job.hasStarted).toList();
+        if (woken.size() < 2) { // several go by their put times, which the model lacks
+          assertThat(send("Q.RETRY q ALL GROUP %s WAKE", group)).isEqualTo(":" + woken.size());
+          woken.forEach(job -> job.delivery = "");
+          woken.forEach(job -> model.place(job, 0));
+        }
+      }
+      case 3, 4, 5 -> any(job -> job.state == JobState.DEAD, dead -> reuseId(dead, group));
+      default -> {
+        List<Job> dead = new ArrayList<>(model.dead(group));
+        assertThat(send("Q.RETRY q ALL GROUP %s", group)).isEqualTo(":" + dead.size());
+        if (model.holds && model.limit == 1) {
+          Collections.reverse(dead); // each goes to the front
+        }
+        dead.forEach(model::retryDead);
+      }
+    }
+  }
+
+  /** A put with the id of a dead job is a duplicate, or leaves that job under a generated id. */
+  private void reuseId(Job dead, String group) {
+    if (!dead.id.startsWith("j") || (model.holds && dead.group.equals(group))) {
+      return;
+    }
+    String reply = send("Q.PUT q p ID %s GROUP %s FORCE", dead.id, group);
+    assertThat(reply).isEqualTo(model.now < dedupEnds.get(dead.id) ? ":0" : dead.id);
+    if (reply.equals(dead.id)) {
+      dedupEnds.put(dead.id, model.now + DEDUP);
+      model.place(new Job(dead.id, group, 0), 0);
+      dead.id = Integer.toString(++generatedIds);
+    }
   }
 
   private void administer(String group) {
@@ -210,6 +276,8 @@ class JobGroupsModelTest {
     }
     model.holds = random.nextBoolean();
     send("Q.ALTER q GROUPLEASED %d GROUPDEAD %s", model.limit, model.holds ? "HOLD" : "SKIP");
+    model.size = List.of(0, 2, 5).get(random.nextInt(3));
+    send("Q.ALTER q GROUPSIZE %d", model.size);
   }
 
   private void compare(String group) {
@@ -217,6 +285,11 @@ class JobGroupsModelTest {
     for (JobState state : JobState.values()) {
       assertThat(info).contains(state.label() + " :" + model.jobs(group, state).count() + " ");
     }
+    assertThat(peek(group, JobState.READY)).isEqualTo(ids(model.line(group)));
+    assertThat(peek(group, JobState.DEAD)).isEqualTo(ids(model.dead(group)));
+    long size = model.jobs.stream().filter(job -> job.group.equals(group)).count();
+    assertThat(send("INFO queues").contains("jobs=" + size + ",group=" + group))
+        .isEqualTo(size > 0);
     String reason = model.waitsFor(group);
     assertThat(field(info, "waits-for")).as(info).isEqualTo(reason);
     JobState blocking =
@@ -229,6 +302,15 @@ class JobGroupsModelTest {
     if (model.next(group).isEmpty()) {
       overtaken.remove(group);
     }
+  }
+
+  private List<String> peek(String group, JobState state) {
+    String reply = send("Q.PEEK q GROUP %s STATE %s 0 9999", group, state);
+    return ID.matcher(reply).results().map(id -> id.group(1)).toList();
+  }
+
+  private static List<String> ids(List<Job> jobs) {
+    return jobs.stream().map(job -> job.id).toList();
   }
 
   private static String field(String map, String name) {

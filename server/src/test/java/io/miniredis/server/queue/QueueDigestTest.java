@@ -35,6 +35,10 @@ class QueueDigestTest extends ChangeLogTestBase {
           a header         | Q.PUT q p ID c HEADER h ?                               | x | y
           a limit          | Q.PUT q p ID c MAXDELIVERIES ?                          | 5 | 6
           a group          | Q.PUT q p ID c GROUP ?                                  | x | y
+          a group's size   | Q.ALTER q GROUPSIZE ?                                   | 0 | 5
+          an id's group    | Q.ALTER q DEDUP 5000; Q.PUT q p ID c; Q.APPLY q IDGROUP c ? | x | y
+          a result's group | Q.GET q; Q.DONE q a RESULT r; Q.APPLY q RESULTGROUP a ? | x | y
+          a guard          | Q.APPLY q GUARD ?                                       | a | b
           a group's pause  | Q.PAUSE q GROUP g FOR ?                                 | 5 | 6
           a group's wait   | Q.APPLY q THROTTLE g ?                                  | 4102444800000 | 4102444800001
           a lease          | Q.GET q LEASE ?                                         | 5 | 6

@@ -73,6 +73,8 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
                   "Q.RETRY q " + id,
                   "Q.RETRY q ALL",
                   "Q.RETRY d ALL",
+                  "Q.RETRY " + oneOf("q", "d") + " ALL GROUP a" + perhaps("ORIGIN q"),
+                  "Q.RETRY q ALL GROUP b WAKE",
                   "Q.RETRY " + oneOf("q ", "d ") + id + " PAYLOAD edited"));
       case 13 -> changeTheWholeQueue();
       default -> local.advance(Duration.ofMillis(random.nextInt(20)));
@@ -85,7 +87,12 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
       String of = " q " + job.group(1);
       String fail = "Q.FAIL" + of + oneOf("", " DEAD", " RELEASE", " RELEASE DELAY 7", " DELAY 0");
       send(
-          oneOf("Q.DONE" + of, "Q.EXTEND" + of + " 20", "Q.PROGRESS" + of + " 7", fail, fail)
+          oneOf(
+                  "Q.DONE" + of + perhaps("RESULT r"),
+                  "Q.EXTEND" + of + " 20",
+                  "Q.PROGRESS" + of + " 7",
+                  fail,
+                  fail)
               + " DELIVERY "
               + job.group(2));
     }
@@ -105,6 +112,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
         send("COPY q copy");
         send("RENAME copy q");
       }
+      case 9 -> send("Q.PURGE " + oneOf("q", "d") + " GROUP b ERASE");
       case 3, 4 -> send("Q.TRIGGER q daily");
       case 5 -> send("Q.PAUSE q FOR 15");
       case 2 -> {
@@ -116,7 +124,12 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
   }
 
   private String groupRules() {
-    return " GROUPLEASED " + oneOf("0", "1", "1", "2") + " GROUPDEAD " + oneOf("SKIP", "HOLD");
+    return " GROUPLEASED "
+        + oneOf("0", "1", "1", "2")
+        + " GROUPDEAD "
+        + oneOf("SKIP", "HOLD")
+        + " DEDUP "
+        + oneOf("0", "50");
   }
 
   private String send(String command) {

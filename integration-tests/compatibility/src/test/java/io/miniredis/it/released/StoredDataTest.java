@@ -2,6 +2,7 @@ package io.miniredis.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Checkout;
 import io.miniredis.testkit.Launcher;
 import java.io.IOException;
@@ -55,6 +56,62 @@ class StoredDataTest {
     }
 
     assertThisServerHas(data);
+  }
+
+  /** The rules for these have changed with feature version 2, and a replay must keep the old. */
+  @Test
+  void aLogWithPurgesDeadLettersAndReusedIds() {
+    server.configure("--appendonly", "yes", "--appendfsync", "always", "--save", "");
+    server.configure("--enable-debug-command", "yes");
+    server.start(released);
+    reuseIds();
+    for (String line : List.of("Q.RETRY letters ALL", "Q.PURGE moves GROUP g", "Q.PURGE stays")) {
+      assertThat(send(line)).as(line).matches(":[1-9]");
+    }
+    String digest = send("DEBUG DIGEST");
+    server.process().kill();
+
+    server.start(candidate);
+    assertThat(send("DEBUG DIGEST")).isEqualTo(digest);
+  }
+
+  @Test
+  void aGroupKeepsTheReleasedRulesUntilItsFeatureVersionRises() {
+    server.configure("--cluster-nodes", server.address(), "--cluster-max-feature-version", "1");
+    server.start(candidate);
+    reuseIds();
+    List<String> options =
+        List.of(
+            "Q.ALTER stays GROUPSIZE 0",
+            "Q.PUT stays x GROUP g BYJOB 1",
+            "Q.RETRY stays ALL GROUP g",
+            "Q.RETRY letters ALL ORIGIN moves",
+            "Q.APPLY stays ERASE g",
+            "Q.PURGE stays GROUP g ERASE");
+    options.forEach(line -> assertThat(send(line)).as(line).contains("needs feature version 2"));
+
+    assertThat(send("CONFIG SET cluster-max-feature-version 2")).isEqualTo("+OK");
+    Await.patiently("version 2 is active", () -> send(options.get(0)).equals("+OK"));
+    options.forEach(line -> assertThat(send(line)).as(line).doesNotStartWith("-"));
+  }
+
+  /** In feature version 1, the id of a dead job is free, and a put with it deletes that job. */
+  private void reuseIds() {
+    send("Q.CREATE stays DEDUP 600000");
+    send("Q.CREATE moves DEDUP 600000 DEADLETTER letters");
+    for (String queue : List.of("stays", "moves")) {
+      for (String end : List.of("Q.FAIL %s x DEAD", "Q.FAIL %s x DEAD", "Q.DONE %s x RESULT r")) {
+        assertThat(send("Q.PUT " + queue + " p GROUP g ID x")).isEqualTo("x");
+        send("Q.GET " + queue);
+        assertThat(send(end.replace("%s", queue))).doesNotStartWith("-");
+      }
+      assertThat(send("Q.PEEK " + queue + " STATE DEAD")).isEqualTo("[]");
+      send("Q.PUT " + queue + " p GROUP g ID y");
+    }
+  }
+
+  private String send(String line) {
+    return server.send(line.split(" "));
   }
 
   @Test

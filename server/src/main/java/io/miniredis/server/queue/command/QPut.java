@@ -16,8 +16,8 @@ import java.nio.ByteBuffer;
  * after a failure) the client blocks, in order of priority and arrival. After the timeout in
  * milliseconds (default 0: no timeout) the reply is nil. With NOWAIT, in a transaction and in a
  * script, a full queue is an error (QUEUEFULL). The same holds for GROUPSIZE, except for a put by a
- * running job of that group: BYJOB names the job, unless this connection is its consumer. FORCE
- * ignores both limits, for work that cannot be taken back.
+ * running job of that group: BYJOB names the job; on the connection that has fetched it, FOLLOWUP
+ * is enough. FORCE ignores both limits, for work that cannot be taken back.
  *
  * <p>Groups take turns. Jobs of a GROUP are delivered one at a time and in the order of their puts,
  * unless the queue has another GROUPLEASED.

@@ -75,12 +75,12 @@ final class QPutOptions {
   long delay;
   long timeout;
   boolean noWait;
+  boolean followUp;
   private long maxDelay; // 0 for no limit
   private boolean hasDelay;
   private boolean hasInstant;
   private int maxDeliveries;
   private long timeLimit;
-  private boolean followUp;
   private boolean hasTimeout;
 
   private @Nullable ByteBuffer headers; // created with the first one, and reused

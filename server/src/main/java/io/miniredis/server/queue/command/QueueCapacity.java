@@ -89,7 +89,7 @@ final class QueueCapacity {
       return running != null && running.isHeld() && group.equals(running.group());
     }
     Slice client = call.reusable(ConsumerName.class, ConsumerName::new).of(call.session());
-    return group.hasLeased(job -> isLeasedTo(job, client));
+    return put.followUp && group.hasLeased(job -> isLeasedTo(job, client));
   }
 
   private static boolean isLeasedTo(QueueJob job, Slice name) {

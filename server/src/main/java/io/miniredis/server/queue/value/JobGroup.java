@@ -142,10 +142,15 @@ public final class JobGroup extends RecordTable.Holder {
     return older(offered(), oldestInLine());
   }
 
-  /** The put time of {@link #firstReady}; Long.MAX_VALUE without one. */
-  long waitingSince() {
-    QueueJob first = firstReady();
-    return first == null ? Long.MAX_VALUE : first.putAt();
+  /** As {@link QueueValue#readySince}, for this group. */
+  long readySince() {
+    return Math.min(readySince(offered()), readySince(oldestInLine()));
+  }
+
+  private static long readySince(@Nullable QueueJob job) {
+    return job == null || job.origin() != null
+        ? Long.MAX_VALUE
+        : job.due / QueueJobs.NUMBERS_PER_MILLI;
   }
 
   /** The oldest job that this group has placed in the queue's ready list; null if there is none. */

@@ -469,7 +469,7 @@ final class JobGroups {
   }
 
   /**
-   * Up to {@code count} groups whose next job was put the longest ago, the oldest first. It
+   * Up to {@code count} groups whose ready jobs have waited longest, the longest first. It
    * considers the groups whose waiting lines are oldest, and those whose turn comes next.
    */
   List<JobGroup> longestWaiting(int count) {
@@ -483,7 +483,8 @@ final class JobGroups {
       }
     }
     return candidates.stream()
-        .sorted(Comparator.comparingLong(JobGroup::waitingSince).thenComparing(BY_NAME))
+        .filter(group -> group.readySince() != Long.MAX_VALUE)
+        .sorted(Comparator.comparingLong(JobGroup::readySince).thenComparing(BY_NAME))
         .limit(count)
         .toList();
   }

@@ -15,7 +15,7 @@ import java.util.List;
  * @param busySince the tick of the last delivery to a worker that renews its leases and holds some,
  *     or 0
  * @param largest the few job groups with the most jobs
- * @param longestWaiting the few job groups whose next job is oldest
+ * @param longestWaiting the few job groups whose ready jobs have waited longest
  */
 public record QueueMetrics(
     int database,
@@ -46,11 +46,12 @@ public record QueueMetrics(
    * A job group that stands out.
    *
    * @param jobs in any state
-   * @param nextPutAt when its next ready job was put, in milliseconds since the epoch
+   * @param oldestMillis how long its first ready job has waited, or 0
    */
-  public record Group(Slice name, int jobs, long nextPutAt) {
-    private static Group of(JobGroup group) {
-      return new Group(group.name(new Slice()), group.members, group.waitingSince());
+  public record Group(Slice name, int jobs, long oldestMillis) {
+    private static Group of(JobGroup group, long now) {
+      return new Group(
+          group.name(new Slice()), group.members, Math.max(0, now - group.readySince()));
     }
   }
 
@@ -80,12 +81,12 @@ public record QueueMetrics(
         totals.dead(),
         totals.stale(),
         queue.lastDeliveryToBusyWorker(),
-        groups == null ? List.of() : copies(groups.largest(TOP_GROUPS)),
-        groups == null ? List.of() : copies(groups.longestWaiting(TOP_GROUPS)));
+        groups == null ? List.of() : copies(groups.largest(TOP_GROUPS), now),
+        groups == null ? List.of() : copies(groups.longestWaiting(TOP_GROUPS), now));
   }
 
-  private static List<Group> copies(List<JobGroup> groups) {
-    return groups.stream().map(Group::of).toList();
+  private static List<Group> copies(List<JobGroup> groups, long now) {
+    return groups.stream().map(group -> Group.of(group, now)).toList();
   }
 
   @Override

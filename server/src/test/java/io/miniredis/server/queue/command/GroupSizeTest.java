@@ -38,7 +38,7 @@ class GroupSizeTest extends QueueTestBase {
 
   @Test
   void aRetryCountsButALeasedOrScheduledJobDoesNot() {
-    send("Q.GET q CONSUMER worker");
+    send("Q.GET q");
     assertThat(send("Q.PUT q later GROUP down DELAY 5000 NOWAIT")).isEqualTo("1");
     assertThat(send("Q.PUT q c GROUP down DRYRUN")).isEqualTo("+OK");
     send("Q.FAIL q d0");
@@ -121,13 +121,14 @@ class GroupSizeTest extends QueueTestBase {
     send("Q.MPUT q GROUP up VALUES 2 a b");
     waiter("Q.PUT q d GROUP down");
 
-    assertThat(worker.send("Q.PUT q e GROUP down".split(" "))).isEqualTo("4");
+    assertThat(worker.send("Q.PUT q e GROUP down NOWAIT".split(" "))).isEqualTo(FULL);
+    assertThat(worker.send("Q.PUT q e GROUP down FOLLOWUP".split(" "))).isEqualTo("4");
     assertThat(send("Q.MPUT q GROUP down BYJOB d0 VALUES 3 f g h")).isEqualTo("[5 6 7]");
 
-    assertThat(send("Q.PUT q i GROUP down NOWAIT")).isEqualTo(FULL);
+    assertThat(send("Q.PUT q i GROUP down FOLLOWUP NOWAIT")).isEqualTo(FULL);
     assertThat(send("Q.PUT q i GROUP down BYJOB d1 NOWAIT")).isEqualTo(FULL);
     assertThat(send("Q.PUT q i GROUP up BYJOB d0 NOWAIT")).isEqualTo(FULL);
-    assertThat(worker.send("Q.PUT q i GROUP up NOWAIT".split(" "))).isEqualTo(FULL);
+    assertThat(worker.send("Q.PUT q i GROUP up FOLLOWUP NOWAIT".split(" "))).isEqualTo(FULL);
 
     send("Q.ALTER q MAXSIZE 1");
     assertThat(send("Q.PUT q i GROUP down BYJOB d0 NOWAIT"))
@@ -137,7 +138,7 @@ class GroupSizeTest extends QueueTestBase {
   @Test
   void theJobThatHoldsAFullGroupCanBeReplaced() {
     send("Q.ALTER q GROUPDEAD HOLD");
-    send("Q.GET q CONSUMER worker");
+    send("Q.GET q");
     send("Q.PUT q c GROUP down");
     send("Q.FAIL q d0 DEAD");
 

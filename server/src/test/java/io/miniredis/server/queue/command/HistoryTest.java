@@ -125,4 +125,18 @@ class HistoryTest extends QueueTestBase {
 
     assertThat(send("Q.RESULT q a")).isEqualTo("r");
   }
+
+  @Test
+  void infoSaysHowFarBackTheHistoryReaches() {
+    send("Q.CREATE reach LEASE 0 RESULTS 1000");
+    assertThat(send("Q.INFO reach")).contains("history-age :-1 ");
+    for (int i = 0; i < 2; i++) {
+      send("Q.PUT reach job");
+      send("Q.GET reach");
+      pass(400);
+    }
+    assertThat(send("Q.INFO reach")).contains("history-age :800 ");
+    pass(300);
+    assertThat(send("Q.INFO reach")).contains("history-age :700 ");
+  }
 }
