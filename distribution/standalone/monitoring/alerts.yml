@@ -305,6 +305,13 @@ groups:
         annotations:
           summary: "A job of queue {{ $labels.queue }} has waited for more than 5 minutes."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuejobswaittoolong
+      - alert: MiniRedisQueueGroupWaitsTooLong
+        expr: max by (job, namespace, db, queue, group) (miniredis_queue_group_oldest_ready_seconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A job of group {{ $labels.group }} in queue {{ $labels.queue }} has waited for more than 5 minutes."
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuegroupwaitstoolong
       - alert: MiniRedisQueueDeadJobs
         # The second part covers a queue whose first scrape has dead jobs already.
         expr: |
