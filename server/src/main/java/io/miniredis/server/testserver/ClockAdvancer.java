@@ -3,6 +3,7 @@ package io.miniredis.server.testserver;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.AdjustableClock;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.PinnedValue;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,14 +84,40 @@ public final class ClockAdvancer {
     try {
       settle.run();
       awaitWorkers();
+      long total = clock.runsInRealTime() ? nanos + MonotonicMillis.untilTick(nanos) : nanos;
       clock.stop();
-      engines.get().forEach(engine -> engine.monotonicMillis().beginAdvance(nanos));
-      runUntil(clock.nanos() + nanos);
+      endOnTick(total);
+      engines.get().forEach(engine -> engine.monotonicMillis().beginAdvance(total));
+      runUntil(clock.nanos() + total);
     } finally {
       if (!stopped) {
         clock.run();
       }
       rearmTimers();
+      one.unlock();
+    }
+  }
+
+  /**
+   * Deadlines are rounded up to a tick, so an advance to exactly a deadline must end on one. Such
+   * an advance has whole milliseconds, or ends at one. Others are not rounded, which would add up.
+   */
+  private void endOnTick(long nanos) {
+    if (nanos % 1_000_000 == 0 || (clock.micros() + nanos / 1000) % 1000 == 0) {
+      clock.moveMonotonic(MonotonicMillis.untilTick(clock.nanos() + nanos));
+    }
+  }
+
+  /** Runs what is due already, without moving the clock. For no event loop. */
+  void runDue() {
+    one.lock();
+    try {
+      for (Engine engine : engines.get()) {
+        if (!engine.busy().isOn() && engine.serverCron().runAllDue()) {
+          settle.run();
+        }
+      }
+    } finally {
       one.unlock();
     }
   }

@@ -64,11 +64,27 @@ public final class AdjustableClock implements Clock {
     return s != null && s.stopped;
   }
 
-  /** Stops the clock. */
+  /** Whether it runs with the clock of the operating system. */
+  public boolean runsInRealTime() {
+    return !isStopped() && source instanceof SystemClock;
+  }
+
+  /**
+   * Stops the clock. Real time stops at the next tick of {@link MonotonicMillis}, whose deadlines
+   * count from there.
+   */
   public void stop() {
     if (!isStopped()) {
-      shift = new Shift(true, nanos(), micros(), 0);
+      Shift now = new Shift(true, nanos(), micros(), 0);
+      shift = runsInRealTime() ? now.plus(MonotonicMillis.untilTick(now.nanos)) : now;
     }
+  }
+
+  /** Moves only the monotonic {@link #nanos} forward. */
+  public void moveMonotonic(long nanos) {
+    move(0);
+    Shift s = Objects.requireNonNull(shift);
+    shift = new Shift(s.stopped, s.nanos + nanos, s.micros, s.rest);
   }
 
   /** Starts the clock again from the time it shows, if it is stopped. */

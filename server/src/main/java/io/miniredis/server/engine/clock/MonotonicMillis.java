@@ -156,6 +156,18 @@ public final class MonotonicMillis {
     return base.get() + MoreMath.ceilDiv(nanos, NANOS_PER_TICK) + millis;
   }
 
+  /** Returns the first tick at which the time of day has reached these epoch milliseconds. */
+  public long atEpochMillis(long millis) {
+    long micros = clock.micros(); // first, so that a pause between the readings makes it no earlier
+    long left = MoreMath.clamp(millis - Math.floorDiv(micros, 1000), 0, FARTHEST);
+    return after(clock.nanos() - Math.floorMod(micros, 1000) * 1000L, left);
+  }
+
+  /** The nanoseconds from a reading of {@link Clock#nanos} to the next tick; 0 on a tick. */
+  public static long untilTick(long nanos) {
+    return Math.floorMod(-nanos, NANOS_PER_TICK);
+  }
+
   /** Converts a tick to the scale of {@link Clock#nanos}, clamped to avoid overflow. */
   public long nanos(long tick) {
     return MoreMath.clamp(tick - base.get(), -FARTHEST, FARTHEST) * NANOS_PER_TICK;
