@@ -2,6 +2,7 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.OptionReader;
@@ -79,6 +80,7 @@ final class QPutOptions {
   private long maxDelay; // 0 for no limit
   private boolean hasDelay;
   private boolean hasInstant;
+  private long instant; // of AT
   private int maxDeliveries;
   private long timeLimit;
   private boolean hasTimeout;
@@ -170,6 +172,7 @@ final class QPutOptions {
     } else if (!hasDelay && options.option("AT")) {
       hasInstant = true;
       delay = QueueArguments.millisUntil(call, options.value(), "AT");
+      instant = call.time() + delay;
     } else if (options.option("MAXDELIVERIES")) {
       maxDeliveries = QueueArguments.positive(call, options.value(), "MAXDELIVERIES");
     } else if (options.option("TIMELIMIT")) {
@@ -302,7 +305,11 @@ final class QPutOptions {
 
   /** The time when a job that is put now becomes ready; 0: at once. */
   long due(Call call) {
-    return delay == 0 ? 0 : call.monotonicMillis().after(delay);
+    if (delay == 0) {
+      return 0;
+    }
+    MonotonicMillis ticks = call.monotonicMillis();
+    return hasInstant ? ticks.atEpochMillis(instant) : ticks.after(delay);
   }
 
   /**
@@ -315,7 +322,7 @@ final class QPutOptions {
     if (maxDelay > 0 && waiting != null) {
       left = Math.min(delay, maxDelay - Math.max(0, call.time() - waiting.putAt()));
     }
-    long due = left <= 0 ? 0 : call.monotonicMillis().after(left);
+    long due = left <= 0 ? 0 : left == delay ? due(call) : call.monotonicMillis().after(left);
     return reset ? due : Math.max(due, replaced.heldUntil());
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.queue.cron.CronExpression;
@@ -171,7 +170,8 @@ final class RepeatScheduler {
       return at;
     }
     MonotonicMillis ticks = call.monotonicMillis();
-    long left = MoreMath.clamp(at - call.time(), 0, Long.MAX_VALUE / 2);
-    return Math.min(ticks.after(left), ticks.nextCheck(LOOKED_AFTER));
+    long due =
+        at <= call.time() ? ticks.after(0) : Math.max(ticks.atEpochMillis(at), ticks.now() + 1);
+    return Math.min(due, ticks.nextCheck(LOOKED_AFTER));
   }
 }
