@@ -35,6 +35,19 @@ def test_each_test_finds_an_empty_server_with_real_time_and_no_faults(mini_redis
         client.get("session")
 
 
+def test_a_queue_is_idle_unless_a_job_runs_or_could_run(mini_redis: MiniRedis) -> None:
+    client = mini_redis.client()
+    mini_redis.clock.freeze()
+    client.execute_command("Q.PUT", "jobs", "x", "ID", "mail", "DELAY", 1000)
+    mini_redis.await_idle("jobs")
+    mini_redis.clock.advance(1)
+    assert client.execute_command("Q.GET", "jobs", "NOWAIT")
+    with pytest.raises(AssertionError, match="after 150 ms:\nqueue jobs has 1 running: job mail"):
+        mini_redis.await_idle(timeout=0.15)
+    client.execute_command("Q.DONE", "jobs", "mail")
+    mini_redis.await_idle()
+
+
 def test_an_outage_refuses_connections(mini_redis):
     with mini_redis.outage(), pytest.raises(ConnectionRefusedError):
         socket.create_connection((mini_redis.host, mini_redis.port))

@@ -158,6 +158,25 @@ class MiniRedis:
         self._send("TEST.OUTAGE", "START", 86_400_000, "SKIPME", *(["DISCARD"] if discard else []))
         return Outage(self)
 
+    def await_idle(self, *queues: str, timeout: float | timedelta = 10) -> None:
+        """Blocks until these queues, or all, have no job that is running or could run.
+
+        Raises AssertionError with the jobs that still run after `timeout` seconds of real time.
+        A coroutine calls it through `asyncio.to_thread`, so that its workers keep running.
+        """
+        __tracebackhide__ = True
+        total = left = millis(timeout)
+        while True:  # in short waits, since handlers may need the control connection too
+            wait = min(left, 100)
+            try:
+                self._send("TEST.AWAITIDLE", wait, *queues)
+                return
+            except AssertionError as error:
+                left -= wait
+                if left == 0:
+                    busy = str(error).partition("\n")[2]
+                    raise AssertionError(f"not idle after {total} ms:\n{busy}") from None
+
     def assert_used(self) -> None:
         """Raises AssertionError if no client has ever connected."""
         __tracebackhide__ = True

@@ -1,9 +1,13 @@
 package io.miniredis.server;
 
 import io.miniredis.server.faults.FaultCheck;
+import io.miniredis.server.testserver.IdleQueues;
 import io.miniredis.server.testserver.TestContext.Attachment;
+import io.miniredis.server.testserver.TestSupport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What a {@linkplain MiniRedis server}, a {@linkplain EmbeddedReplicationGroup replication group}
@@ -59,6 +63,30 @@ public sealed interface Deployment extends AutoCloseable
 
   /** The clock, which tests can advance. Nodes share one. */
   ServerClock clock();
+
+  /** Like {@link #awaitIdle(Duration, String...)}, for up to 10 seconds. */
+  default void awaitIdle(String... queues) {
+    awaitIdle(Duration.ofSeconds(10), queues);
+  }
+
+  /**
+   * Waits until queues have no job that is running, or that a worker could take. Jobs that wait for
+   * a delay, a backoff, a rate limit or the end of a pause do not count. Neither does the handler
+   * of a job without a lease.
+   *
+   * @param timeout in real time
+   * @param queues their names, in any database; none for all. One that does not exist is idle
+   * @throws AssertionError at the timeout, with the jobs that still run
+   */
+  default void awaitIdle(Duration timeout, String... queues) {
+    Supplier<List<TestSupport>> running =
+        () ->
+            nodes().stream()
+                .filter(MiniRedis::isRunning)
+                .map(node -> EmbeddedServer.of(node).testSupport())
+                .toList();
+    new IdleQueues(clock().context, running, List.of(queues)).await(timeout);
+  }
 
   /**
    * Opens a check that fails when it is closed if a fault has never fired. The JUnit and Spring

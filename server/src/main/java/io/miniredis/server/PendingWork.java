@@ -12,7 +12,7 @@ package io.miniredis.server;
 public interface PendingWork {
   /**
    * Waits for a limited time until the work has arrived. Called before the clock is moved, before a
-   * snapshot, and before a reset.
+   * snapshot, before a reset, and while a test waits for idle queues.
    */
   void flush();
 

@@ -56,7 +56,7 @@ public final class ServerClock implements InstantSource {
    *
    * <p>A queue's worker gets no time to work meanwhile, so a lease that begins within this call
    * counts from its end. A worker that is running a job gets a quarter of a second to acknowledge
-   * it first.
+   * it first, and may then lose its lease: call {@link Deployment#awaitIdle(String...)} before.
    *
    * <p>A command that another thread is just sending has no order with this call. So a test that
    * advances time past a blocking command's timeout first waits until the client is blocked ({@link

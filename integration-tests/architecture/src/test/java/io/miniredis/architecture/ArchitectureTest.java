@@ -574,6 +574,7 @@ class ArchitectureTest {
               "ClockAdvancer",
               "ClusterLayout",
               "EngineReset",
+              "IdleQueues",
               "PortReservation",
               "ReplicationLag",
               "Resharding",

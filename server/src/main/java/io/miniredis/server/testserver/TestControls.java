@@ -8,6 +8,7 @@ import io.miniredis.server.testserver.net.FaultTracker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -55,6 +56,14 @@ public final class TestControls {
   /** Advances the clock, and returns when everything that was due has happened. */
   public void advanceClock(Duration duration) {
     clock().advance(duration);
+  }
+
+  /** Waits until these queues of this node are idle; all if the list is empty. */
+  public void awaitIdle(Duration timeout, List<String> queues) {
+    if (!server.isMaster()) {
+      throw new IllegalStateException("a replica runs no jobs: send it to the master");
+    }
+    new IdleQueues(server.context(), () -> List.of(server), queues).await(timeout);
   }
 
   /** Sets the clock, to the future or the past. */

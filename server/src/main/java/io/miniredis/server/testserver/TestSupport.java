@@ -4,6 +4,7 @@ import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.stats.CommandTotals;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.NetworkServer;
@@ -11,6 +12,7 @@ import io.miniredis.server.testserver.journal.CommandJournal;
 import io.miniredis.server.testserver.journal.JournalView;
 import io.miniredis.server.testserver.net.FaultInjector;
 import io.miniredis.server.testserver.net.FaultTracker;
+import io.miniredis.server.value.PinnedValue;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,6 +75,15 @@ public final class TestSupport {
   /** Whether the server is a node of a cluster or a replication group. */
   public boolean isMember() {
     return engine.cluster() != null;
+  }
+
+  boolean isMaster() {
+    return !engine.conditions().has(ServerConditions.REPLICA);
+  }
+
+  /** The queues of all databases. */
+  List<PinnedValue.Metrics> queues() {
+    return engine.pinnedMetrics();
   }
 
   /** Returns to the baseline, or to the initial state if there is none. */

@@ -7,14 +7,19 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.testserver.ConnectionPolicy;
 import io.miniredis.server.testserver.TestControls;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * TEST.RESET, TEST.ASSERTUSED, TEST.CHANGES, TEST.REPORT and the subcommands of TEST.SNAPSHOT and
- * TEST.OUTAGE. Each checks {@code enable-test-commands} first, then its arguments, then whether
- * this server can do it.
+ * TEST.RESET, TEST.ASSERTUSED, TEST.AWAITIDLE, TEST.CHANGES, TEST.REPORT and the subcommands of
+ * TEST.SNAPSHOT and TEST.OUTAGE. Each checks {@code enable-test-commands} first, then its
+ * arguments, then whether this server can do it.
  */
 final class TestState {
   private static final long MAX_OUTAGE_MILLIS = 86_400_000;
+  private static final long MAX_WAIT_MILLIS = 3_600_000;
 
   private final TestAccess access;
 
@@ -46,6 +51,24 @@ final class TestState {
   void assertUsed(Call call) {
     access.require(call);
     access.run(call, TestControls::assertUsed);
+  }
+
+  static final CommandSpec TEST_AWAITIDLE =
+      TestAccess.spec("TEST.AWAITIDLE", -2, "milliseconds [queue [queue ...]]")
+          .docs(
+              "0.1.0",
+              "O(N) for N queues",
+              "Waits until queues have no job that is running or could run.");
+
+  /** Without names, it waits for all queues. The time is real. */
+  void awaitIdle(Call call) {
+    access.require(call);
+    long millis = call.options(1).integer("milliseconds", 0, MAX_WAIT_MILLIS);
+    List<String> queues = new ArrayList<>();
+    for (int i = 2; i < call.argc(); i++) {
+      queues.add(new String(call.arg(i).toBytes(), StandardCharsets.UTF_8));
+    }
+    access.run(call, controls -> controls.awaitIdle(Duration.ofMillis(millis), queues));
   }
 
   static final CommandSpec TEST_CHANGES =

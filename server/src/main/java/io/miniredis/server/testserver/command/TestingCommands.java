@@ -26,6 +26,7 @@ public final class TestingCommands {
     TestState state = new TestState(access);
     return List.of(
         command(TestState.TEST_ASSERTUSED, state::assertUsed),
+        command(TestState.TEST_AWAITIDLE, state::awaitIdle),
         command(TestState.TEST_CHANGES, state::changes),
         container(
             CommandGroup.SERVER,

@@ -42,6 +42,7 @@ class TestingCommandsTest {
           "TEST.OUTAGE START 1",
           "TEST.OUTAGE STOP",
           "TEST.ASSERTUSED",
+          "TEST.AWAITIDLE 0",
           "TEST.CHANGES",
           "TEST.REPORT",
           "TEST.RESET",
@@ -71,7 +72,7 @@ class TestingCommandsTest {
     TestClient client = server.client();
     for (String line : ALL) {
       String[] words = line.split(" ");
-      if (words.length > 1) {
+      if (words.length > 1 && !words[0].equals("TEST.AWAITIDLE")) {
         assertThat(client.send(words[0], "HELP")).contains("+" + words[1]);
       }
     }
