@@ -71,7 +71,7 @@ public interface Queue<T> {
   Declaration declare(Consumer<QueueDefinition<T>> definition);
 
   /**
-   * Puts a job; waits while the queue is full.
+   * Puts a job; waits while the queue or the job group is full.
    *
    * @return the job's ID
    * @throws QueueShutDownException if the queue is shut down, before or during the wait
@@ -91,7 +91,7 @@ public interface Queue<T> {
   /**
    * Like {@link #put(Object, PutOptions)}, with a limit for the wait.
    *
-   * @throws QueueFullException if the queue was full until the timeout
+   * @throws QueueFullException if the queue or the job group was full until the timeout
    * @throws QueueConnectionException if no server answered within the timeout, or within two
    *     seconds if that is longer
    */
@@ -111,7 +111,7 @@ public interface Queue<T> {
    * Puts a job without waiting.
    *
    * @return the job's ID
-   * @throws QueueFullException if the queue is full
+   * @throws QueueFullException if the queue or the job group is full
    * @throws QueueShutDownException if the queue is shut down
    */
   String putNowait(T payload);

@@ -128,8 +128,31 @@ public interface QueueAdmin<T> {
    */
   Stream<GroupInfo> groups();
 
-  /** Like {@link #groups}, for the IDs of a group's unfinished and dead jobs. */
+  /**
+   * Returns the IDs of a group's ready, delayed, leased, suspended and dead jobs, each state in the
+   * order of {@link #peek}. All are fetched before it returns, so the caller may retry or cancel
+   * them one by one. If the group changes during the call, some may come last instead.
+   */
   Stream<String> jobsOfGroup(String name);
+
+  /**
+   * Like {@link #retryAll}, for the dead jobs or dead letters of one job group. They return in the
+   * order of their deaths, behind the group's waiting jobs.
+   */
+  long retryGroup(String name);
+
+  /**
+   * Like {@link #retryGroup(String)}, in a shared dead-letter queue.
+   *
+   * @param origin the queue whose dead letters return
+   */
+  long retryGroup(String name, String origin);
+
+  /**
+   * Ends the backoff of a job group's failed jobs; returns their number. A job that was put with a
+   * delay keeps it.
+   */
+  long wakeGroup(String name);
 
   /** Like {@link #pause()}, for one job group, which need not have jobs yet. */
   void pauseGroup(String name);
@@ -145,6 +168,14 @@ public interface QueueAdmin<T> {
 
   /** Removes the jobs of a job group that are in one state; returns their number. */
   long purgeGroup(String name, JobState state);
+
+  /**
+   * Removes all jobs of a job group, with their history, results, steps and deduplication IDs. A
+   * running job ends as after {@link Queue#cancel}. Dead letters in another queue stay.
+   *
+   * @return the number of unfinished and dead jobs that were removed
+   */
+  long eraseGroup(String name);
 
   /** Like {@link #repeat(String, Duration, Object, RepeatOptions)}, with the default options. */
   void repeat(String name, Duration every, T payload);

@@ -125,7 +125,7 @@ public final class QueueInfo extends Reply {
     return fields.number("waiting-gets");
   }
 
-  /** The number of clients that wait in a put. */
+  /** The number of clients that wait in a put, for room in the queue or in a job group. */
   public long waitingPuts() {
     return fields.number("waiting-puts");
   }
@@ -138,6 +138,11 @@ public final class QueueInfo extends Reply {
   /** The number of finished jobs that the queue keeps. */
   public long finished() {
     return fields.number("finished");
+  }
+
+  /** How far back the history reaches: the time since its oldest job finished; empty if none. */
+  public Optional<Duration> historyAge() {
+    return fields.duration("history-age");
   }
 
   /** Whether the rate limit allows no delivery now. */

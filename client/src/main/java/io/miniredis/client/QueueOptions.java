@@ -37,6 +37,7 @@ public final class QueueOptions {
           Map.entry("RATE", "0"),
           Map.entry("RATEWINDOW", "1000"),
           Map.entry("GROUPLEASED", "1"),
+          Map.entry("GROUPSIZE", "0"),
           Map.entry("GROUPDEAD", "SKIP"),
           Map.entry("GROUPRATE", "0"),
           Map.entry("GROUPWINDOW", "1000"));
@@ -111,6 +112,22 @@ public final class QueueOptions {
     return with("MAXSIZE", maxSize);
   }
 
+  /** Like {@link #maxSize()}, for each job group by itself; default 0. */
+  public long groupSize() {
+    return number("GROUPSIZE");
+  }
+
+  /**
+   * Sets the number of jobs of one {@linkplain PutOptions#withGroup(String) job group} above which
+   * its puts wait, while those of other groups go on. A job's puts into its own group, and the
+   * children of a gather, count but never wait.
+   *
+   * @param jobs 0 for no limit
+   */
+  public QueueOptions withGroupSize(long jobs) {
+    return with("GROUPSIZE", jobs);
+  }
+
   /** The order of delivery; default {@link QueueOrder#FIFO}. */
   public QueueOrder order() {
     return Fields.constant(value("ORDER"), QueueOrder.UNKNOWN);
@@ -154,7 +171,10 @@ public final class QueueOptions {
     return with("DEADLETTER", queue);
   }
 
-  /** The time for which the ID of a job is remembered after its end; default 0. */
+  /**
+   * The time for which the ID of a job is remembered after its end, also after its death; default
+   * 0.
+   */
   public Duration dedup() {
     return time("DEDUP");
   }

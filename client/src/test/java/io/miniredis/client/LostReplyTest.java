@@ -106,6 +106,9 @@ class LostReplyTest {
         action("pauseGroup", () -> admin.pauseGroup("g")),
         action("resumeGroup", () -> admin.resumeGroup("g")),
         call("purgeGroup", () -> admin.purgeGroup("g")),
+        call("retryGroup", () -> admin.retryGroup("g")),
+        call("wakeGroup", () -> admin.wakeGroup("g")),
+        call("eraseGroup", () -> admin.eraseGroup("g")),
         action("repeat", () -> admin.repeat("new", HOUR, "x")),
         action("repeatByCron", () -> admin.repeatByCron("new", "@daily", "x")),
         call("repeats", () -> admin.repeats().size()),
@@ -194,7 +197,7 @@ class LostReplyTest {
       } catch (QueueConnectionException unknown) {
         assertThat(unknown).hasMessageContaining("may or may not have run");
         assertThat(operation.name)
-            .matches("cancel|fail|release|unrepeat|getBatchNowait|(retry|purge).*");
+            .matches("cancel|fail|release|unrepeat|getBatchNowait|(retry|purge|wake|erase).*");
         isKnown = false;
       }
       cuts += cut.hits();

@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the replies that {@code ReplyOutput} collected. */
 public final class Replies {
-  /** The error code for a batch that exceeds MAXSIZE, so that waiting cannot help it. */
+  /** The error code for a batch that exceeds a limit, so that waiting cannot help it. */
   public static final String BATCH_TOO_LARGE = "BATCHTOOLARGE";
+
+  /** The error for a put into a job group that has reached GROUPSIZE. */
+  public static final String GROUP_FULL = "QUEUEFULL the group is full";
 
   private Replies() {}
 
@@ -79,6 +82,23 @@ public final class Replies {
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);
     };
+  }
+
+  /** Whether a put was refused for lack of room, so that waiting can help it. */
+  public static boolean isFull(@Nullable Throwable problem) {
+    return code(refusal(problem)).equals("QUEUEFULL");
+  }
+
+  /** Whether GROUPSIZE has refused a put: its group is full, or its batch is too large. */
+  public static boolean isGroupLimit(@Nullable Throwable problem) {
+    String refusal = refusal(problem);
+    return refusal.startsWith(GROUP_FULL) || refusal.endsWith("GROUPSIZE");
+  }
+
+  private static String refusal(@Nullable Throwable problem) {
+    return problem != null && Futures.cause(problem) instanceof QueueFullException full
+        ? String.valueOf(full.getMessage())
+        : "";
   }
 
   /** Removes what the error for an unknown command quotes, such as a payload or a password. */

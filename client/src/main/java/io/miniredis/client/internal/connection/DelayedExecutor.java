@@ -41,7 +41,7 @@ public final class DelayedExecutor {
    * Runs {@code action} after {@code nanos} nanoseconds. If the client is closed before then, runs
    * {@code ifClosed} instead.
    */
-  void after(long nanos, Runnable action, Runnable ifClosed) {
+  public void after(long nanos, Runnable action, Runnable ifClosed) {
     Runnable entry = ifClosed::run; // distinct for each call
     atClose.add(entry);
     if (closed) {

@@ -30,6 +30,9 @@ public final class ClientState {
   private final AtomicLong tokens = new AtomicLong();
   private final Interceptors interceptors = new Interceptors();
   final SharedByKey<String, PendingPuts> puts;
+  final SharedByKey<GroupPuts.Key, GroupPuts> groupPuts;
+  final GroupPuts.Waits groupWaits = new GroupPuts.Waits();
+  final GroupLimits groupLimits;
   final SharedByKey<GetKey, PendingGets> gets;
 
   private final DurabilityWarning durabilityWarning =
@@ -45,6 +48,10 @@ public final class ClientState {
     this.puts =
         new SharedByKey<>(
             (queue, mayBeIdle) -> new PendingPuts(connections, mayBeIdle), PendingPuts::isIdle);
+    this.groupLimits = new GroupLimits(connections.router());
+    this.groupPuts =
+        new SharedByKey<>(
+            (key, mayBeIdle) -> new GroupPuts(this, key.queue(), mayBeIdle), GroupPuts::isIdle);
     this.gets =
         new SharedByKey<>(
             (key, mayBeIdle) -> newGet(key.queues, key.leaseMillis, null, mayBeIdle),

@@ -111,11 +111,13 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
 
   @Override
   public CompletableFuture<Void> create(QueueOptions options) {
+    client.groupLimits.onOptions(name, options);
     return toVoid(router.send(QueueCommands.create(key, options)));
   }
 
   @Override
   public CompletableFuture<Void> createOrAlter(QueueOptions options) {
+    client.groupLimits.onOptions(name, options);
     return toVoid(
         router
             .send(QueueCommands.alter(key, options))

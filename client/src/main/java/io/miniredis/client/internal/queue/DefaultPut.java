@@ -13,6 +13,7 @@ import io.miniredis.client.internal.connection.Request;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * A put on its way through the interceptors to the server.
  *
  * <p>It is immutable. {@link #send} passes a copy to the next interceptor, and after the last one
- * sends its {@link PutCommand}, through {@link PendingPuts} if it may wait for room. The command
- * has an idempotency token, so it can be retried after a lost reply without making a second job.
+ * sends its {@link PutCommand}, through {@link GroupPuts} and {@link PendingPuts} if it may wait
+ * for room. The command has an idempotency token, so it can be retried after a lost reply without
+ * making a second job.
  */
 public final class DefaultPut implements Put {
   /** The {@code maxWait} value that makes a put fail at once if the queue is full. */
@@ -49,6 +51,7 @@ public final class DefaultPut implements Put {
    * @param maxWait how long to wait while the queue is full; null for no limit
    * @param force whether it may exceed the queue's MAXSIZE
    * @param followUp whether a handler is the caller, so that a full server may use its reserve
+   * @param runningJobs the jobs that the caller works on
    * @param outcome the caller's future, through which it can abort the wait
    * @param gather null for an ordinary put. For the children of a gather, nothing is sent, and this
    *     future receives their final options
@@ -60,6 +63,7 @@ public final class DefaultPut implements Put {
       @Nullable Duration maxWait,
       boolean force,
       boolean followUp,
+      RunningJobs runningJobs,
       String token,
       List<PutInterceptor> chain,
       Thread caller,
@@ -81,6 +85,7 @@ public final class DefaultPut implements Put {
             maxWait,
             false,
             WorkerRegistry.ofCurrentThread() != null,
+            RunningJobs.ofCurrentThread(),
             queue.client().nextToken(),
             queue.client().interceptors().ofPuts(),
             Thread.currentThread(),
@@ -121,6 +126,7 @@ public final class DefaultPut implements Put {
             null,
             false,
             true,
+            RunningJobs.ofCurrentThread(),
             "",
             client.interceptors().ofPuts(),
             Thread.currentThread(),
@@ -209,6 +215,7 @@ public final class DefaultPut implements Put {
             maxWait,
             force,
             call.followUp,
+            call.runningJobs,
             call.token,
             call.chain,
             call.caller,
@@ -278,15 +285,59 @@ public final class DefaultPut implements Put {
     ClientState client = call.queue.client();
     Duration maxWait = call.maxWait;
     if (NOWAIT.equals(maxWait)) {
-      return client.connections().router().send(request(true));
+      return sendNowait();
     }
-    PendingPuts.Putter putter = client.puts.use(queue(), pending -> pending.put(this));
+    String group = options.group();
+    WaitingPut putter =
+        group == null
+            ? client.puts.use(queue(), pending -> pending.put(this))
+            : client.groupPuts.use(
+                new GroupPuts.Key(queue(), group, runningJob()), pending -> pending.put(this));
     call.outcome.onAbort(putter::abortWait);
     if (maxWait != null) {
       Runnable stop = client.connections().timer().after(Request.nanos(maxWait), putter::abortWait);
       putter.whenComplete((ids, problem) -> stop.run());
     }
     return putter;
+  }
+
+  private CompletableFuture<List<String>> sendNowait() {
+    CompletableFuture<List<String>> sent = client().connections().router().send(request(true));
+    return runningJob() == null
+        ? sent
+        : sent.exceptionallyCompose(
+            problem ->
+                Replies.isGroupLimit(problem) && nameRunningJob()
+                    ? sendNowait()
+                    : CompletableFuture.failedFuture(problem));
+  }
+
+  /** Returns the ID of the job that makes this put into its own job group, or null. */
+  @Nullable String runningJob() {
+    return call.runningJobs.idIn(queue(), options.group());
+  }
+
+  /**
+   * Adds BYJOB to the further attempts, and returns whether that is a change. Called only after
+   * GROUPSIZE has refused the put, since a server without that option does not know BYJOB.
+   */
+  boolean nameRunningJob() {
+    if (call.outcome.namesRunningJob || runningJob() == null) {
+      return false;
+    }
+    call.outcome.namesRunningJob = true;
+    return true;
+  }
+
+  /** Builds a dry run that fails as this put would with NOWAIT, without its payloads. */
+  Request<Boolean> roomCheck() {
+    return PutCommand.request(
+        call.queue.key(),
+        call.batch,
+        Collections.nCopies(call.payloads.size(), new byte[0]),
+        encodeOptions(null),
+        PutCommand.Mode.ROOM,
+        (reply, mayHaveRun) -> true);
   }
 
   /**
@@ -317,8 +368,16 @@ public final class DefaultPut implements Put {
   }
 
   private List<String> encodeOptions() {
-    return PutCommand.encodeOptions(
-        options, call.batch, id(), call.followUp, call.force, call.token);
+    return encodeOptions(call.token);
+  }
+
+  private List<String> encodeOptions(@Nullable String token) {
+    List<String> words =
+        PutCommand.encodeOptions(options, call.batch, id(), call.followUp, call.force, token);
+    if (call.outcome.namesRunningJob) {
+      Collections.addAll(words, "BYJOB", Objects.requireNonNull(runningJob()));
+    }
+    return words;
   }
 
   private List<String> read(@Nullable Object reply, boolean mayHaveRun) {

@@ -76,6 +76,7 @@ final class DefaultQueue<T> implements Queue<T> {
   public Declaration declare(Consumer<QueueDefinition<T>> definition) {
     DefaultQueueDefinition<T> wanted = new DefaultQueueDefinition<>();
     definition.accept(wanted);
+    async.client().groupLimits.onOptions(name(), wanted.options());
     return async.client().declarations().add(name(), async.codec(), wanted);
   }
 
@@ -127,32 +128,41 @@ final class DefaultQueue<T> implements Queue<T> {
 
   @Override
   public Job<T> get() throws InterruptedException {
-    return awaitInterruptibly(async.get());
+    return fetched(awaitInterruptibly(async.get()));
   }
 
   @Override
   public Job<T> get(Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.get(timeout));
+    return fetched(awaitInterruptibly(async.get(timeout)));
   }
 
   @Override
   public List<Job<T>> getBatch(int maxJobs) throws InterruptedException {
-    return awaitInterruptibly(async.getBatch(maxJobs));
+    return fetched(awaitInterruptibly(async.getBatch(maxJobs)));
   }
 
   @Override
   public List<Job<T>> getBatch(int maxJobs, Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.getBatch(maxJobs, timeout));
+    return fetched(awaitInterruptibly(async.getBatch(maxJobs, timeout)));
   }
 
   @Override
   public Job<T> getNowait() {
-    return await(async.getNowait());
+    return fetched(await(async.getNowait()));
   }
 
   @Override
   public List<Job<T>> getBatchNowait(int maxJobs) {
-    return await(async.getBatchNowait(maxJobs));
+    return fetched(await(async.getBatchNowait(maxJobs)));
+  }
+
+  private Job<T> fetched(Job<T> job) {
+    return fetched(List.of(job)).get(0);
+  }
+
+  private List<Job<T>> fetched(List<Job<T>> jobs) {
+    RunningJobs.fetched(jobs);
+    return jobs;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.miniredis.client.JobInfo;
 import io.miniredis.client.JobState;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.QueueAdmin;
+import io.miniredis.client.QueueCommandException;
 import io.miniredis.client.QueueInfo;
 import io.miniredis.client.RepeatInfo;
 import io.miniredis.client.RepeatOptions;
@@ -22,9 +23,11 @@ import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,6 +36,11 @@ import org.jspecify.annotations.Nullable;
 /** Sends the administrative commands of a queue. */
 final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   private static final int PAGE = 1000;
+  private static final int FIRST_SORTED_PAGE = 16;
+  private static final long SORTED_PAGE_BYTES = 4 << 20;
+  private static final int BYTES_PER_JOB = 400; // of a reply, without the payload
+  private static final List<JobState> STATES =
+      List.of(JobState.READY, JobState.DELAYED, JobState.LEASED, JobState.SUSPENDED, JobState.DEAD);
 
   private final RequestRouter router;
   private final WorkerRegistry workers;
@@ -202,7 +210,64 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public Stream<String> jobsOfGroup(String name) {
-    return scan(CommandName.PEEK, Objects.requireNonNull(name)).map(Replies::text);
+    Set<String> ids = new LinkedHashSet<>();
+    try {
+      STATES.forEach(state -> addInOrder(ids, name, state));
+    } catch (QueueCommandException e) {
+      if (!e.code().equals("ERR")) { // a server without Q.PEEK GROUP has only the cursor
+        throw e;
+      }
+    }
+    // Pages miss a job that moves between two of them; the cursor does not.
+    scan(CommandName.PEEK, name).map(Replies::text).forEach(ids::add);
+    return ids.stream();
+  }
+
+  /** The server sorts the group for each page, so pages are as large as their payloads allow. */
+  private void addInOrder(Set<String> ids, String group, JobState state) {
+    long start = 0;
+    long count = FIRST_SORTED_PAGE;
+    while (true) {
+      CommandArgs<byte[], byte[]> arguments =
+          ofGroup(group).add("STATE").add(state.name()).add(start).add(count);
+      List<@Nullable Object> page = query(CommandName.PEEK, arguments, Replies::list);
+      long bytes = 0;
+      for (Object each : page) {
+        Fields job = new Fields(each);
+        ids.add(job.text("id"));
+        bytes += BYTES_PER_JOB + job.bytes("payload").length;
+      }
+      if (page.size() < count) {
+        return;
+      }
+      start += count;
+      count = Math.max(1, count * SORTED_PAGE_BYTES / bytes);
+    }
+  }
+
+  @Override
+  public long retryGroup(String name) {
+    return callOnce(CommandName.RETRY, allOfGroup(name));
+  }
+
+  @Override
+  public long retryGroup(String name, String origin) {
+    return callOnce(CommandName.RETRY, allOfGroup(name).add("ORIGIN").add(Utf8.bytes(origin)));
+  }
+
+  @Override
+  public long wakeGroup(String name) {
+    return callOnce(CommandName.RETRY, allOfGroup(name).add("WAKE"));
+  }
+
+  private CommandArgs<byte[], byte[]> allOfGroup(String name) {
+    Objects.requireNonNull(name, "the name of the job group");
+    return arguments().add("ALL").add("GROUP").add(Utf8.bytes(name));
+  }
+
+  @Override
+  public long eraseGroup(String name) {
+    return callOnce(CommandName.PURGE, ofGroup(name).add("ERASE"));
   }
 
   private Stream<@Nullable Object> scan(CommandName command, @Nullable String group) {

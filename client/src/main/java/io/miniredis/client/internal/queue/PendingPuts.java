@@ -1,15 +1,15 @@
 package io.miniredis.client.internal.queue;
 
 import io.miniredis.client.QueueFullException;
-import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.connection.BlockingCommand;
 import io.miniredis.client.internal.connection.Connections;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +17,18 @@ import org.jspecify.annotations.Nullable;
  * The puts into one queue that may wait for room. A put is first tried with NOWAIT on the shared
  * connection. If the queue is full, it joins a local FIFO queue, as do all later puts. Only the
  * head of that queue blocks at the server, so any number of waiting puts need one connection.
+ *
+ * <p>A put whose job group is full fails here, and waits in {@link GroupPuts}.
  */
 final class PendingPuts {
+  private static final long GROUP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final Connections connections;
   private final Runnable mayBeIdle;
   private final ReentrantLock lock = new ReentrantLock();
-  private final LinkedHashSet<Putter> putters = new LinkedHashSet<>();
+  private final LinkedHashSet<WaitingPut> putters = new LinkedHashSet<>();
   private int trying; // puts on the shared connection
-  private @Nullable Putter first;
+  private @Nullable WaitingPut first;
   private @Nullable BlockingCommand<?> wait;
 
   /**
@@ -38,11 +42,11 @@ final class PendingPuts {
   }
 
   /**
-   * Puts as soon as the queue has room. {@link Putter#abortWait} ends the wait and reports whether
-   * the put succeeded at the last moment.
+   * Puts as soon as the queue has room. {@link WaitingPut#abortWait} ends the wait and reports
+   * whether the put succeeded at the last moment.
    */
-  Putter put(DefaultPut put) {
-    Putter putter = new Putter(this, put);
+  WaitingPut put(DefaultPut put) {
+    WaitingPut putter = new WaitingPut(put, this::abort);
     lock.lock();
     try {
       if (!putters.isEmpty()) {
@@ -60,7 +64,7 @@ final class PendingPuts {
     return putter;
   }
 
-  private void end(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+  private void end(WaitingPut putter, @Nullable List<String> answer, @Nullable Throwable problem) {
     putter.finish(answer, problem);
     mayBeIdle.run();
   }
@@ -79,13 +83,13 @@ final class PendingPuts {
   }
 
   private void onNowaitReply(
-      Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
-    boolean isFull = problem != null && Futures.cause(problem) instanceof QueueFullException;
+      WaitingPut putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+    boolean isFull = isQueueFull(problem);
     boolean waits;
     lock.lock();
     try {
       trying--;
-      waits = isFull && !putter.endIfAborted();
+      waits = isFull && !putter.isAborted();
       if (waits) {
         putters.add(putter);
       }
@@ -94,35 +98,110 @@ final class PendingPuts {
     }
     if (waits) {
       sendOldest();
-    } else if (isFull) {
-      mayBeIdle.run();
     } else {
-      end(putter, answer, problem);
+      end(putter, answer, isFull ? noRoom() : problem);
     }
+  }
+
+  private static boolean isQueueFull(@Nullable Throwable problem) {
+    return Replies.isFull(problem) && !Replies.isGroupLimit(problem);
   }
 
   /** Sends the oldest waiting put as a blocking command, unless one is in flight. */
   private void sendOldest() {
-    Putter putter;
-    BlockingCommand<List<String>> started;
+    WaitingPut putter;
     lock.lock();
     try {
-      if (wait != null || putters.isEmpty()) {
+      if (first != null || putters.isEmpty()) {
         return;
       }
       putter = putters.iterator().next();
       first = putter;
-      started = BlockingCommand.start(connections, putter.put.request(false));
+    } finally {
+      lock.unlock();
+    }
+    if (putter.put.options().group() == null) {
+      block(putter);
+      return;
+    }
+    connections
+        .router()
+        .send(putter.put.request(true))
+        .whenComplete(
+            (answer, problem) -> {
+              if (isQueueFull(problem)) {
+                block(putter);
+              } else {
+                onBlockingReply(putter, answer, problem);
+              }
+            });
+  }
+
+  private void block(WaitingPut putter) {
+    BlockingCommand<List<String>> started =
+        BlockingCommand.start(connections, putter.put.request(false));
+    lock.lock();
+    try {
       wait = started;
     } finally {
       lock.unlock();
     }
-    started.result().whenComplete((answer, problem) -> onBlockingReply(putter, answer, problem));
+    if (putter.isAborted()) {
+      started.cancel();
+    }
+    AtomicReference<@Nullable Throwable> groupFull = new AtomicReference<>();
+    if (putter.put.options().group() != null) {
+      watchGroup(putter.put, started, groupFull);
+    }
+    started
+        .result()
+        .whenComplete(
+            (answer, problem) -> {
+              Throwable refusal = Replies.isFull(problem) ? groupFull.get() : null;
+              onBlockingReply(putter, answer, refusal == null ? problem : refusal);
+            });
+  }
+
+  /** Unblocks a put whose job group has filled up meanwhile, which the server does not report. */
+  private void watchGroup(
+      DefaultPut put, BlockingCommand<?> blocked, AtomicReference<@Nullable Throwable> groupFull) {
+    Runnable check =
+        () -> {
+          if (blocked.result().isDone()) {
+            return;
+          }
+          if (!hasFollowers() && put.runningJob() == null) {
+            watchGroup(put, blocked, groupFull);
+            return;
+          }
+          connections
+              .router()
+              .send(put.roomCheck())
+              .whenComplete(
+                  (room, problem) -> {
+                    if (Replies.isGroupLimit(problem)) {
+                      groupFull.set(problem);
+                      blocked.cancel();
+                    } else {
+                      watchGroup(put, blocked, groupFull);
+                    }
+                  });
+        };
+    connections.timer().after(GROUP_CHECK_NANOS, check);
+  }
+
+  private boolean hasFollowers() {
+    lock.lock();
+    try {
+      return putters.size() > 1;
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void onBlockingReply(
-      Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
-    List<Putter> unsent = new ArrayList<>();
+      WaitingPut putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+    List<WaitingPut> unsent = new ArrayList<>();
     lock.lock();
     try {
       putters.remove(putter);
@@ -138,7 +217,7 @@ final class PendingPuts {
       lock.unlock();
     }
     end(putter, answer, problem);
-    for (Putter later : unsent) {
+    for (WaitingPut later : unsent) {
       end(later, null, Replies.timedOut("no node accepted the put before this one in time"));
     }
     sendOldest();
@@ -148,7 +227,7 @@ final class PendingPuts {
    * Aborts a put that waits for room in the queue. One that waits locally fails at once; one that
    * is blocked at the server is unblocked, and may still succeed.
    */
-  private void abort(Putter putter) {
+  private void abort(WaitingPut putter) {
     BlockingCommand<?> atServer = null;
     boolean removed = false;
     lock.lock();
@@ -165,45 +244,6 @@ final class PendingPuts {
       atServer.cancel();
     } else if (removed) {
       end(putter, null, noRoom());
-    }
-  }
-
-  /**
-   * A running put. Completes with the reply, or with {@link QueueFullException} after {@link
-   * #abortWait}.
-   */
-  static final class Putter extends CompletableFuture<List<String>> {
-    private final PendingPuts owner;
-    private final DefaultPut put;
-    private volatile boolean aborted;
-
-    private Putter(PendingPuts owner, DefaultPut put) {
-      this.owner = owner;
-      this.put = put;
-    }
-
-    private boolean endIfAborted() {
-      if (aborted && !isDone()) {
-        finish(null, noRoom());
-      }
-      return isDone();
-    }
-
-    private void finish(@Nullable List<String> answer, @Nullable Throwable problem) {
-      if (problem != null) {
-        completeExceptionally(Futures.cause(problem));
-      } else {
-        complete(answer);
-      }
-    }
-
-    /**
-     * Stops waiting for room in the queue. The future completes soon: with the reply if the put
-     * succeeded after all, or else with a {@code QueueFullException}.
-     */
-    void abortWait() {
-      aborted = true;
-      owner.abort(this);
     }
   }
 }

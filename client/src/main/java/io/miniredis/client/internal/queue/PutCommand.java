@@ -25,12 +25,14 @@ import org.jspecify.annotations.Nullable;
  * the server can refuse its value, also check it in the starter's {@code TransactionPuts}.
  */
 public final class PutCommand {
-  /** Whether the command waits for room, fails without it, ignores MAXSIZE, or only probes. */
+  /** Whether the command waits for room, fails without it, ignores the limits, or only probes. */
   enum Mode {
     WAIT,
     NOWAIT,
     FORCE,
-    DRYRUN
+    DRYRUN,
+    /** A dry run that also fails without room. */
+    ROOM
   }
 
   private PutCommand() {}
@@ -54,6 +56,7 @@ public final class PutCommand {
           case NOWAIT -> head.add("NOWAIT");
           case FORCE -> head.add("FORCE");
           case DRYRUN -> head.add("FORCE").add("DRYRUN");
+          case ROOM -> head.add("DRYRUN");
         };
     if (isBatch) {
       addValues(tail, payloads);

@@ -21,6 +21,9 @@ final class PutFuture<R> extends CompletableFuture<R> {
    */
   volatile @Nullable String takenId;
 
+  /** Whether the put is sent with BYJOB: see {@link DefaultPut#nameRunningJob}. */
+  volatile boolean namesRunningJob;
+
   private volatile boolean aborted;
   private volatile Runnable endWait = () -> {};
 

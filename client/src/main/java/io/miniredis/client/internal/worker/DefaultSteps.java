@@ -15,6 +15,7 @@ import io.miniredis.client.Steps;
 import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.LogText;
+import io.miniredis.client.internal.RawJob;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Threads;
 import io.miniredis.client.internal.Utf8;
@@ -26,6 +27,7 @@ import io.miniredis.client.internal.queue.DefaultOutcome;
 import io.miniredis.client.internal.queue.DefaultPut;
 import io.miniredis.client.internal.queue.PutCommand;
 import io.miniredis.client.internal.queue.QueueCommands;
+import io.miniredis.client.internal.queue.RunningJobs;
 import io.miniredis.client.internal.worker.DefaultChildren.Section;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -145,7 +147,7 @@ final class DefaultSteps implements Steps {
   private <T> T runWork(String name, Callable<? extends T> work) {
     T value;
     try {
-      value = Threads.callAsCallback(work);
+      value = callAsJob(work);
     } catch (Throwable thrown) {
       byte[] failure = Suspension.isIn(thrown) ? null : StepFailures.encodeIfFinal(thrown);
       if (failure == null) {
@@ -157,6 +159,17 @@ final class DefaultSteps implements Steps {
     }
     runner.checkWorkComplete();
     return value;
+  }
+
+  /** The work may run in any thread, whose puts then count as those of the job. */
+  @NullUnmarked
+  private <T> T callAsJob(Callable<? extends T> work) throws Exception {
+    List<RawJob> outer = RunningJobs.handle(List.of(job.raw));
+    try {
+      return Threads.callAsCallback(work);
+    } finally {
+      RunningJobs.handle(outer);
+    }
   }
 
   @Override

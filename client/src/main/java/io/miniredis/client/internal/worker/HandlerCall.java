@@ -1,5 +1,8 @@
 package io.miniredis.client.internal.worker;
 
+import io.miniredis.client.internal.RawJob;
+import io.miniredis.client.internal.queue.RunningJobs;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -20,9 +23,12 @@ final class HandlerCall {
   /** Registers a call in this thread, and interrupts it at once if its jobs are already aborted. */
   static HandlerCall enter(List<LeasedJob> jobs) {
     HandlerCall call = new HandlerCall(jobs);
+    List<RawJob> running = new ArrayList<>(jobs.size());
     for (LeasedJob job : jobs) {
       job.call = call;
+      running.add(job.raw);
     }
+    RunningJobs.handle(running);
     if (jobs.get(0).isAborted()) {
       call.interruptIfAborted();
     }
@@ -61,6 +67,7 @@ final class HandlerCall {
    */
   synchronized void leave() {
     left = true;
+    RunningJobs.handle(List.of());
     if (Thread.currentThread().isInterrupted()) { // clearing is slow in a virtual thread
       Thread.interrupted();
     }

@@ -34,7 +34,8 @@ class DefaultQueueTest {
     queue.get();
     ClientState client = DefaultAsyncQueue.of(queue).client();
     Await.until(
-        "the pending calls to be removed", () -> client.puts.isEmpty() && client.gets.isEmpty());
+        "the pending calls to be removed",
+        () -> client.puts.isEmpty() && client.groupPuts.isEmpty() && client.gets.isEmpty());
   }
 
   @Test

@@ -1,0 +1,52 @@
+package io.miniredis.client.internal.queue;
+
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.internal.Utf8;
+import io.miniredis.client.internal.connection.RequestRouter;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Caches which queues have a GROUPSIZE. A refused put corrects an outdated "no". */
+final class GroupLimits {
+  private static final int MAX_QUEUES = 10_000;
+
+  private final RequestRouter router;
+  private final Map<String, CompletableFuture<Boolean>> byQueue = new ConcurrentHashMap<>();
+
+  GroupLimits(RequestRouter router) {
+    this.router = router;
+  }
+
+  /** Completes with false also if the server does not tell, as without the right to Q.INFO. */
+  CompletableFuture<Boolean> isLimited(String queue) {
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> known = withRoom().putIfAbsent(queue, answer);
+    if (known != null) {
+      return known;
+    }
+    router
+        .send(QueueCommands.info(Utf8.bytes(queue)))
+        .whenComplete(
+            (info, problem) -> answer.complete(problem == null && info.options().groupSize() > 0));
+    return answer;
+  }
+
+  /** Notes the options that this client gives to a queue. */
+  void onOptions(String queue, QueueOptions options) {
+    if (options.groupSize() > 0) {
+      markLimited(queue);
+    }
+  }
+
+  void markLimited(String queue) {
+    withRoom().put(queue, CompletableFuture.completedFuture(true));
+  }
+
+  private Map<String, CompletableFuture<Boolean>> withRoom() {
+    if (byQueue.size() > MAX_QUEUES) {
+      byQueue.clear();
+    }
+    return byQueue;
+  }
+}
