@@ -43,6 +43,7 @@ public record ListenerProperties(
     @Nullable GroupDead groupDead,
     @Nullable Duration dedup,
     @Nullable Long maxSize,
+    @Nullable Long groupSize,
     @Nullable Duration results,
     @Nullable DataSize historyBytes) {
 
@@ -110,6 +111,7 @@ public record ListenerProperties(
     options = with(options, groupDead, QueueOptions::withGroupDead);
     options = with(options, dedup, QueueOptions::withDedup);
     options = with(options, maxSize, QueueOptions::withMaxSize);
+    options = with(options, groupSize, QueueOptions::withGroupSize);
     options = with(options, results, QueueOptions::withResults);
     options = with(options, historyBytes, (to, size) -> to.withHistoryBytes(size.toBytes()));
     options = withRate(options, "rate", rate, options::withRate);

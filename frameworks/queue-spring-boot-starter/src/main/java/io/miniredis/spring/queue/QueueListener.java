@@ -131,6 +131,9 @@ public @interface QueueListener {
   /** The number of waiting jobs above which puts wait. */
   String maxSize() default "";
 
+  /** The number of waiting jobs of one job group above which its puts wait. */
+  String groupSize() default "";
+
   /** The time for which finished jobs and their results are kept. The default is 1h. */
   String results() default "";
 

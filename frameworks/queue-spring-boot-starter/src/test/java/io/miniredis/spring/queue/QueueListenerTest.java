@@ -265,6 +265,7 @@ class QueueListenerTest {
         groupLeased = "3",
         dedup = "9m",
         maxSize = "11",
+        groupSize = "10",
         results = "12h",
         historyBytes = "2KB")
     void work() {}
@@ -293,6 +294,7 @@ class QueueListenerTest {
                       .withGroupLeased(3)
                       .withDedup(Duration.ofMinutes(9))
                       .withMaxSize(11)
+                      .withGroupSize(10)
                       .withResults(Duration.ofHours(12))
                       .withHistoryBytes(2048);
               jobs(context).queue("expected", String.class).create(expected);
