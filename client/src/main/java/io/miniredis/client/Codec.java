@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Objects;
 
 /**
@@ -60,7 +59,9 @@ public interface Codec<T> {
         Objects.requireNonNull(payload, "it is null, which needs a JsonCodec");
         CharBuffer text = CharBuffer.wrap(payload.toCharArray());
         ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(text);
-        return Arrays.copyOf(bytes.array(), bytes.limit());
+        byte[] encoded = new byte[bytes.remaining()];
+        bytes.get(encoded);
+        return encoded;
       }
 
       @Override
