@@ -128,7 +128,7 @@ final class GroupPuts {
   }
 
   private Runnable takeFirst() {
-    WaitingPut first = unsent.remove(unsent.firstKey());
+    WaitingPut first = unsent.pollFirstEntry().getValue();
     sent.put(first, () -> {});
     boolean mayBlock = refusals > 0;
     return () -> {

@@ -56,6 +56,7 @@ import org.slf4j.MDC;
 import org.slf4j.helpers.BasicMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -269,6 +270,29 @@ class QueueListenerTest {
         results = "12h",
         historyBytes = "2KB")
     void work() {}
+  }
+
+  static class Splitter {
+    @Autowired QueueTemplate jobs;
+
+    @QueueListener(value = "parts", groupSize = "1")
+    void split(String payload) {
+      for (int i = 0; payload.equals("whole") && i < 3; i++) {
+        jobs.put("parts", "part", PutOptions.defaults().withGroup("acme"));
+      }
+    }
+  }
+
+  @Test
+  void aListenerNeverWaitsForItsOwnGroup() {
+    application
+        .withBean(Splitter.class)
+        .run(
+            context -> {
+              jobs(context).put("parts", "whole", PutOptions.defaults().withGroup("acme"));
+              server.awaitIdle("parts");
+              assertThat(admin(context, "parts").info().totalDone()).isEqualTo(4);
+            });
   }
 
   @Test
