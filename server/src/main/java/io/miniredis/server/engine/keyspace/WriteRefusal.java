@@ -24,7 +24,7 @@ public final class WriteRefusal {
   private static final String HALF_TRANSACTION =
       "MASTERDOWN Link with MASTER is down, and only a part of its last transaction was applied.";
   private static final String NO_DATA_YET =
-      "MASTERDOWN This replica has no data yet, since it has never synchronized with its master."
+      "MASTERDOWN This replica has no data yet: its first copy from the master has not arrived."
           + " Wait for master_link_status:up, or read from the master.";
 
   private final Config config;
