@@ -68,7 +68,7 @@ def misplaced_after_retry(client: Connection) -> tuple[int, int]:
     arrived = []
     while jobs := client.call("Q.GET", QUEUE, "COUNT", BATCH, "LEASE", 0, "NOWAIT"):
         arrived += [tuple(map(int, job[1][1:].split("."))) for job in jobs if not job[1].isdigit()]
-    return len(arrived), sum(a > b for a, b in zip(arrived, arrived[1:]))
+    return len(arrived), sum(a > b for a, b in itertools.pairwise(arrived))
 
 
 def outage(options: argparse.Namespace, figures: Figures, name: str, limit: int) -> None:
