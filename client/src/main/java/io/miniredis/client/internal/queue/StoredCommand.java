@@ -82,6 +82,11 @@ public record StoredCommand(
         && Replies.code(String.valueOf(problem.getMessage())).equals(Replies.BATCH_TOO_LARGE);
   }
 
+  /** Whether a put has failed because its job group is full, so that other groups may have room. */
+  public static boolean isGroupFull(Throwable problem) {
+    return String.valueOf(problem.getMessage()).startsWith("QUEUEFULL the group is full");
+  }
+
   /** Whether a value has failed because a put replaces its job when the running delivery ends. */
   public static boolean awaitsReplacement(Throwable problem) {
     return RetryableError.isForReplacement(String.valueOf(problem.getMessage()));

@@ -46,6 +46,8 @@ final class OutboxBatch {
     HELD,
     UNDELIVERABLE,
     FULL,
+    /** Its job group has no room. It is held, without an error. */
+    GROUP_FULL,
     UNANSWERED,
     /** Not sent, because its predecessor has to be sent again, or its page is stale. */
     SKIPPED;
@@ -142,7 +144,9 @@ final class OutboxBatch {
         || results.stream().anyMatch(Result::needsResending)) {
       return CompletableFuture.completedFuture(new Outcome(row, Result.SKIPPED, row.error()));
     }
-    if (results.contains(Result.HELD) || !Collections.disjoint(page.heldKeys(), row.keys())) {
+    if (results.contains(Result.HELD)
+        || results.contains(Result.GROUP_FULL)
+        || !Collections.disjoint(page.heldKeys(), row.keys())) {
       return CompletableFuture.completedFuture(new Outcome(row, Result.HELD, row.error()));
     }
     return send(row, false);
@@ -171,7 +175,8 @@ final class OutboxBatch {
       return new Outcome(row, Result.ACCEPTED, null);
     }
     if (problem instanceof QueueFullException) {
-      return new Outcome(row, Result.FULL, null);
+      return new Outcome(
+          row, StoredCommand.isGroupFull(problem) ? Result.GROUP_FULL : Result.FULL, null);
     }
     if (StoredCommand.awaitsReplacement(problem)) {
       return new Outcome(row, Result.HELD, null); // no error: it ends with the job's delivery

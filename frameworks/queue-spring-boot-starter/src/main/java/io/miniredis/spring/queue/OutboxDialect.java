@@ -12,6 +12,7 @@ enum OutboxDialect {
       "SELECT current_database() || '@' || EXTRACT(EPOCH FROM pg_postmaster_start_time())",
       "SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = '{table}'::regclass",
       "queue BETWEEN ? AND ? ORDER BY application, state, queue, id",
+      "job_group BETWEEN ? AND ?",
       // LATERAL makes one lookup for each value. CONCAT hides the other columns from the planner,
       // which might otherwise choose the index by queue, and visit all held rows.
       "SELECT v FROM unnest(ARRAY[{values}]) v, LATERAL (SELECT FROM {table} WHERE {column} = v"
@@ -27,6 +28,7 @@ enum OutboxDialect {
       "SELECT CONCAT(@@hostname, ':', @@port, ':', @@datadir, ':', RIGHT(UUID(), 12))",
       "SELECT CONCAT('`', DATABASE(), '`')",
       "queue = ? AND queue = ? ORDER BY id",
+      "job_group = ? AND job_group = ?",
       "SELECT DISTINCT {column} FROM {table} WHERE {column} IN ({values})"
           + " AND state = 'held' AND queue = ? AND application = ?",
       "DELETE o FROM (SELECT id FROM {table} FORCE INDEX (PRIMARY) WHERE {rows}) locked"
@@ -39,6 +41,7 @@ enum OutboxDialect {
       "SELECT CONCAT(DATABASE(), '@', DATABASE_PATH())",
       "SELECT QUOTE_IDENT(CURRENT_SCHEMA)",
       "queue BETWEEN ? AND ? ORDER BY application, state, queue, id",
+      "job_group BETWEEN ? AND ?",
       "SELECT DISTINCT {column} FROM {table} WHERE {column} IN ({values})"
           + " AND state = 'held' AND queue = ? AND application = ?",
       "DELETE FROM {table} WHERE id IN (SELECT id FROM {table} WHERE {rows})",
@@ -60,6 +63,11 @@ enum OutboxDialect {
    */
   final String inOrder;
 
+  /**
+   * The condition for a job group, which both parameters name. It is chosen like {@link #inOrder}.
+   */
+  final String ofGroup;
+
   /** Selects those values of a column that a held row of a queue and application has. */
   final String selectHeld;
 
@@ -74,6 +82,7 @@ enum OutboxDialect {
       String selectIdentity,
       String selectSchema,
       String inOrder,
+      String ofGroup,
       String selectHeld,
       String delete,
       String update) {
@@ -81,9 +90,19 @@ enum OutboxDialect {
     this.selectIdentity = selectIdentity;
     this.selectSchema = selectSchema;
     this.inOrder = inOrder;
+    this.ofGroup = ofGroup;
     this.selectHeld = selectHeld;
     this.delete = delete;
     this.update = update;
+  }
+
+  /** Whether a statement with NOWAIT has failed because a row is locked. */
+  boolean isLocked(SQLException failure) {
+    return switch (this) {
+      case POSTGRESQL -> "55P03".equals(failure.getSQLState());
+      case MYSQL -> failure.getErrorCode() == 3572 || failure.getErrorCode() == 1205; // or MariaDB
+      case H2 -> failure.getErrorCode() == 50200;
+    };
   }
 
   /** False only if a connection has certainly run no statement since its last transaction. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,8 +29,9 @@ import org.slf4j.LoggerFactory;
  * blocks between the steps, so that a full or silent queue, or a locked row, pauses only its own
  * lanes. {@link OutboxRetryPolicy} chooses the pauses. Only the relay's thread calls it.
  *
- * <p>A refused row and its successors become {@linkplain State#HELD held}, which takes them out of
- * the way of new rows. They do so in their order, so no held row has a ready predecessor.
+ * <p>A row that is refused, or whose job group is full, becomes {@linkplain State#HELD held} with
+ * its successors, which takes them out of the way of new rows. They do so in their order, so no
+ * held row has a ready predecessor.
  */
 final class OutboxLane {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxLane.class);
@@ -53,21 +55,26 @@ final class OutboxLane {
    * What the lanes of a relay share.
    *
    * @param onReply called in any thread when a lane has stopped waiting for the server
+   * @param onFullGroup called with the queue and the job group of a ready row that has become held
    */
   record Context(
-      OutboxTable table, OutboxConnection db, MiniRedisQueues client, Runnable onReply) {}
+      OutboxTable table,
+      OutboxConnection db,
+      MiniRedisQueues client,
+      Runnable onReply,
+      BiConsumer<String, String> onFullGroup) {}
 
   private final Context context;
   private final String queue;
   private final Kind kind;
   private final OutboxRetryPolicy policy = new OutboxRetryPolicy();
+  private final OutboxHeldRows held; // only a lane of that kind uses it
 
   private boolean mayHaveRows;
   private @Nullable OutboxBatch batch; // from its sending until its outcomes are recorded
   private CompletableFuture<?> server = CompletableFuture.completedFuture(null);
   private long notBefore = System.nanoTime();
   private long sentAt;
-  private long retriedUpTo; // the ID of the last held row that this round has retried
   private long readNanos;
   private @Nullable String failure;
 
@@ -75,11 +82,21 @@ final class OutboxLane {
     this.context = context;
     this.queue = queue;
     this.kind = kind;
+    held = new OutboxHeldRows(context.table, context.db, queue);
   }
 
   /** Notes that there may be new rows. */
   void wake() {
-    mayHaveRows = true;
+    if (kind == Kind.HELD) {
+      held.wake();
+    } else {
+      mayHaveRows = true;
+    }
+  }
+
+  /** Notes that a job group has just got held rows, and may have room again soon. */
+  void wake(String group) {
+    held.activate(group);
   }
 
   boolean isQueueFull() {
@@ -98,14 +115,13 @@ final class OutboxLane {
 
   /** Whether it has a reply to wait for, or a step that is due. */
   boolean isBusy() {
-    return !server.isDone() || nanosUntilDue() == 0;
+    return !server.isDone() || nanosUntilDue() == 0 || (failure == null && held.isUnderWay());
   }
 
   /** The time until {@link #step} has work; Long.MAX_VALUE if that needs a commit or a reply. */
   long nanosUntilDue() {
-    return (mayHaveRows || batch != null) && server.isDone()
-        ? Math.max(0, notBefore - System.nanoTime())
-        : Long.MAX_VALUE;
+    long untilWork = mayHaveRows || batch != null ? 0 : held.nanosUntilDue();
+    return server.isDone() ? Math.max(untilWork, notBefore - System.nanoTime()) : Long.MAX_VALUE;
   }
 
   /** How much longer the relay keeps its connection for the reply to this lane's page. */
@@ -115,7 +131,9 @@ final class OutboxLane {
 
   /** Whether it has had nothing to do for so long that its policy may be forgotten. */
   boolean isUnused() {
-    return !mayHaveRows && batch == null && System.nanoTime() - notBefore > UNUSED_NANOS;
+    return server.isDone()
+        && nanosUntilDue() == Long.MAX_VALUE
+        && System.nanoTime() - notBefore > UNUSED_NANOS;
   }
 
   void cancel() {
@@ -141,7 +159,6 @@ final class OutboxLane {
       Throwable redacted = OutboxConnection.redact(e);
       fail(redacted.toString(), redacted);
       mayHaveRows = true;
-      retriedUpTo = 0;
       pause = policy.afterObstacle();
     }
     notBefore = System.nanoTime() + pause;
@@ -165,12 +182,12 @@ final class OutboxLane {
     Page page =
         switch (kind) {
           case READY -> table.readFirst(db, queue, max);
-          case HELD -> table.scan(db, queue, State.HELD, row -> row.id() > retriedUpTo, max);
-          case VALUES -> table.scan(db, queue, State.READY, OutboxRow::isValue, max);
+          case HELD -> held.read(max);
+          case VALUES -> table.readValues(db, queue, max);
         };
     readNanos = System.nanoTime() - start;
     policy.recordRead(readNanos);
-    mayHaveRows = page.isCut() || page.rows().size() == max;
+    mayHaveRows = kind != Kind.HELD && (page.isCut() || page.rows().size() == max);
     if (page.rows().isEmpty()) {
       return plan(List.of(), false);
     }
@@ -198,14 +215,20 @@ final class OutboxLane {
       outcomes = List.of(new Outcome(first.row(), Result.HELD, first.error()));
     }
     List<OutboxRow> accepted = with(outcomes, Result.ACCEPTED).stream().map(Outcome::row).toList();
-    if (!accepted.isEmpty() && !context.table.delete(context.db, accepted)) {
+    boolean isDeleted = accepted.isEmpty() || context.table.delete(context.db, accepted);
+    if (!isDeleted || !recordRefusals(outcomes)) {
       if (policy.hasBackedOffFully()) {
         fail("another session has locked a row of queue " + queue + ": end its transaction", null);
       }
       return policy.afterObstacle();
     }
-    recordRefusals(outcomes);
     batch = null;
+    for (Outcome outcome : with(outcomes, Result.GROUP_FULL)) {
+      String group = outcome.row().group();
+      if (kind == Kind.READY && group != null) {
+        context.onFullGroup.accept(queue, group);
+      }
+    }
     return plan(outcomes, answered.page().isCut());
   }
 
@@ -215,8 +238,11 @@ final class OutboxLane {
 
   private record Change(State state, @Nullable String error, List<OutboxRow> rows) {}
 
-  /** Updates the rows in their order, with one statement for neighbors that change alike. */
-  private void recordRefusals(List<Outcome> outcomes) throws SQLException {
+  /**
+   * Updates the rows in their order, with one statement for neighbors that change alike. Returns
+   * false if one is locked, as when another instance does the same.
+   */
+  private boolean recordRefusals(List<Outcome> outcomes) throws SQLException {
     State before = kind == Kind.HELD ? State.HELD : State.READY;
     List<Change> changes = new ArrayList<>();
     Change last = null;
@@ -226,7 +252,7 @@ final class OutboxLane {
           switch (outcome.result()) {
             case ACCEPTED, UNANSWERED, SKIPPED -> null;
             case FULL -> before;
-            case HELD -> State.HELD;
+            case HELD, GROUP_FULL -> State.HELD;
             case UNDELIVERABLE -> State.UNDELIVERABLE;
           };
       if (after != null && (after != before || !Objects.equals(error, outcome.row().error()))) {
@@ -239,10 +265,13 @@ final class OutboxLane {
       }
     }
     for (Change change : changes) {
-      context.table.update(context.db, change.rows, change.state, change.error);
+      if (!context.table.update(context.db, change.rows, change.state, change.error)) {
+        return false;
+      }
     }
     logRefusals(changes, State.HELD, LOG::error);
     logRefusals(changes, State.UNDELIVERABLE, LOG::warn);
+    return true;
   }
 
   private void logRefusals(List<Change> changes, State state, Consumer<String> log) {
@@ -275,15 +304,16 @@ final class OutboxLane {
     }
     failure = null;
     int accepted = with(outcomes, Result.ACCEPTED).size();
+    if (kind == Kind.HELD) {
+      held.record(outcomes);
+      mayHaveRows = false;
+      policy.afterPage(outcomes.size(), isCut);
+      return OutboxRetryPolicy.heldPause(readNanos, outcomes.size(), accepted);
+    }
     if (!with(outcomes, Result.FULL).isEmpty()) {
       return policy.afterFullQueue(accepted);
     }
     long pause = policy.afterPage(outcomes.size(), isCut);
-    if (kind == Kind.HELD) {
-      mayHaveRows |= accepted > 0;
-      boolean continues = mayHaveRows && !outcomes.isEmpty();
-      retriedUpTo = continues ? outcomes.get(outcomes.size() - 1).row().id() : 0;
-    }
     return kind == Kind.READY || accepted > 0 ? pause : OutboxRetryPolicy.pollPause(readNanos);
   }
 }

@@ -150,7 +150,8 @@ final class OutboxRelay {
 
     private final OutboxConnection db = connections.get();
     private final OutboxLane.Context context =
-        new OutboxLane.Context(table, db, client, work::release);
+        new OutboxLane.Context(
+            table, db, client, work::release, (queue, group) -> lane(queue, Kind.HELD).wake(group));
     private final Map<Key, OutboxLane> lanes = new LinkedHashMap<>();
     private final Set<String> queuesWithValues = new HashSet<>();
     private long nextSurvey = System.nanoTime();
@@ -206,7 +207,7 @@ final class OutboxRelay {
         lane(queue, Kind.READY).wake();
       }
       long bytes = lanes.values().stream().mapToLong(OutboxLane::bytes).sum();
-      for (OutboxLane lane : lanes.values()) {
+      for (OutboxLane lane : List.copyOf(lanes.values())) { // a step may add a lane
         bytes -= lane.bytes();
         if (loop == this && lane.step(bytes < MAX_BYTES_IN_MEMORY)) {
           lastSignOfLife = System.nanoTime();

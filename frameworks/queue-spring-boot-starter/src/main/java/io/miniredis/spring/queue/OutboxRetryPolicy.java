@@ -54,6 +54,20 @@ final class OutboxRetryPolicy {
     return backoff == MAX_BACKOFF;
   }
 
+  /** Whether the last page has had an accepted row, or no obstacle. */
+  boolean hasJustProgressed() {
+    return backoff <= MIN_BACKOFF;
+  }
+
+  /**
+   * The pause after a page of held rows. Attempts that fail take at most a quarter of the relay's
+   * time, so that full job groups do not slow the others.
+   */
+  static long heldPause(long readNanos, int rows, int accepted) {
+    long wasted = rows == 0 ? readNanos : readNanos * (rows - accepted) / rows;
+    return Math.min(3 * wasted, MAX_POLL_PAUSE);
+  }
+
   void recordRead(long nanos) {
     System.arraycopy(lastReads, 0, lastReads, 1, lastReads.length - 1);
     lastReads[0] = nanos;

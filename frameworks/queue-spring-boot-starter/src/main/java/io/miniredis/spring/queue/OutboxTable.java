@@ -50,14 +50,14 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
       "id, CONCAT(created_at, ''), queue, job_group, job_id, error, command, byte_count";
 
   private static final int INLINE_BYTES = 8 << 10;
-  private static final long PAGE_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+  static final long PAGE_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
   private static final int FIRST_SCAN_ROWS = 1000;
 
   /** The column {@code state}. */
   enum State {
     /** Not refused so far. */
     READY,
-    /** Refused, or behind such a row of its job group or job. */
+    /** Refused, waiting for room in its job group, or behind such a row of its job group or job. */
     HELD,
     /** A value that its job can never take. It is not retried, and holds up nothing. */
     UNDELIVERABLE;
@@ -182,19 +182,18 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   /** Returns the first ready rows of a queue. */
   Page readFirst(OutboxConnection db, String queue, int max) throws SQLException {
     int inlineBytes = (int) Math.min(INLINE_BYTES, PAGE_BYTES / max);
-    return load(db, queue, select(db, queue, State.READY, row -> true, max, max, inlineBytes));
+    return load(db, queue, select(db, queue, row -> true, max, max, inlineBytes));
   }
 
   /**
-   * Returns the first rows that match {@code wanted}. To keep the order, it leaves out a row if it
-   * has left out an earlier one of the same job group or job.
+   * Returns the first ready values of a queue. To keep the order, it leaves out a row if it has
+   * left out an earlier one of the same job group or job.
    */
-  Page scan(OutboxConnection db, String queue, State state, Predicate<OutboxRow> wanted, int max)
-      throws SQLException {
+  Page readValues(OutboxConnection db, String queue, int max) throws SQLException {
     // Each attempt starts at the first row. A query that continued an earlier one might find a row
     // whose predecessor the earlier one could not see yet.
     for (long limit = FIRST_SCAN_ROWS; ; limit *= 16) {
-      Selection found = select(db, queue, state, wanted, max, limit, -1);
+      Selection found = select(db, queue, OutboxRow::isValue, max, limit, -1);
       if (found.isComplete) {
         return load(db, queue, found);
       }
@@ -204,24 +203,22 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   private Selection select(
       OutboxConnection db,
       String queue,
-      State state,
       Predicate<OutboxRow> wanted,
       int max,
       long limit,
       int inlineBytes)
       throws SQLException {
-    String ifSmall = "CASE WHEN byte_count <= " + inlineBytes + " THEN ";
     String sql =
-        ("SELECT " + HEAD + ", format, " + ifSmall + "arguments END, " + ifSmall + "payload END,")
-            + (" (SELECT id" + firstRows(State.HELD, 1) + ") AS first_held")
-            + firstRows(state, limit);
+        selectRows(inlineBytes)
+            + (", (SELECT id" + firstRows(State.HELD, 1) + ") AS first_held")
+            + firstRows(State.READY, limit);
     List<OutboxRow> rows = new ArrayList<>();
     Set<String> passed = new HashSet<>();
     boolean[] anyHeld = {false};
     Reader reader =
         result -> {
           OutboxRow row = head(result);
-          anyHeld[0] = state == State.READY && result.getObject(12) != null;
+          anyHeld[0] = result.getObject(12) != null;
           if (wanted.test(row) && Collections.disjoint(passed, row.keys())) {
             rows.add(row);
           } else {
@@ -232,6 +229,67 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     List<String> parameters = List.of(application, queue, queue, application, queue, queue);
     long count = db.execute(sql, parameters, reader, 0, limit > Math.max(max, FIRST_SCAN_ROWS));
     return new Selection(rows, rows.size() == max || count < limit, anyHeld[0]);
+  }
+
+  /** The start of a query for what {@link #head} reads. */
+  private static String selectRows(int inlineBytes) {
+    String ifSmall = "CASE WHEN byte_count <= " + inlineBytes + " THEN ";
+    return "SELECT " + HEAD + ", format, " + ifSmall + "arguments END, " + ifSmall + "payload END";
+  }
+
+  /** Returns the first held rows of a job group, without their content. */
+  List<OutboxRow> heldOfGroup(OutboxConnection db, String queue, String group, int max)
+      throws SQLException {
+    return selectHeld(db, queue, dialect.ofGroup, List.of(group, group), max);
+  }
+
+  /**
+   * Returns held rows by job group and ID, without their content.
+   *
+   * @param after null to start with the first group
+   */
+  List<OutboxRow> heldByGroup(OutboxConnection db, String queue, @Nullable String after, int max)
+      throws SQLException {
+    return after == null
+        ? selectHeld(db, queue, "job_group IS NOT NULL", List.of(), max)
+        : selectHeld(db, queue, "job_group > ?", List.of(after), max);
+  }
+
+  /** Returns the held rows without a job group that follow an ID, without their content. */
+  List<OutboxRow> heldWithoutGroup(OutboxConnection db, String queue, long after, int max)
+      throws SQLException {
+    return selectHeld(db, queue, "job_group IS NULL AND id > ?", List.of(after), max);
+  }
+
+  /** CONCAT keeps the planner from the index by queue, where it would visit all held rows. */
+  private List<OutboxRow> selectHeld(
+      OutboxConnection db, String queue, String condition, List<?> values, int max)
+      throws SQLException {
+    String sql =
+        (selectRows(-1) + " FROM " + name + " WHERE " + condition)
+            + " AND state = 'held' AND queue = ? AND CONCAT(application, '') = ?"
+            + (" ORDER BY job_group, state, queue, application, id LIMIT " + max);
+    List<Object> parameters = new ArrayList<>(values);
+    parameters.addAll(List.of(queue, application));
+    List<OutboxRow> rows = new ArrayList<>();
+    db.execute(sql, parameters, row -> rows.add(head(row)));
+    return rows;
+  }
+
+  /** Returns, for the jobs of some rows, the ID of the first held row that is not one of these. */
+  Map<String, Long> firstOtherHeldOfJobs(OutboxConnection db, String queue, List<OutboxRow> rows)
+      throws SQLException {
+    Map<String, Long> first = new HashMap<>();
+    if (!rows.isEmpty()) {
+      String sql =
+          ("SELECT job_id, MIN(id) FROM " + name + " WHERE job_id" + in(rows, row -> "?"))
+              + " AND state = 'held' AND CONCAT(queue, '') = ? AND CONCAT(application, '') = ?"
+              + (" AND id + 0 NOT" + in(rows, row -> Long.toString(row.id())) + " GROUP BY job_id");
+      List<String> parameters = new ArrayList<>(rows.stream().map(OutboxRow::jobId).toList());
+      parameters.addAll(List.of(queue, application));
+      db.execute(sql, parameters, row -> first.put(row.getString(1), row.getLong(2)) == null);
+    }
+    return first;
   }
 
   private String firstRows(State state, long limit) {
@@ -266,7 +324,19 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     while (fitting < found.rows.size() && bytes < PAGE_BYTES) {
       bytes += found.rows.get(fitting++).bytes();
     }
-    List<OutboxRow> heads = found.rows.subList(0, fitting);
+    List<OutboxRow> rows = withContent(db, found.rows.subList(0, fitting));
+    // Held rows are looked up after the page was read. Before, one could have become held
+    // meanwhile.
+    Set<String> heldKeys = new HashSet<>();
+    if (found.anyHeld) {
+      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId));
+      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group));
+    }
+    return new Page(rows, heldKeys, rows.size() < found.rows.size());
+  }
+
+  /** Reads the content that rows lack, and leaves out the rows that are gone. */
+  List<OutboxRow> withContent(OutboxConnection db, List<OutboxRow> heads) throws SQLException {
     List<OutboxRow> lacking = heads.stream().filter(row -> row.content() == null).toList();
     Map<Long, @Nullable Content> contents = new HashMap<>();
     if (!lacking.isEmpty()) {
@@ -276,7 +346,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
             contents.put(row.getLong(1), content(row, 2));
             return true;
           };
-      db.execute(sql, List.of(), reader, bytes, false);
+      db.execute(sql, List.of(), reader, OutboxRow.bytes(heads), false);
     }
     List<OutboxRow> rows = new ArrayList<>();
     for (OutboxRow row : heads) {
@@ -285,14 +355,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
         rows.add(row.with(content));
       }
     }
-    // Held rows are looked up after the page was read. Before, one could have become held
-    // meanwhile.
-    Set<String> heldKeys = new HashSet<>();
-    if (found.anyHeld) {
-      heldKeys.addAll(held(db, queue, "job_id", rows, OutboxRow::jobId));
-      heldKeys.addAll(held(db, queue, "job_group", rows, OutboxRow::group));
-    }
-    return new Page(rows, heldKeys, rows.size() < found.rows.size());
+    return rows;
   }
 
   /** Returns those {@linkplain OutboxRow#keys keys} of a column that a held row has too. */
@@ -383,11 +446,22 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
         || db.execute("SELECT id FROM " + name + " WHERE " + is(rows), List.of(), NO_ROWS) == 0;
   }
 
-  /** Sets the state and the error of all the rows, or fails at once if one of them is locked. */
-  void update(OutboxConnection db, List<OutboxRow> rows, State state, @Nullable String error)
+  /**
+   * Sets the state and the error of all the rows, or of none if one is locked: it then returns
+   * false.
+   */
+  boolean update(OutboxConnection db, List<OutboxRow> rows, State state, @Nullable String error)
       throws SQLException {
     String sql = locking(dialect.update.replace("{set}", "state = ?, error = ?"), rows, "NOWAIT");
-    db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
+    try {
+      db.execute(sql, Arrays.asList(state.text(), error), NO_ROWS);
+      return true;
+    } catch (SQLException e) {
+      if (dialect.isLocked(e)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /** The LIMIT makes MySQL run the subquery by itself, instead of merging it into the join. */

@@ -15,5 +15,5 @@ CREATE TABLE mini_redis_outbox (
   payload     VARBINARY NOT NULL
 );
 CREATE INDEX mini_redis_outbox_by_queue ON mini_redis_outbox (application, state, queue, id);
-CREATE INDEX mini_redis_outbox_by_group ON mini_redis_outbox (job_group, state, queue, application);
+CREATE INDEX mini_redis_outbox_by_group ON mini_redis_outbox (job_group, state, queue, application, id);
 CREATE INDEX mini_redis_outbox_by_job ON mini_redis_outbox (job_id);

@@ -15,5 +15,6 @@ CREATE TABLE mini_redis_outbox (
   payload     BYTEA NOT NULL
 );
 CREATE INDEX mini_redis_outbox_by_queue ON mini_redis_outbox (application, state, queue, id);
-CREATE INDEX mini_redis_outbox_by_group ON mini_redis_outbox (job_group) WHERE state = 'held';
+CREATE INDEX mini_redis_outbox_by_group ON mini_redis_outbox (job_group, queue, application, id)
+  WHERE state = 'held';
 CREATE INDEX mini_redis_outbox_by_job ON mini_redis_outbox (job_id) WHERE state = 'held';

@@ -13,6 +13,7 @@ import io.miniredis.client.JobState;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
+import io.miniredis.client.Worker;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Sample;
@@ -525,6 +526,102 @@ abstract class OutboxContract {
   }
 
   @Test
+  void aFullGroupWaitsInTheTableInOrderWhileOthersPass() {
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
+    Shop shop = shop().start();
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "a1", GROUPED);
+          shop.jobs.put("q", "a2", GROUPED.withId("second"));
+          shop.jobs.send("q", "second", "answer", "after its job");
+          shop.jobs.put("q", "other", PLAIN.withGroup("other"));
+        });
+    awaitRelay();
+    shop.commit(() -> shop.jobs.put("q", "a3", GROUPED));
+    shop.commit(() -> shop.jobs.put("q", "free"));
+
+    assertThat(sent()).containsExactlyInAnyOrder("a1", "other", "free");
+    assertThat(shop.rows()).isEqualTo(3);
+    assertThat(shop.gauge("refused")).isZero();
+    assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+
+    queue("q").taskDone(queue("q").getNowait());
+    awaitRelay();
+    assertThat(queue("q").admin().job("second").orElseThrow().sent()).containsExactly("answer");
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "0");
+    awaitRelay();
+    assertThat(drain()).containsSubsequence("a2", "a3").hasSize(4);
+    assertThat(shop.rows()).isZero();
+  }
+
+  @Test
+  void aRowWaitsForAnEarlierOneOfItsJobInAnotherGroup() {
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
+    Shop shop = shop().start();
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "fills it", GROUPED);
+          shop.jobs.put("q", "waits", GROUPED);
+          shop.jobs.put("q", "old", GROUPED.withReplace("doc"));
+          shop.jobs.put("q", "new", PLAIN.withGroup("a").withReplace("doc"));
+        });
+    assertThat(sent()).containsExactly("fills it");
+
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "0");
+    awaitRelay();
+    assertThat(drain()).containsExactlyInAnyOrder("fills it", "waits", "new");
+  }
+
+  @Test
+  @Tag("slow")
+  void aGroupThatRecoversPassesALargeBacklogAndManyFullGroups() {
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
+    Shop shop = shop().start();
+    shop.context.stop();
+    shop.commit(
+        () -> {
+          IntStream.range(0, 2000).forEach(i -> shop.jobs.put("q", "a", GROUPED));
+          IntStream.range(0, 600)
+              .forEach(i -> shop.jobs.put("q", "a", PLAIN.withGroup("h" + i / 2)));
+          shop.jobs.put("q", "a", PLAIN.withGroup("z").withId("first"));
+          shop.jobs.put("q", "a", PLAIN.withGroup("z").withId("last"));
+        });
+    shop.context.start();
+    Await.patiently("each group has a job", () -> shop.rows() == 2300);
+
+    server.execute("Q.CANCEL", "q", "first");
+
+    Await.patiently("the last group goes on", () -> queue("q").admin().job("last").isPresent());
+    assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+  }
+
+  @Test
+  void aListenerThatPutsIntoItsOwnFullGroupDoesNotWait() {
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
+    Shop shop = shop().start();
+    List<String> handled = new CopyOnWriteArrayList<>();
+    var worker =
+        Worker.builder(
+            shop.jobs.queue("q", String.class),
+            job -> {
+              handled.add(job.payload());
+              if (job.payload().equals("first")) {
+                shop.commit(
+                    () -> {
+                      shop.jobs.put("q", "second", GROUPED);
+                      afterCommit(() -> shop.jobs.put("q", "third", GROUPED));
+                    });
+              }
+            });
+
+    try (var started = worker.start()) {
+      shop.jobs.put("q", "first", GROUPED);
+      Await.until("all have run", () -> handled.size() == 3);
+    }
+    assertThat(handled).containsExactly("first", "second", "third");
+  }
+
+  @Test
   void aValueThatFindsNoJobStaysWithItsErrorButReachesNoLaterJob() {
     Shop shop = shop().start();
     shop.commit(() -> assertThat(shop.jobs.send("q", "order", "approval", "stale")).isEmpty());
@@ -631,6 +728,25 @@ abstract class OutboxContract {
     }
   }
 
+  @Test
+  void aRowThatAnotherInstanceIsMarkingAsHeldIsNoFailure() throws SQLException {
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
+    Shop shop = shop().start();
+    shop.context.stop();
+    shop.jobs.put("q", "fills it", GROUPED);
+    shop.commit(() -> shop.jobs.put("q", "waits", GROUPED));
+    try (Connection other = lock(shop.database.queryForObject(ALL_ROWS, Long.class))) {
+      String log =
+          Logs.of(
+              () -> {
+                shop.context.start();
+                shop.context.stop();
+              });
+      other.rollback();
+      assertThat(log).doesNotContain("wait in the outbox");
+    }
+  }
+
   Connection lock(long id) throws SQLException {
     Connection operator = DriverManager.getConnection(url());
     operator.setAutoCommit(false);
@@ -732,10 +848,11 @@ abstract class OutboxContract {
     assertThat(sent()).isEmpty();
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"MAXSIZE", "GROUPSIZE"})
   @Tag("slow")
-  void twoInstancesKeepTheOrderOfGroupsThroughFullQueuesRefusalsAndLostReplies() {
-    server.execute("Q.ALTER", "q", "MAXSIZE", "7");
+  void twoInstancesKeepTheOrderOfGroupsThroughFullQueuesRefusalsAndLostReplies(String limit) {
+    server.execute("Q.ALTER", "q", limit, "7");
     List<Shop> instances = List.of(shop().start(), shop().start());
     int orders = Sample.count(240);
     List<CompletableFuture<Void>> producers = new ArrayList<>();

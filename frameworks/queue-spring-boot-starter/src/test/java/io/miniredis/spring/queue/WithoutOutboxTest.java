@@ -153,6 +153,25 @@ class WithoutOutboxTest {
     }
   }
 
+  @Test
+  void itPassesTheSizeOfItsGroupToo() {
+    try (MiniRedis server = MiniRedis.builder().start();
+        Shop shop = shop(server).start()) {
+      server.execute("Q.CREATE", "q", "GROUPSIZE", "1");
+      Runnable put = () -> shop.jobs.put("q", "a", PutOptions.defaults().withGroup("g"));
+      put.run();
+
+      shop.commit(
+          () -> {
+            put.run();
+            Shop.afterCommit(put);
+            Shop.listen(TransactionPhase.AFTER_COMMIT, put);
+          });
+
+      assertThat(size(server)).isEqualTo(4);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "REPLICAOF 127.0.0.1 1,              REPLICAOF NO ONE,                   READONLY",
