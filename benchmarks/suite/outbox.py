@@ -31,7 +31,7 @@ POOLS = {1: 70, 2: 70, 3: 80, 10: 90}  # the load in percent, by the number of c
 OUTBOX, NO_OUTBOX, WOKEN, IDLE = "with the outbox", "without it", "db-scheduler, woken", "db-scheduler, idle"
 SETTINGS = {
     OUTBOX: ["--mini-redis.queue.outbox.enabled=true", "--mini-redis.queue.outbox.initialize-schema=always"],
-    NO_OUTBOX: [],
+    NO_OUTBOX: ["--mini-redis.queue.outbox.enabled=false"],
     WOKEN: ["--mini-redis.queue.enabled=false", "--db-scheduler=woken"],
     IDLE: ["--mini-redis.queue.enabled=false", "--db-scheduler=idle"],
 }

@@ -56,10 +56,9 @@ class OrdersTest {
 
   @Test
   void everyCommittedOrderIsProcessedAndNoOther(@TempDir Path directory) throws Exception {
+    String lease = "--mini-redis.queue.defaults.lease=" + (ROUNDS == 1 ? "3s" : "10s");
     List<String> properties =
-        List.of(
-            "--mini-redis.queue.outbox.enabled=" + OUTBOX,
-            "--mini-redis.queue.defaults.lease=" + (ROUNDS == 1 ? "3s" : "10s"));
+        OUTBOX ? List.of(lease) : List.of(lease, "--mini-redis.queue.outbox.enabled=false");
     try (Deployment started =
             new Deployment(directory, properties, Boolean.getBoolean("orders.lazy"));
         MiniRedisQueues queues =

@@ -118,7 +118,6 @@ class QueueStarterTest {
   @SpringBootTest(
       classes = Mailer.class,
       properties = {
-        "mini-redis.queue.outbox.enabled=true",
         // As with Flyway, the table is there only after the database has been initialized.
         "mini-redis.queue.outbox.initialize-schema=never",
         "spring.sql.init.schema-locations=classpath:io/miniredis/spring/queue/schema-h2.sql"

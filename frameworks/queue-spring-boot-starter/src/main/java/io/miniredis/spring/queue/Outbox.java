@@ -1,5 +1,7 @@
 package io.miniredis.spring.queue;
 
+import static io.miniredis.client.internal.LogText.escape;
+
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
 import io.miniredis.client.internal.queue.FrameworkSupport;
@@ -12,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,8 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   private final OutboxLocation location;
   private final OutboxRelay relay;
   private final OutboxLatePuts latePuts;
+  private final boolean isRequired;
+  private final AtomicBoolean hasBypassed = new AtomicBoolean();
   private Runnable detach = () -> {};
   private long lastCommitAtStop;
   private volatile boolean destroyed;
@@ -64,6 +69,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
       throws SQLException, IOException {
     this.beans = beans;
     this.client = client;
+    isRequired = QueueSettings.requiresOutbox(environment);
     DataSource dataSource = findDataSource(environment, beans);
     OutboxDialect dialect;
     boolean isInMemory;
@@ -80,7 +86,10 @@ final class Outbox implements SmartLifecycle, DisposableBean {
             environment, "outbox.initialize-schema", Initialization.class, Initialization.EMBEDDED);
     try (OutboxConnection db = connections.get()) {
       table =
-          new OutboxTable(dialect, tableName(environment), applicationName(environment))
+          new OutboxTable(
+                  dialect,
+                  tableName(environment),
+                  dialect.storable(applicationName(environment), db))
               .open(
                   db,
                   mode == Initialization.ALWAYS || (mode == Initialization.EMBEDDED && isInMemory));
@@ -88,7 +97,7 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     location = new OutboxLocation(dialect, connections);
     relay = new OutboxRelay(table, location, connections, client);
     lastCommitAtStop = relay.lastCommit();
-    latePuts = new OutboxLatePuts(dataSource, table, location, relay, client);
+    latePuts = new OutboxLatePuts(dataSource, table, location, relay, client, isRequired);
   }
 
   private static DataSource findDataSource(Environment environment, BeanFactory beans) {
@@ -136,43 +145,49 @@ final class Outbox implements SmartLifecycle, DisposableBean {
     return latePuts.pending();
   }
 
-  /** As {@link #add(OutboxRow, TransactionState)}, for a put. */
+  /** As {@link #add(String, Supplier, TransactionState)}, for a put. */
   boolean add(Put put, TransactionState state) {
     if (!FrameworkSupport.isOf(put, client)) {
-      throw new IllegalStateException(
+      return bypass(
           "the outbox sends with the primary MiniRedisQueues bean, but the "
               + put
               + " uses another one: use the primary one, or add withImmediate()");
     }
-    return add(OutboxRow.of(put), state);
+    return add(put.queue(), () -> OutboxRow.of(put), state);
   }
 
   /**
-   * Adds a row to an open transaction. Returns false if the put has to go without the outbox, since
-   * it cannot be told in time whether the transaction is in the relay's database.
+   * Adds a row to an open transaction. Returns false if the put has to go without the outbox: the
+   * transaction cannot hold it, or it cannot be told in time whether it is in the relay's database.
    *
-   * @throws IllegalStateException if the table is missing, or is not part of the transaction
+   * @throws IllegalStateException if the table is missing, or if the outbox is required, and the
+   *     transaction cannot hold the row
    * @throws DataAccessException if the database fails
    */
-  boolean add(OutboxRow row, TransactionState state) {
+  boolean add(String queue, Supplier<OutboxRow> encoder, TransactionState state) {
+    if (!isRequired && !OutboxRow.canName(queue)) {
+      return bypass("the name of queue " + escape(queue) + " does not fit in the outbox's table");
+    }
+    OutboxRow row = encoder.get();
     if (!state.isWatched()) {
-      throw refusal(row, "the manager of this transaction is not a bean. Declare it as one");
+      return refuse(row, "the manager of this transaction is not a bean. Declare it as one");
     }
     ConnectionHolder holder = connectionOf(state);
     if (holder == null) {
-      throw refusal(row, "this transaction does not include the outbox's DataSource");
+      return refuse(row, "this transaction does not include the outbox's DataSource");
     }
     Rows rows = Rows.of(state, relay);
     holder.requested();
     try {
       Connection connection = holder.getConnection();
       if (rows.list.isEmpty() && !location.isReachedBy(connection)) {
-        if (!location.refresh()) {
+        // The lookup takes a second connection, which is too much for each put of another database.
+        if ((isRequired || !hasBypassed.get()) && !location.refresh()) {
           LOG.warn("The relay's database cannot be compared now, so {} bypasses the outbox", row);
           return false;
         }
         if (!location.isReachedBy(connection)) {
-          throw refusal(row, "this transaction is routed to another database");
+          return refuse(row, "this transaction is routed to another database");
         }
       }
       table.insert(connection, row, holder.hasTimeout() ? holder.getTimeToLiveInSeconds() : 0);
@@ -199,8 +214,22 @@ final class Outbox implements SmartLifecycle, DisposableBean {
         : null;
   }
 
-  private static IllegalStateException refusal(OutboxRow row, String reason) {
-    return new IllegalStateException(
+  /** Returns false, so that the put goes without the outbox. Throws if the outbox is required. */
+  private boolean bypass(String reason) {
+    if (isRequired) {
+      throw new IllegalStateException(reason);
+    }
+    if (!hasBypassed.getAndSet(true)) {
+      LOG.warn(
+          "A put bypasses the outbox, so a crash after its commit can lose the job. This is logged"
+              + " only once: {}",
+          reason);
+    }
+    return false;
+  }
+
+  private boolean refuse(OutboxRow row, String reason) {
+    return bypass(
         "cannot write "
             + row
             + " to the outbox: "

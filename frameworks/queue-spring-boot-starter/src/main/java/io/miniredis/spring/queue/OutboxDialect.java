@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.springframework.util.ClassUtils;
 
 /** What differs between the databases, apart from how {@link OutboxConnection} runs a statement. */
@@ -94,6 +95,20 @@ enum OutboxDialect {
     this.selectHeld = selectHeld;
     this.delete = delete;
     this.update = update;
+  }
+
+  /** The end of a query for its first rows. H2 has no LIMIT in some compatibility modes. */
+  String limit(long rows) {
+    return this == H2 ? " FETCH FIRST " + rows + " ROWS ONLY" : " LIMIT " + rows;
+  }
+
+  /** Returns a name as it can be stored. H2 in Oracle mode takes an empty text for NULL. */
+  String storable(String name, OutboxConnection db) throws SQLException {
+    return this == H2
+            && name.isEmpty()
+            && db.execute("SELECT 1 WHERE '' IS NULL", List.of(), OutboxConnection.NO_ROWS) > 0
+        ? " "
+        : name;
   }
 
   /** Whether a statement with NOWAIT has failed because a row is locked. */

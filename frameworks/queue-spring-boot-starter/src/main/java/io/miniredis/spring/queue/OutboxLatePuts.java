@@ -44,8 +44,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *   <li>If that fate is unknown, the put is sent as without the outbox.
  * </ul>
  *
- * <p>After a transaction in another database, a put is also sent directly. If that fails, it is
- * stored with a connection of the outbox's pool.
+ * <p>After a transaction in another database, a put is also sent directly. If that fails and the
+ * outbox is required, it is stored with a connection of the outbox's pool.
  */
 final class OutboxLatePuts {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxLatePuts.class);
@@ -60,6 +60,7 @@ final class OutboxLatePuts {
   private final OutboxLocation location;
   private final OutboxRelay relay;
   private final MiniRedisQueues client;
+  private final boolean isRequired;
   private final AtomicInteger pending = new AtomicInteger();
   private final Sender prompt = new Sender(PROMPT, false);
 
@@ -75,12 +76,14 @@ final class OutboxLatePuts {
       OutboxTable table,
       OutboxLocation location,
       OutboxRelay relay,
-      MiniRedisQueues client) {
+      MiniRedisQueues client,
+      boolean isRequired) {
     this.dataSource = dataSource;
     this.table = table;
     this.location = location;
     this.relay = relay;
     this.client = client;
+    this.isRequired = isRequired;
   }
 
   /** The number of rows that wait in memory for the end of their transaction's callbacks. */
@@ -125,6 +128,9 @@ final class OutboxLatePuts {
 
   /** Adds a row although the connection of its transaction, if any, is in another database. */
   private boolean addElsewhere(OutboxRow row, @Nullable ConnectionHolder own) throws SQLException {
+    if (!isRequired) {
+      return false; // like the puts within that transaction, whose order it then keeps
+    }
     if (prompt.send(row) == null) {
       return true;
     }

@@ -63,7 +63,7 @@ record OutboxRow(
 
   static OutboxRow of(StoredCommand command, @Nullable String group, String jobId) {
     String queue = command.queue();
-    if (queue.length() > MAX_QUEUE_LENGTH || queue.indexOf('\0') >= 0) {
+    if (!canName(queue)) {
       throw new IllegalArgumentException(
           "the outbox takes queue names of up to "
               + MAX_QUEUE_LENGTH
@@ -90,6 +90,10 @@ record OutboxRow(
         command.name(),
         arguments.length() + payload.length,
         new Content(FORMAT, arguments, payload));
+  }
+
+  static boolean canName(String queue) {
+    return queue.length() <= MAX_QUEUE_LENGTH && queue.indexOf('\0') < 0;
   }
 
   static long bytes(List<OutboxRow> rows) {

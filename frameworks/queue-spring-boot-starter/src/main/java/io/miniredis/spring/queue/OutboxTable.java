@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -51,6 +52,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
 
   private static final int INLINE_BYTES = 8 << 10;
   static final long PAGE_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+  private static final int MAX_INDEX_PREFIX = 54;
   private static final int FIRST_SCAN_ROWS = 1000;
 
   /** The column {@code state}. */
@@ -106,7 +108,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
             new ClassPathResource(dialect.script, OutboxTable.class.getClassLoader())
                 .getContentAsString(UTF_8)
                 .replace(DEFAULT_NAME + " ", name + " ")
-                .replace(DEFAULT_NAME + "_by_", name.replace('.', '_') + "_by_");
+                .replace(DEFAULT_NAME + "_by_", indexPrefix() + "_by_");
         ScriptUtils.executeSqlScript(db.jdbc(), new ByteArrayResource(script.getBytes(UTF_8)));
       }
     } catch (SQLException | ScriptException e) {
@@ -120,10 +122,31 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
       }
       OutboxTable qualified = new OutboxTable(dialect, String.join("", schema) + name, application);
       qualified.check(db);
+      qualified.rehearse(db);
       return qualified;
     } catch (SQLException e) {
       throw unusable(Objects.requireNonNullElse(failedCreation, e));
     }
+  }
+
+  /** PostgreSQL cuts a name after 63 characters, which would give all indexes the same one. */
+  private String indexPrefix() {
+    String prefix = name.replace('.', '_');
+    return prefix.length() <= MAX_INDEX_PREFIX
+        ? prefix
+        : prefix.substring(0, MAX_INDEX_PREFIX - 8) + Integer.toHexString(name.hashCode());
+  }
+
+  /**
+   * Runs the relay's statements for a row that cannot exist, so no backlog or lock affects them.
+   */
+  private void rehearse(OutboxConnection db) throws SQLException {
+    String noQueue = UUID.randomUUID().toString();
+    List<OutboxRow> noRow =
+        List.of(new OutboxRow(-1, "2000-01-01 00:00:00", noQueue, null, "", null, "", 0, null));
+    readFirst(db, noQueue, 1);
+    update(db, noRow, State.HELD, null);
+    delete(db, noRow);
   }
 
   private boolean exists(OutboxConnection db) {
@@ -268,7 +291,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     String sql =
         (selectRows(-1) + " FROM " + name + " WHERE " + condition)
             + " AND state = 'held' AND queue = ? AND CONCAT(application, '') = ?"
-            + (" ORDER BY job_group, state, queue, application, id LIMIT " + max);
+            + (" ORDER BY job_group, state, queue, application, id" + dialect.limit(max));
     List<Object> parameters = new ArrayList<>(values);
     parameters.addAll(List.of(queue, application));
     List<OutboxRow> rows = new ArrayList<>();
@@ -294,7 +317,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
 
   private String firstRows(State state, long limit) {
     return (" FROM " + name + " WHERE application = ? AND state = '" + state.text() + "' AND ")
-        + (dialect.inOrder + " LIMIT " + limit);
+        + (dialect.inOrder + dialect.limit(limit));
   }
 
   private static OutboxRow head(ResultSet row) throws SQLException {
@@ -424,7 +447,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   /** Returns the queues that have rows in a state. Unlike a survey, it reads one row of each. */
   List<String> queues(OutboxConnection db, State state) throws SQLException {
     String sql = "SELECT queue FROM " + name + " WHERE application = ? AND state = ? AND queue ";
-    String first = " ? ORDER BY queue LIMIT 1";
+    String first = " ? ORDER BY queue" + dialect.limit(1);
     List<String> queues = new ArrayList<>();
     Reader reader = row -> queues.add(row.getString(1));
     long found = db.execute(sql + ">=" + first, List.of(application, state.text(), ""), reader);
@@ -467,7 +490,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   /** The LIMIT makes MySQL run the subquery by itself, instead of merging it into the join. */
   private String locking(String statement, List<OutboxRow> rows, String ifLocked) {
     return statement
-        .replace("{rows}", is(rows) + " LIMIT " + rows.size() + " FOR UPDATE " + ifLocked)
+        .replace("{rows}", is(rows) + dialect.limit(rows.size()) + " FOR UPDATE " + ifLocked)
         .replace("{table}", name);
   }
 

@@ -40,8 +40,8 @@ final class PutSender implements FrameworkHooks {
   private final Duration timeout;
   private final Duration failoverTimeout;
   private final boolean joinsTransactions;
-  private final boolean hasOutbox;
   private volatile @Nullable Outbox outbox;
+  private volatile boolean isOutboxKnown;
 
   PutSender(
       Environment environment,
@@ -54,7 +54,6 @@ final class PutSender implements FrameworkHooks {
     timeout = timeout(environment, "put-timeout", DEFAULT_TIMEOUT);
     failoverTimeout = timeout(environment, "failover-timeout", DEFAULT_FAILOVER_TIMEOUT);
     joinsTransactions = joinsTransactions(environment);
-    hasOutbox = QueueSettings.hasOutbox(environment);
   }
 
   private static Duration timeout(Environment environment, String name, Duration fallback) {
@@ -97,13 +96,15 @@ final class PutSender implements FrameworkHooks {
       throw new IllegalStateException(
           "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
     }
-    boolean usesOutbox = usesOutbox() && !FrameworkSupport.needsReply(put);
-    if (usesOutbox) {
+    Outbox usable = FrameworkSupport.needsReply(put) ? null : outbox();
+    boolean isForTransaction = state != null && takesRows(state);
+    if (usable != null) {
       TransactionPuts.check(put.options());
-      if (state != null && takesRows(state) && write(put, parent, state)) {
+      if (state != null && isForTransaction && write(usable, put, parent, state)) {
         return CompletableFuture.completedFuture(put.ids());
       }
     }
+    Outbox late = isForTransaction ? null : usable;
     // The thread holds a connection while the put is sent, so the put must not wait for room.
     Function<Boolean, CompletableFuture<List<String>>> afterCommit =
         force ->
@@ -111,7 +112,7 @@ final class PutSender implements FrameworkHooks {
                 put,
                 parent,
                 traced ->
-                    usesOutbox && outbox().addLate(traced, limit)
+                    late != null && late.addLate(traced, limit)
                         ? CompletableFuture.completedFuture(traced.ids())
                         : send(force ? FrameworkSupport.forced(traced) : traced, limit));
     Target target = new Target(FrameworkSupport.check(put), failoverTimeout);
@@ -135,11 +136,16 @@ final class PutSender implements FrameworkHooks {
       return false;
     }
     TransactionState state = TransactionState.current();
-    boolean usesOutbox = usesOutbox();
-    if (usesOutbox && state != null && takesRows(state) && outbox().add(row.get(), state)) {
+    Outbox usable = outbox();
+    boolean isForTransaction = state != null && takesRows(state);
+    if (usable != null
+        && state != null
+        && isForTransaction
+        && usable.add(queue.name(), row, state)) {
       return true;
     }
-    BooleanSupplier addLate = () -> usesOutbox && outbox().addLate(row, true, timeout);
+    BooleanSupplier addLate =
+        () -> usable != null && !isForTransaction && usable.addLate(row, true, timeout);
     return TransactionPuts.deferValue(
             description,
             new Target(FrameworkSupport.check(queue), failoverTimeout),
@@ -164,29 +170,31 @@ final class PutSender implements FrameworkHooks {
     return joinsTransactions && TransactionState.isActive();
   }
 
-  private boolean usesOutbox() {
-    return hasOutbox && !TransactionState.isReadOnly();
-  }
-
-  /** It is found late, since it needs the client, which needs this interceptor. */
-  private Outbox outbox() {
-    Outbox found = outbox;
-    if (found == null) {
-      found = beans.getBean(Outbox.class);
-      outbox = found;
+  /**
+   * Returns the outbox; null if there is none, or the transaction is read-only. It is found late,
+   * since it needs the client, which needs this interceptor.
+   */
+  private @Nullable Outbox outbox() {
+    if (TransactionState.isReadOnly()) {
+      return null;
     }
-    return found;
+    if (!isOutboxKnown) {
+      outbox = beans.getBeanProvider(Outbox.class).getIfAvailable();
+      isOutboxKnown = true;
+    }
+    return outbox;
   }
 
   /** Returns false if the outbox has not taken the put. */
-  private boolean write(Put put, @Nullable Observation parent, TransactionState state) {
+  private boolean write(
+      Outbox usable, Put put, @Nullable Observation parent, TransactionState state) {
     CompletableFuture<List<String>> written =
         observe(
             put,
             parent,
             traced ->
                 CompletableFuture.completedFuture(
-                    outbox().add(traced, state) ? traced.ids() : List.of()));
+                    usable.add(traced, state) ? traced.ids() : List.of()));
     // Thrown as it is, also by the asynchronous API: the transaction must not commit.
     if (written.handle((ids, problem) -> problem).join() instanceof RuntimeException failure) {
       throw failure;

@@ -5,9 +5,8 @@ import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.internal.queue.FrameworkSupport;
-import java.io.IOException;
-import java.sql.SQLException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -122,13 +121,7 @@ public class QueueAutoConfiguration {
   static class OnOutbox implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      boolean enabled = QueueSettings.hasOutbox(context.getEnvironment());
-      if (enabled && !isPresent("org.springframework.jdbc.core.JdbcTemplate")) {
-        throw new IllegalStateException(
-            QueueSettings.PREFIX
-                + ".outbox.enabled needs spring-jdbc: add spring-boot-starter-jdbc");
-      }
-      return enabled;
+      return OutboxSetup.isPossible(context.getEnvironment());
     }
   }
 
@@ -137,10 +130,10 @@ public class QueueAutoConfiguration {
   static class WithOutbox {
     @Bean
     @DependsOnDatabaseInitialization
-    Outbox queueOutbox(MiniRedisQueues queues, Environment environment, BeanFactory beans)
-        throws SQLException, IOException {
-      Outbox outbox = new Outbox(queues, environment, beans);
-      if (hasMicrometer()) {
+    @Nullable Outbox queueOutbox(
+        MiniRedisQueues queues, Environment environment, BeanFactory beans) {
+      Outbox outbox = OutboxSetup.open(queues, environment, beans);
+      if (outbox != null && hasMicrometer()) {
         QueueMeters.register(beans, outbox);
       }
       return outbox;

@@ -43,7 +43,8 @@ final class QueueSettings {
     return Binder.get(environment).bind(PREFIX + "." + name, type).orElseGet(() -> fallback);
   }
 
-  static boolean hasOutbox(Environment environment) {
+  /** Whether {@code outbox.enabled} is set to true, so that no put may bypass the outbox. */
+  static boolean requiresOutbox(Environment environment) {
     return get(environment, "outbox.enabled", Boolean.class, false);
   }
 

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * The headers of the job carry the current trace to the listener.
  *
  * <p>A put in a transaction returns its ID at once, is sent after the commit, and is dropped by a
- * rollback. With {@code mini-redis.queue.outbox.enabled=true} it is a row of that transaction, and
- * survives crashes and outages. Without the outbox, it throws if the server would not accept it; if
- * it fails after the commit, the commit throws a {@link PutAfterCommitException}. {@link
- * PutOptions#withImmediate} sends it at once instead. All this holds for the puts of {@link #queue}
- * too.
+ * rollback. With the outbox, which is the default for JDBC and JPA, it is a row of that
+ * transaction, and survives crashes and outages. Without the outbox, it throws if the server would
+ * not accept it; if it fails after the commit, the commit throws a {@link PutAfterCommitException}.
+ * {@link PutOptions#withImmediate} sends it at once instead. All this holds for the puts of {@link
+ * #queue} too.
  */
 public final class QueueTemplate {
   private final MiniRedisQueues queues;

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -67,6 +68,10 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
         manager.setTransactionExecutionListeners(listeners);
       }
     }
+  }
+
+  static boolean isJpaManager(Object bean) {
+    return HAS_JPA && Jpa.isManager(bean);
   }
 
   /** Whether the thread holds the resources of a transaction, which may have ended. */
@@ -217,6 +222,10 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
 
   /** Is loaded only if JPA is on the class path. */
   private static final class Jpa {
+    static boolean isManager(Object bean) {
+      return bean instanceof JpaTransactionManager;
+    }
+
     static boolean isResource(@Nullable Object resource) {
       return resource instanceof EntityManagerHolder;
     }

@@ -747,6 +747,17 @@ abstract class OutboxContract {
     }
   }
 
+  @Test
+  void aLockedRowDoesNotFailTheStart() throws SQLException {
+    Shop dead = shop().start();
+    dead.context.stop();
+    dead.commit(() -> dead.jobs.put("q", "a"));
+    try (Connection operator = lock(dead.database.queryForObject(ALL_ROWS, Long.class))) {
+      assertThat(shop().start().context.getBean(Outbox.class).isRunning()).isTrue();
+      operator.rollback();
+    }
+  }
+
   Connection lock(long id) throws SQLException {
     Connection operator = DriverManager.getConnection(url());
     operator.setAutoCommit(false);

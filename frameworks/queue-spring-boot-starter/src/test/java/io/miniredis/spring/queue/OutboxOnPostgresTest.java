@@ -65,6 +65,13 @@ class OutboxOnPostgresTest extends OutboxContract {
   }
 
   @Test
+  void aTableWithALongNameGetsAllItsIndexes() {
+    String name = "t".repeat(60);
+    Shop shop = shop().with("mini-redis.queue.outbox.table=" + name).start();
+    assertThat(shop.count("pg_indexes WHERE tablename = '" + name + "'")).isEqualTo(4);
+  }
+
+  @Test
   void aListenerMayPutForEachRowOfACursor() {
     Shop shop = poolOfOne(true).start();
     shop.database.setFetchSize(10);

@@ -62,14 +62,26 @@ final class Shop implements AutoCloseable {
   }
 
   Shop(String url, Deployment server) {
+    this(
+        url,
+        server,
+        "mini-redis.queue.outbox.enabled=true",
+        "mini-redis.queue.outbox.initialize-schema=always");
+  }
+
+  /** Returns one that has no property for the outbox. */
+  static Shop byDefault(String url, Deployment server) {
+    return new Shop(url, server, new String[0]);
+  }
+
+  private Shop(String url, Deployment server, String... properties) {
     pool.setJdbcUrl(url);
     pool.setMinimumIdle(1);
     context.getBeanFactory().registerSingleton("server", server);
     context.registerBean("pool", DataSource.class, () -> source, bean -> bean.setPrimary(true));
     context.registerBean(SimpleMeterRegistry.class);
     with("spring.data.redis.url=" + server.uri());
-    with(
-        "mini-redis.queue.outbox.enabled=true", "mini-redis.queue.outbox.initialize-schema=always");
+    with(properties);
   }
 
   Shop with(String... properties) {
