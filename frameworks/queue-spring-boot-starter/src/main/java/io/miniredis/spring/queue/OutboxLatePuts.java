@@ -26,6 +26,7 @@ import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -269,11 +270,11 @@ final class OutboxLatePuts {
     }
 
     /**
-     * Sends the stored rows of a row's job, so that it cannot overtake them. Their tokens absorb
-     * the relay's repetition. Returns null, or the failure to reach the server.
+     * Sends the stored rows that a row follows, so that it cannot overtake them. Their tokens
+     * absorb the relay's repetition. Returns null, or the failure to reach the server.
      */
     @Nullable RuntimeException sendStored(OutboxRow row) {
-      for (OutboxRow earlier : stored.stream().filter(row::hasJobOf).toList()) {
+      for (OutboxRow earlier : row.predecessors(stored)) {
         if (sender.send(earlier) instanceof QueueConnectionException failure) {
           return failure;
         }
@@ -308,28 +309,45 @@ final class OutboxLatePuts {
      * Other pools, and wrappers, can be configured to commit.
      */
     private Fate fate(Connection connection) throws SQLException {
-      if (connection.getAutoCommit() || has("mustRestoreAutoCommit")) {
+      if (connection.getAutoCommit()) {
+        return Fate.COMMIT;
+      }
+      Object transaction = Objects.requireNonNull(state.writableTransaction());
+      Boolean restoresAutoCommit =
+          state.isJpa() ? Boolean.FALSE : flag(transaction, "mustRestoreAutoCommit");
+      if (restoresAutoCommit == null) {
+        return Fate.UNKNOWN;
+      } else if (restoresAutoCommit) {
         return Fate.COMMIT;
       }
       Connection pooled = connection;
       while (pooled instanceof ConnectionProxy proxy && isLazy(proxy)) {
         pooled = proxy.getTargetConnection();
       }
+      String returnsConnection = state.isJpa() ? "newEntityManagerHolder" : "newConnectionHolder";
+      // H2 commits when the isolation level is restored. JPA does not tell if it will be.
+      boolean mayCommit =
+          table.dialect() == OutboxDialect.H2
+              && (state.isJpa()
+                  || ((JdbcTransactionObjectSupport) transaction).getPreviousIsolationLevel()
+                      != null);
       boolean rollsBack =
           pooled.getClass().getName().startsWith("com.zaxxer.hikari.")
-              // H2 commits when the isolation level is restored. JPA does not tell if it will be.
-              && (table.dialect() == OutboxDialect.H2
-                  ? has("newConnectionHolder") && !has("previousIsolationLevel")
-                  : has("newConnectionHolder") || has("newEntityManagerHolder"));
+              && Boolean.TRUE.equals(flag(transaction, returnsConnection))
+              && !mayCommit;
       return rollsBack ? Fate.ROLLBACK : Fate.UNKNOWN;
     }
+  }
 
-    /** Whether a property is set on the manager's transaction object, whose class is private. */
-    private boolean has(String property) {
-      BeanWrapper bean = new BeanWrapperImpl(Objects.requireNonNull(state.writableTransaction()));
-      Object value = bean.isReadableProperty(property) ? bean.getPropertyValue(property) : null;
-      return value != null && !value.equals(false);
-    }
+  /**
+   * Reads a flag of the manager's transaction object, whose class is private. Returns null if this
+   * manager, or this version of Spring, has none.
+   */
+  private static @Nullable Boolean flag(Object transaction, String name) {
+    BeanWrapper bean = new BeanWrapperImpl(transaction);
+    return bean.isReadableProperty(name) && bean.getPropertyValue(name) instanceof Boolean value
+        ? value
+        : null;
   }
 
   private static boolean isLazy(ConnectionProxy proxy) {

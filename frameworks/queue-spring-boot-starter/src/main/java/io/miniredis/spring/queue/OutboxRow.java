@@ -13,7 +13,10 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -121,6 +124,21 @@ record OutboxRow(
 
   boolean hasJobOf(OutboxRow other) {
     return jobId.equals(other.jobId) && queue.equals(other.queue);
+  }
+
+  /** Returns those earlier rows that this one follows, also by way of another, in their order. */
+  List<OutboxRow> predecessors(List<OutboxRow> earlier) {
+    Set<String> keys = new HashSet<>(keys());
+    List<OutboxRow> found = new ArrayList<>();
+    for (int i = earlier.size() - 1; i >= 0; i--) {
+      OutboxRow other = earlier.get(i);
+      if (queue.equals(other.queue) && !Collections.disjoint(keys, other.keys())) {
+        keys.addAll(other.keys());
+        found.add(other);
+      }
+    }
+    Collections.reverse(found);
+    return found;
   }
 
   boolean isValue() {

@@ -154,11 +154,14 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
     return status == null || status.isReadOnly() ? null : status.getTransaction();
   }
 
+  boolean isJpa() {
+    return HAS_JPA && Jpa.isResource(resource);
+  }
+
   /** Whether it is known that the database has neither committed nor rolled back yet. */
   boolean isCertainlyOpen() {
     // JPA flushes inside its commit, and Hibernate calls its post-commit listeners there too.
-    boolean isJpa = HAS_JPA && Jpa.isResource(resource);
-    return isWatched() && !committed && !(ending && isJpa && !Jpa.isInTransaction(resource));
+    return isWatched() && !committed && !(ending && isJpa() && !Jpa.isInTransaction(resource));
   }
 
   /** Whether a callback has set a savepoint or begun a JPA transaction, after this one ended. */

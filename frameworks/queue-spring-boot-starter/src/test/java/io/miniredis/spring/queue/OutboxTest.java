@@ -477,6 +477,22 @@ class OutboxTest extends OutboxContract {
         });
   }
 
+  @Test
+  void ifSpringLacksAGetterALatePutEndsNoTransactionAndFollowsTheRowsOfItsOwn() {
+    Shop shop = shop();
+    shop.manager = new OtherSpringVersion(shop.pool);
+    shop.start().context.stop();
+
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "first", GROUPED);
+          insertAndPutAfterTheCommit(shop);
+        });
+
+    assertThat(shop.count("orders")).isOne();
+    assertThat(drain()).containsExactly("first", "a");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aLatePutUndoesNoWriteThatAnotherPoolWouldKeep(boolean hasOutbox) {
