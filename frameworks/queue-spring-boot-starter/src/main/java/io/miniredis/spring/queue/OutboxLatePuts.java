@@ -41,7 +41,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *   <li>If the callbacks have certainly begun no work there, the row is committed at once.
  *   <li>Otherwise that would commit their work halfway, and release their locks. So the row waits
  *       for the last callback, after which their work gets its {@link Fate}. A put that has no
- *       order to keep does not wait: it is sent directly, if the server takes it promptly.
+ *       order to keep does not wait: it is sent directly, if the server takes it promptly. Nor does
+ *       a value, whose caller must learn of a failure: it is sent as without the outbox.
  *   <li>If that fate is unknown, the put is sent as without the outbox.
  * </ul>
  *
@@ -120,7 +121,8 @@ final class OutboxLatePuts {
     } catch (SQLException | RuntimeException e) {
       LOG.warn("Cannot store a put after a commit: it is sent without the outbox", redact(e));
     }
-    RuntimeException failure = callbacks == null || row == null ? null : callbacks.sendStored(row);
+    RuntimeException failure =
+        callbacks == null || row == null ? null : callbacks.sendPredecessors(row);
     if (failure != null) {
       throw failure;
     }
@@ -217,14 +219,15 @@ final class OutboxLatePuts {
             return addElsewhere(row, holder);
           } else if (!mayBeBusy) {
             store(connection, List.of(row), Fate.COMMIT);
-            if (fate(connection) == Fate.UNKNOWN) {
-              stored.add(row); // a later put of the callbacks may be sent directly
-            }
+            stored.add(row); // a later put or value of the callbacks may be sent directly
             return true;
           } else if (fate(connection) == Fate.UNKNOWN) {
             return false;
           }
         }
+      }
+      if (row.isValue()) {
+        return false;
       }
       if (isOrdered || prompt.send(row) != null) {
         if (rows.isEmpty()) {
@@ -269,11 +272,26 @@ final class OutboxLatePuts {
       return failure != null ? failure : sender.send(row);
     }
 
+    /** Sends what a row follows: stored rows, and for a value also those that wait in memory. */
+    @Nullable RuntimeException sendPredecessors(OutboxRow row) {
+      for (OutboxRow earlier : row.isValue() ? row.predecessors(rows) : List.<OutboxRow>of()) {
+        RuntimeException failure = send(earlier);
+        if (failure != null) {
+          return failure;
+        }
+        int index = rows.indexOf(earlier);
+        rows.remove(index);
+        refused -= index < refused ? 1 : 0;
+        pending.decrementAndGet();
+      }
+      return sendStored(row);
+    }
+
     /**
      * Sends the stored rows that a row follows, so that it cannot overtake them. Their tokens
      * absorb the relay's repetition. Returns null, or the failure to reach the server.
      */
-    @Nullable RuntimeException sendStored(OutboxRow row) {
+    private @Nullable RuntimeException sendStored(OutboxRow row) {
       for (OutboxRow earlier : row.predecessors(stored)) {
         if (sender.send(earlier) instanceof QueueConnectionException failure) {
           return failure;

@@ -136,12 +136,15 @@ final class PutSender implements FrameworkHooks {
       return false;
     }
     TransactionState state = TransactionState.current();
+    if (state == null || state.hasCommitted()) {
+      // Nothing that runs later could report a failure to the caller, so the value does not wait.
+      TransactionPuts.sendPending(state == null ? TransactionState.ended() : state);
+      Outbox late = outbox();
+      return late != null && late.addLate(row, true, timeout);
+    }
     Outbox usable = outbox();
-    boolean isForTransaction = state != null && takesRows(state);
-    if (usable != null
-        && state != null
-        && isForTransaction
-        && usable.add(queue.name(), row, state)) {
+    boolean isForTransaction = takesRows(state);
+    if (usable != null && isForTransaction && usable.add(queue.name(), row, state)) {
       return true;
     }
     BooleanSupplier addLate =
@@ -166,7 +169,7 @@ final class PutSender implements FrameworkHooks {
     return state.isWatched() ? state.isCertainlyOpen() : !state.hasJoinedTooLate();
   }
 
-  private boolean isInTransaction() {
+  boolean isInTransaction() {
     return joinsTransactions && TransactionState.isActive();
   }
 

@@ -65,12 +65,14 @@ public final class QueueTemplate {
 
   /**
    * Sends a value to a job, for its {@link io.miniredis.client.Steps#await} of that name. It is
-   * encoded like a payload. In a transaction it is sent after the commit, like a put.
+   * encoded like a payload. In a transaction it is sent after the commit, like a put. In a callback
+   * after the commit, it is stored in the outbox or delivered before this returns.
    *
    * @return empty in a transaction. If the value then comes too late or finds no job, the commit
    *     throws a {@link PutAfterCommitException}, or its row stays in the outbox with that error
    * @throws QueueException as {@link Queue#send} does; in a transaction, as the cause of the
-   *     commit's {@link PutAfterCommitException}
+   *     commit's {@link PutAfterCommitException}. In a callback after the commit, also if the
+   *     server refuses the value
    */
   public Optional<SendResult> send(String queue, String id, String name, @Nullable Object value) {
     String description =
@@ -91,14 +93,21 @@ public final class QueueTemplate {
                 target
                     .async()
                     .send(id, name, bytes, Codec.bytes())
-                    .thenAccept(QueueTemplate::requireDelivered));
-    return deferred ? Optional.empty() : Optional.of(target.send(id, name, bytes, Codec.bytes()));
+                    .thenAccept(result -> requireDelivered(description, result)));
+    if (deferred) {
+      return Optional.empty();
+    }
+    SendResult result = target.send(id, name, bytes, Codec.bytes());
+    if (sender.isInTransaction()) {
+      requireDelivered(description, result);
+    }
+    return Optional.of(result);
   }
 
-  /** After a commit, only an exception reaches the caller. */
-  private static void requireDelivered(SendResult result) {
+  /** In a transaction and its callbacks, callers expect no result, so a refusal is thrown. */
+  private static void requireDelivered(String description, SendResult result) {
     if (result != SendResult.ACCEPTED && result != SendResult.ALREADY_SENT) {
-      throw new QueueException("the value was refused: " + result);
+      throw new QueueException(description + " was refused: " + result);
     }
   }
 

@@ -116,6 +116,23 @@ final class TransactionPuts implements TransactionSynchronization {
     return defer(new Deferred(null, target, description, VALUE_LIMIT, send));
   }
 
+  /**
+   * Sends the puts that still wait although their transaction has committed, so that a value finds
+   * its job.
+   *
+   * @throws PutAfterCommitException if one fails
+   */
+  static void sendPending(@Nullable TransactionState state) {
+    TransactionPuts pending =
+        state == null || !state.hasCommitted()
+            ? null
+            : state.findAttachment(TransactionPuts.class, TransactionPuts.class);
+    PutAfterCommitException failure = pending == null ? null : pending.sendAll();
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
   private static boolean defer(Deferred deferred) {
     TransactionState state = TransactionState.current();
     return state != null
@@ -279,9 +296,13 @@ final class TransactionPuts implements TransactionSynchronization {
     }
   }
 
-  /** Tries all puts, also after one has failed. Logs and returns the failure, if there is one. */
   private @Nullable PutAfterCommitException send() {
     committed = true;
+    return sendAll();
+  }
+
+  /** Tries all puts, also after one has failed. Logs and returns the failure, if there is one. */
+  private @Nullable PutAfterCommitException sendAll() {
     Sending sending = new Sending();
     puts.forEach(sending::start);
     puts.clear();

@@ -136,6 +136,10 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
     return type.cast(attachment);
   }
 
+  <T> @Nullable T findAttachment(Object owner, Class<T> type) {
+    return type.cast(attachments.get(owner));
+  }
+
   /** Runs an action after the callbacks of an {@link #ended} transaction, before its cleanup. */
   void afterCallbacks(Runnable action) {
     lastActions.add(action);

@@ -36,6 +36,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.health.contributor.Status;
@@ -326,7 +327,8 @@ class OutboxTest extends OutboxContract {
     Runnable listener =
         () -> {
           shop.database.update("INSERT INTO orders VALUES (1)");
-          IntStream.range(0, refusals).forEach(i -> shop.jobs.send("q", "gone", "answer", "yes"));
+          IntStream.range(0, refusals)
+              .forEach(i -> shop.jobs.put("q", "b", refused().withId("bad")));
           payloads.forEach(payload -> shop.jobs.put("q", payload, GROUPED));
           shop.database.update("INSERT INTO orders VALUES (2)");
         };
@@ -335,7 +337,7 @@ class OutboxTest extends OutboxContract {
 
     assertThat(shop.count("orders")).isEqualTo(2);
     shop.context.start();
-    Await.until("only the values are left", () -> shop.rows() == refusals);
+    Await.until("only the refused ones are left", () -> shop.rows() == refusals);
     assertThat(drain()).isEqualTo(payloads);
   }
 
@@ -379,9 +381,9 @@ class OutboxTest extends OutboxContract {
   @Test
   void butItSendsNoRowThatWasRolledBack() {
     Shop shop = behindAWrapper();
-    List<SendResult> results = new ArrayList<>();
+    List<Throwable> failures = new ArrayList<>();
     Runnable put = () -> shop.jobs.put("q", "dropped", PLAIN.withId("order"));
-    Runnable listener = () -> results.add(writeAndAnswer(shop, "order").orElseThrow());
+    Runnable listener = () -> failures.add(catchThrowable(() -> writeAndAnswer(shop, "order")));
 
     shop.rollBack(
         () -> {
@@ -396,8 +398,62 @@ class OutboxTest extends OutboxContract {
           shop.rollBack(Propagation.NESTED, put);
         });
 
-    assertThat(results).containsExactly(SendResult.NO_SUCH_JOB, SendResult.NO_SUCH_JOB);
+    assertThat(failures)
+        .hasSize(2)
+        .allMatch(failure -> failure.getMessage().contains("NO_SUCH_JOB"));
     assertThat(sent()).isEmpty();
+  }
+
+  @Test
+  void aValueAfterAReadOnlyTransactionThrowsIfTheRowOfItsJobStillWaits() {
+    Shop shop = poolOfOne(true).start();
+    shop.context.stop();
+    shop.commit(() -> shop.jobs.put("q", "a", PLAIN.withId("order-7")));
+    TransactionTemplate readOnly = new TransactionTemplate(shop.manager);
+    readOnly.setReadOnly(true);
+    List<Throwable> failures = new ArrayList<>();
+    Runnable answer =
+        () -> failures.add(catchThrowable(() -> shop.jobs.send("q", "order-7", "answer", "yes")));
+
+    readOnly.executeWithoutResult(status -> Shop.afterCommit(answer));
+
+    assertThat(failures.get(0)).hasMessageContainingAll("order-7", "NO_SUCH_JOB");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "true, true", "false, false"})
+  void aLateValueIsStoredOrDeliveredWhenItsCallReturns(boolean hasOutbox, boolean hasWritten) {
+    Shop shop = poolOfOne(true).with("mini-redis.queue.outbox.enabled=" + hasOutbox).start();
+    shop.context.stop();
+    JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url()));
+    List<Integer> values = new ArrayList<>();
+    Runnable callback =
+        () -> {
+          if (hasWritten) {
+            shop.database.update("INSERT INTO orders VALUES (1)");
+          }
+          shop.jobs.put("q", "b", GROUPED.withId("late"));
+          for (String job : List.of("late", "early")) {
+            shop.jobs.send("q", job, "answer", "yes");
+            values.add(
+                hasOutbox && !hasWritten
+                    ? outside
+                        .queryForList(ALL_ROWS + " WHERE command = 'Q.SEND' AND job_id = ?", job)
+                        .size()
+                    : queue("q").admin().job(job).orElseThrow().sent().size());
+          }
+        };
+
+    shop.commit(
+        () -> {
+          Shop.afterCommit(callback);
+          shop.jobs.put("q", "a", GROUPED.withId("early"));
+        });
+
+    assertThat(values).containsExactly(1, 1);
+    shop.context.start();
+    awaitRelay();
+    assertThat(drain()).containsExactly("a", "b");
   }
 
   @Test
@@ -456,15 +512,13 @@ class OutboxTest extends OutboxContract {
     Runnable callback =
         () -> {
           fillTheMemoryInAnOutage(shop);
-          shop.jobs.send("q", "order", "answer", "yes");
           // A timeout for each would exceed that of the test.
           IntStream.range(0, 500).forEach(i -> shop.jobs.put("q", "b", PLAIN.withId("job-" + i)));
         };
 
     String log = Logs.of(() -> shop.commit(() -> Shop.afterCommit(callback)));
 
-    assertThat(log)
-        .contains("the value answer for job order", "job-0 of queue", "job-499 of queue");
+    assertThat(log).contains("job-0 of queue", "job-499 of queue");
     assertThat(shop.rows()).isEqualTo(1000);
   }
 
