@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import org.springframework.util.ClassUtils;
 
 /** What differs between the databases, apart from how {@link OutboxConnection} runs a statement. */
 enum OutboxDialect {
@@ -127,14 +126,12 @@ enum OutboxDialect {
       if (connection.getAutoCommit()) {
         return false;
       } else if (this == POSTGRESQL) {
-        Class<?> driver = ClassUtils.forName("org.postgresql.core.BaseConnection", null);
-        Object state = driver.getMethod("getTransactionState").invoke(connection.unwrap(driver));
-        return !state.toString().equals("IDLE");
+        return !"IDLE".equals(PostgresTransactions.state(connection));
       }
       return this == H2
           ? statement.executeQuery("SELECT 1 WHERE TRANSACTION_ID() IS NOT NULL").next()
           : statement.execute("SET TRANSACTION READ WRITE"); // which fails within a transaction
-    } catch (SQLException | ReflectiveOperationException e) {
+    } catch (SQLException e) {
       return true;
     }
   }

@@ -66,6 +66,7 @@ final class TransactionPuts implements TransactionSynchronization {
   private final Map<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
   private final Map<Target, Long> answeredAt = new HashMap<>();
   private final TransactionState state;
+  private boolean isCommitting;
   private boolean sendsLast;
   private boolean committed;
 
@@ -248,12 +249,20 @@ final class TransactionPuts implements TransactionSynchronization {
   @Override
   public void beforeCommit(boolean readOnly) {
     if (!state.hasJoinedTooLate()) {
+      isCommitting = true;
       puts.forEach(put -> requireServer(put.target()));
     }
   }
 
   @Override
   public void beforeCompletion() {
+    if (isCommitting && !puts.isEmpty() && state.isDoomed()) {
+      LOG.error(
+          "PostgreSQL rolls this transaction back, since one of its statements has failed, so its"
+              + " jobs are not put: {}. To go on after a failure, roll back to a savepoint",
+          describe(puts));
+      puts.clear();
+    }
     sendsLast = true;
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {

@@ -32,6 +32,10 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
       isPresent("org.springframework.orm.jpa.EntityManagerHolder")
           && isPresent("jakarta.persistence.EntityManager");
 
+  private static final boolean HAS_POSTGRES =
+      isPresent(PostgresTransactions.DRIVER)
+          && isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+
   /** Spring's own list of synchronizations is copied and sorted for each lookup. */
   private static final ThreadLocal<TransactionState> CURRENT = new ThreadLocal<>();
 
@@ -151,6 +155,16 @@ final class TransactionState implements TransactionSynchronization, PriorityOrde
 
   boolean isWatched() {
     return status != null;
+  }
+
+  /** The manager's own object for the transaction; null unless it is watched. */
+  @Nullable Object transaction() {
+    return status == null ? null : status.getTransaction();
+  }
+
+  /** Whether the database will answer the commit with a rollback, and report no error. */
+  boolean isDoomed() {
+    return HAS_POSTGRES && PostgresTransactions.hasFailed(this);
   }
 
   /** The manager's own object for the transaction; null unless it is watched and may write. */

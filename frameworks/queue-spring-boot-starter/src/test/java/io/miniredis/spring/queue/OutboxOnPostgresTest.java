@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -69,6 +71,52 @@ class OutboxOnPostgresTest extends OutboxContract {
     String name = "t".repeat(60);
     Shop shop = shop().with("mini-redis.queue.outbox.table=" + name).start();
     assertThat(shop.count("pg_indexes WHERE tablename = '" + name + "'")).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jdbc", "jpa", "lazy", "no bean"})
+  void withoutTheOutboxACommitThatIsARollbackSendsNoJob(String kind) {
+    Shop shop = shop().with("mini-redis.queue.outbox.enabled=false");
+    shop.with(kind.equals("lazy") ? new LazyConnectionDataSourceProxy(shop.pool) : shop.pool);
+    if (kind.equals("jpa")) {
+      shop.withJpa();
+    }
+    Shop started = kind.equals("no bean") ? shop.startWithoutManagerBean() : shop.start();
+    JdbcTemplate orders = new JdbcTemplate(shop.source);
+    Runnable failingInsert =
+        () ->
+            assertThatThrownBy(() -> orders.update("INSERT INTO orders VALUES (1), (1)"))
+                .isInstanceOf(DuplicateKeyException.class);
+    Runnable doomed =
+        () -> {
+          started.jobs.put("q", "dropped", PLAIN.withId("order-1"));
+          failingInsert.run();
+        };
+
+    assertThat(Logs.of(() -> shop.commit(doomed))).containsPattern("ERROR.*order-1 of queue q");
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "kept");
+          orders.execute("SAVEPOINT attempt");
+          failingInsert.run();
+          orders.execute("ROLLBACK TO attempt");
+        });
+
+    assertThat(sent()).containsExactly("kept");
+  }
+
+  @Test
+  void thatCheckBorrowsNoConnectionForALazyTransaction() {
+    Shop shop = shop().with("mini-redis.queue.outbox.enabled=false");
+    shop.with(new LazyConnectionDataSourceProxy(shop.pool)).start();
+    int[] borrowed = {-1};
+    shop.commit(
+        () -> {
+          shop.jobs.put("q", "a");
+          Shop.afterCommit(
+              () -> borrowed[0] = shop.pool.getHikariPoolMXBean().getActiveConnections());
+        });
+    assertThat(borrowed[0]).isZero();
   }
 
   @Test
