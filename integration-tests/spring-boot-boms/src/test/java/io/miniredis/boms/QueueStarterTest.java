@@ -29,6 +29,8 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The queue's starter with the Spring, Lettuce and Jackson of a Spring Boot BOM. */
@@ -126,6 +128,26 @@ class QueueStarterTest {
   class WithTheOutbox extends WithMailer {
     @Autowired TransactionTemplate transactions;
     @Autowired JdbcTemplate database;
+
+    @Test
+    void aLatePutIsARowAndKeepsTheStatementsOfItsCallback(MiniRedis server) {
+      database.execute("CREATE TABLE audit (id INT)");
+      server.execute("SET", "late", "no queue, so the row stays");
+      TransactionSynchronization callback =
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              database.update("INSERT INTO audit VALUES (1)");
+              jobs.put("late", EMAIL, PutOptions.defaults().withGroup("g"));
+            }
+          };
+
+      transactions.executeWithoutResult(
+          transaction -> TransactionSynchronizationManager.registerSynchronization(callback));
+
+      assertThat(database.queryForList("SELECT id FROM audit")).hasSize(1);
+      assertThat(database.queryForList("SELECT id FROM mini_redis_outbox")).hasSize(1);
+    }
 
     @RepeatedTest(2)
     void aRowFollowsTheTestClockAndEndsWithItsTest(MiniRedis server) throws Exception {

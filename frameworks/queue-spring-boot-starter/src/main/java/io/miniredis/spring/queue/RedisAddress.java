@@ -6,7 +6,10 @@ import io.miniredis.client.internal.queue.FrameworkSupport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
@@ -30,6 +33,8 @@ final class RedisAddress {
       List.of(
           "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails",
           "org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails");
+
+  private static final Pattern NODE = Pattern.compile("([^@/,]+):([0-9]{1,5})");
 
   private final Binder binder;
   private final ListableBeanFactory beans;
@@ -68,17 +73,25 @@ final class RedisAddress {
     return uri.withSsl(usesTls()).build();
   }
 
+  /**
+   * Boot uses TLS for a bundle or a {@code rediss} URL, even if details name another server. It
+   * ignores {@code ssl.*} beside details, but a password is safer with TLS that someone asked for.
+   */
   private boolean usesTls() {
     return bundle().isPresent()
         || property("ssl.enabled", Boolean.class).orElse(false)
-        || (details == null && text("url").filter(url -> url.startsWith("rediss:")).isPresent());
+        || text("url").filter(url -> url.startsWith("rediss:")).isPresent();
   }
 
   private Optional<SslBundle> bundle() {
-    if (details != null
-        && details.isReadableProperty("sslBundle")
-        && details.getPropertyValue("sslBundle") instanceof SslBundle bundle) {
-      return Optional.of(bundle);
+    if (details != null) {
+      // Boot 3.5 has the bundle on each topology, and Boot 4 on the details.
+      for (String name : List.of(topology(details) + ".sslBundle", "sslBundle")) {
+        if (details.isReadableProperty(name)
+            && details.getPropertyValue(name) instanceof SslBundle bundle) {
+          return Optional.of(bundle);
+        }
+      }
     }
     return text("ssl.bundle")
         .filter(name -> property("ssl.enabled", Boolean.class).orElse(true))
@@ -136,7 +149,8 @@ final class RedisAddress {
   private List<RedisURI.Builder> fromDetails(BeanWrapper bean) {
     RedisURI.Builder login =
         login(RedisURI.Builder.redis("localhost"), text(bean, "username"), text(bean, "password"));
-    if (bean.getPropertyValue("sentinel") != null) {
+    String topology = topology(bean);
+    if (topology.equals("sentinel")) {
       return List.of(
           sentinels(
               text(bean, "sentinel.master").orElseThrow(),
@@ -145,11 +159,21 @@ final class RedisAddress {
               text(bean, "sentinel.password"),
               login.withDatabase(number(bean, "sentinel.database")).build()));
     }
-    if (bean.getPropertyValue("cluster") != null) {
-      return servers(nodes(bean, "cluster.nodes"), login.build(), 0);
-    }
+    List<RedisURI> nodes =
+        topology.equals("standalone")
+            ? List.of(node(bean, topology))
+            : nodes(bean, topology + ".nodes");
+    String database = topology + ".database"; // which a cluster does not have
     return servers(
-        List.of(node(bean, "standalone")), login.build(), number(bean, "standalone.database"));
+        nodes, login.build(), bean.isReadableProperty(database) ? number(bean, database) : 0);
+  }
+
+  /** Returns the property of the details that Boot would use. */
+  private static String topology(BeanWrapper bean) {
+    return Stream.of("sentinel", "cluster", "masterReplica")
+        .filter(name -> bean.isReadableProperty(name) && bean.getPropertyValue(name) != null)
+        .findFirst()
+        .orElse("standalone");
   }
 
   private static List<RedisURI.Builder> servers(
@@ -183,10 +207,10 @@ final class RedisAddress {
 
   private static RedisURI.Builder login(
       RedisURI.Builder uri, Optional<String> user, Optional<String> password) {
-    if (password.isEmpty()) {
+    if (user.isEmpty() && password.isEmpty()) {
       return uri;
     }
-    char[] secret = password.get().toCharArray();
+    char[] secret = password.orElse("").toCharArray(); // a user with nopass takes any
     return user.isPresent() ? uri.withAuthentication(user.get(), secret) : uri.withPassword(secret);
   }
 
@@ -195,8 +219,16 @@ final class RedisAddress {
         .bind("spring.data.redis." + name, Bindable.listOf(String.class))
         .orElseGet(List::of)
         .stream()
-        .flatMap(node -> FrameworkSupport.parseUri("redis://" + node.strip()).stream())
+        .flatMap(node -> parseNode(node.strip()).stream())
         .toList();
+  }
+
+  /** Boot splits a node at its last colon, so its host need not be valid in a URI. */
+  private static List<RedisURI> parseNode(String node) {
+    Matcher parts = NODE.matcher(node);
+    return parts.matches()
+        ? List.of(RedisURI.create(parts.group(1), Integer.parseInt(parts.group(2))))
+        : FrameworkSupport.parseUri("redis://" + node);
   }
 
   private Optional<String> text(String name) {
