@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.client.internal.queue.FrameworkHooks;
-import io.miniredis.client.internal.queue.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkPut;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ class InterceptorTest {
         new FrameworkHooks() {
           @Override
           public CompletableFuture<List<String>> intercept(Put put) {
-            deferred.add(FrameworkSupport.withIds(put));
+            deferred.add(FrameworkPut.of(put));
             return CompletableFuture.completedFuture(deferred.get(0).ids());
           }
         });

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.client.internal.queue.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkPut;
 import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,8 +104,7 @@ class RepeatedPutTest {
     List<Put> deferred = new ArrayList<>();
     queues.interceptPuts(
         put -> {
-          Put named =
-              FrameworkSupport.withIds(put).withOptions(put.options().withHeader("tenant", "a"));
+          Put named = FrameworkPut.of(put).withOptions(put.options().withHeader("tenant", "a"));
           deferred.add(named);
           return CompletableFuture.completedFuture(named.ids());
         });

@@ -1,11 +1,10 @@
 package io.miniredis.client.internal.queue;
 
 import io.miniredis.client.Codec;
-import io.miniredis.client.Put;
+import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueConnectionException;
-import io.miniredis.client.QueueFullException;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.Replies;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * for room. The command has an idempotency token, so it can be retried after a lost reply without
  * making a second job.
  */
-public final class DefaultPut implements Put {
+public final class DefaultPut implements FrameworkPut {
   /** The {@code maxWait} value that makes a put fail at once if the queue is full. */
   static final Duration NOWAIT = Duration.ZERO;
 
@@ -171,37 +170,39 @@ public final class DefaultPut implements Put {
         : this;
   }
 
-  /**
-   * Returns a copy of this put that fails with {@link QueueFullException} if the queue stays full
-   * for {@code maxWait}. Returns this put unchanged if it already has a limit.
-   */
-  DefaultPut withDefaultWait(Duration maxWait) {
+  @Override
+  public DefaultPut withDefaultWait(Duration maxWait) {
     return call.maxWait == null ? withWait(maxWait, false) : this;
   }
 
-  /** Returns a copy of this put that never waits for room, and may exceed the queue's MAXSIZE. */
-  DefaultPut forced() {
+  @Override
+  public DefaultPut forced() {
     return withWait(NOWAIT, true);
   }
 
-  /** Whether the caller has said how long to wait for room, or not to wait. */
-  boolean hasOwnWait() {
+  @Override
+  public boolean hasOwnWait() {
     return call.maxWait != null;
+  }
+
+  @Override
+  public boolean isOf(MiniRedisQueues client) {
+    return client() == StoredCommand.stateOf(client, queue());
   }
 
   ClientState client() {
     return call.queue.client();
   }
 
-  /** Returns the check that the server would accept this put. */
-  PutProbes.Check check() {
+  @Override
+  public PutProbes.Check check() {
     long bytes = call.payloads.stream().mapToLong(payload -> payload.length).sum();
     boolean hasPriority = options().priority() != null;
     return client().probes().ofPut(queue(), call.batch, call.followUp, hasPriority, bytes);
   }
 
-  /** Returns the command of this put, to be sent later and by any client. */
-  StoredCommand stored() {
+  @Override
+  public StoredCommand stored() {
     String name = call.batch ? StoredCommand.MPUT : StoredCommand.PUT;
     return new StoredCommand(name, queue(), encodeOptions(), call.payloads);
   }
@@ -235,7 +236,8 @@ public final class DefaultPut implements Put {
         : List.of(id);
   }
 
-  boolean needsReply() {
+  @Override
+  public boolean needsReply() {
     return call.outcome.needsReply;
   }
 

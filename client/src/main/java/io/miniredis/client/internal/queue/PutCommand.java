@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each option of {@link PutOptions} that the server gets is encoded in {@link #jobOptions}. If
- * the server can refuse its value, also check it in the starter's {@code TransactionPuts}.
+ * the server can refuse its value, also check it in {@link PutLimits}.
  */
 public final class PutCommand {
   /** Whether the command waits for room, fails without it, ignores the limits, or only probes. */

@@ -155,14 +155,14 @@ class DeclarationTest {
       its.declare(OLD);
       try (Worker worker = Worker.builder(its, job -> {}).start()) {
         CompletableFuture<String> put = its.async().put("a");
-        assertThat(FrameworkSupport.hasConnected(its)).isFalse();
+        assertThat(FrameworkSupport.of(its).hasConnected()).isFalse();
         assertThat(worker.fetchFailure()).isPresent();
 
         network.target(server.port());
         put.get();
         queue.join();
         awaitOldVersion();
-        assertThat(FrameworkSupport.hasConnected(its)).isTrue();
+        assertThat(FrameworkSupport.of(its).hasConnected()).isTrue();
         Await.until("a healthy worker", () -> worker.fetchFailure().isEmpty());
       }
     }

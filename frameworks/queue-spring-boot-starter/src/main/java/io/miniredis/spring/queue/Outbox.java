@@ -3,8 +3,7 @@ package io.miniredis.spring.queue;
 import static io.miniredis.client.internal.LogText.escape;
 
 import io.miniredis.client.MiniRedisQueues;
-import io.miniredis.client.Put;
-import io.miniredis.client.internal.queue.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkPut;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -146,8 +145,8 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   }
 
   /** As {@link #add(String, Supplier, TransactionState)}, for a put. */
-  boolean add(Put put, TransactionState state) {
-    if (!FrameworkSupport.isOf(put, client)) {
+  boolean add(FrameworkPut put, TransactionState state) {
+    if (!put.isOf(client)) {
       return bypass(
           "the outbox sends with the primary MiniRedisQueues bean, but the "
               + put
@@ -240,9 +239,9 @@ final class Outbox implements SmartLifecycle, DisposableBean {
   }
 
   /** As {@link #addLate(Supplier, boolean, Duration)}, for a put. */
-  boolean addLate(Put put, Duration limit) {
+  boolean addLate(FrameworkPut put, Duration limit) {
     boolean isOrdered = put.options().group() != null || put.options().id() != null;
-    return FrameworkSupport.isOf(put, client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
+    return put.isOf(client) && addLate(() -> OutboxRow.of(put), isOrdered, limit);
   }
 
   /** See {@link OutboxLatePuts#add}. */

@@ -296,10 +296,7 @@ final class OutboxLane {
       fail(unanswered.get(0).error(), null);
       // A server that comes back empty first needs the queue's options, which a put would not set.
       Queue<byte[]> target = context.client.queue(queue, Codec.bytes());
-      await(
-          FrameworkSupport.check(target)
-              .whenAnswered()
-              .thenCompose(answered -> FrameworkSupport.restoreDeclarations(target)));
+      await(FrameworkSupport.of(target).whenRecovered());
       return policy.afterSilence();
     }
     failure = null;

@@ -3,8 +3,7 @@ package io.miniredis.spring.queue;
 import static io.miniredis.client.internal.LogText.escape;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.client.Put;
-import io.miniredis.client.internal.queue.FrameworkSupport;
+import io.miniredis.client.internal.queue.FrameworkPut;
 import io.miniredis.client.internal.queue.StoredCommand;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -60,8 +59,8 @@ record OutboxRow(
   @SuppressWarnings("ArrayRecordComponent") // it is never compared or changed
   record Content(int format, String arguments, byte[] payload) {}
 
-  static OutboxRow of(Put put) {
-    return of(FrameworkSupport.stored(put), put.options().group(), put.ids().get(0));
+  static OutboxRow of(FrameworkPut put) {
+    return of(put.stored(), put.options().group(), put.ids().get(0));
   }
 
   static OutboxRow of(StoredCommand command, @Nullable String group, String jobId) {

@@ -8,6 +8,7 @@ import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.queue.FrameworkHooks;
+import io.miniredis.client.internal.queue.FrameworkPut;
 import io.miniredis.client.internal.queue.FrameworkSupport;
 import io.miniredis.spring.queue.TransactionPuts.Target;
 import java.time.Duration;
@@ -84,22 +85,21 @@ final class PutSender implements FrameworkHooks {
 
   @Override
   public CompletableFuture<List<String>> intercept(Put original) {
-    Put put = FrameworkSupport.withIds(original);
+    FrameworkPut put = FrameworkPut.of(original);
     Duration limit = Objects.requireNonNullElse(put.options().retryFor(), timeout);
     Observation parent = observations.getCurrentObservation();
     if (put.options().isImmediate() || !isInTransaction()) {
-      return observe(
-          put, parent, traced -> send(FrameworkSupport.withDefaultWait(traced, limit), limit));
+      return observe(put, parent, traced -> send(traced.withDefaultWait(limit), limit));
     }
     TransactionState state = TransactionState.current();
-    if (FrameworkSupport.needsReply(put) && state != null) {
+    if (put.needsReply() && state != null) {
       throw new IllegalStateException(
           "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
     }
-    Outbox usable = FrameworkSupport.needsReply(put) ? null : outbox();
+    Outbox usable = put.needsReply() ? null : outbox();
     boolean isForTransaction = state != null && takesRows(state);
     if (usable != null) {
-      TransactionPuts.check(put.options());
+      put.validate();
       if (state != null && isForTransaction && write(usable, put, parent, state)) {
         return CompletableFuture.completedFuture(put.ids());
       }
@@ -114,12 +114,11 @@ final class PutSender implements FrameworkHooks {
                 traced ->
                     late != null && late.addLate(traced, limit)
                         ? CompletableFuture.completedFuture(traced.ids())
-                        : send(force ? FrameworkSupport.forced(traced) : traced, limit));
-    Target target = new Target(FrameworkSupport.check(put), failoverTimeout);
-    return TransactionPuts.defer(
-            FrameworkSupport.forced(put), target, limit, () -> afterCommit.apply(true))
+                        : send(force ? traced.forced() : traced, limit));
+    Target target = new Target(put.check(), failoverTimeout);
+    return TransactionPuts.defer(put.forced(), target, limit, () -> afterCommit.apply(true))
         ? CompletableFuture.completedFuture(put.ids())
-        : afterCommit.apply(!FrameworkSupport.hasOwnWait(put));
+        : afterCommit.apply(!put.hasOwnWait());
   }
 
   /**
@@ -151,7 +150,7 @@ final class PutSender implements FrameworkHooks {
         () -> usable != null && !isForTransaction && usable.addLate(row, true, timeout);
     return TransactionPuts.deferValue(
             description,
-            new Target(FrameworkSupport.check(queue), failoverTimeout),
+            new Target(FrameworkSupport.of(queue).writeCheck(), failoverTimeout),
             () -> {
               try {
                 return addLate.getAsBoolean()
@@ -190,7 +189,7 @@ final class PutSender implements FrameworkHooks {
 
   /** Returns false if the outbox has not taken the put. */
   private boolean write(
-      Outbox usable, Put put, @Nullable Observation parent, TransactionState state) {
+      Outbox usable, FrameworkPut put, @Nullable Observation parent, TransactionState state) {
     CompletableFuture<List<String>> written =
         observe(
             put,
@@ -205,13 +204,15 @@ final class PutSender implements FrameworkHooks {
     return !written.join().isEmpty();
   }
 
-  private static CompletableFuture<List<String>> send(Put put, Duration limit) {
+  private static CompletableFuture<List<String>> send(FrameworkPut put, Duration limit) {
     return put.withOptions(put.options().withRetryFor(limit)).send();
   }
 
   /** Passes a put on with the headers of its trace. */
   private CompletableFuture<List<String>> observe(
-      Put put, @Nullable Observation parent, Function<Put, CompletableFuture<List<String>>> next) {
+      FrameworkPut put,
+      @Nullable Observation parent,
+      Function<FrameworkPut, CompletableFuture<List<String>>> next) {
     Map<String, String> headers = new LinkedHashMap<>();
     SenderContext<Map<String, String>> context =
         new SenderContext<>((carrier, name, value) -> headers.put(name, value));

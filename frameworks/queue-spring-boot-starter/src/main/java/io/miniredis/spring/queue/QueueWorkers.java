@@ -3,6 +3,8 @@ package io.miniredis.spring.queue;
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
 import io.miniredis.client.internal.queue.FrameworkSupport;
+import io.miniredis.client.internal.queue.WorkerRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +90,7 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
           throw Listener.failure(listener.method(), e);
         }
       }
-      if (listeners.stream().map(Listener::queue).anyMatch(FrameworkSupport::hasConnected)) {
+      if (listeners.stream().anyMatch(each -> FrameworkSupport.of(each.queue()).hasConnected())) {
         awaitAnswers(declarations);
       }
       return declarations;
@@ -141,7 +143,7 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
    * start.
    */
   void destroy() {
-    stopWorkers().forEach(FrameworkSupport::stopNow);
+    stopWorkers().forEach(worker -> ((WorkerRegistry.Running) worker).stopWithin(Duration.ZERO));
     stop();
   }
 

@@ -1,14 +1,12 @@
 package io.miniredis.spring.queue;
 
 import io.miniredis.client.Put;
-import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.internal.LogText;
+import io.miniredis.client.internal.queue.FrameworkPut;
 import io.miniredis.client.internal.queue.PutProbes;
 import io.miniredis.protocol.Docs;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -21,7 +19,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,13 +52,6 @@ final class TransactionPuts implements TransactionSynchronization {
   /** A server that has answered this long ago is asked again before the commit. */
   private static final long ANSWER_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final int MAX_ID_BYTES = 512;
-  private static final int MAX_HEADER_BYTES = 16 << 10;
-  private static final Duration MAX_TIME = Duration.ofDays(36_525);
-
-  private static final Pattern REFUSED_ID =
-      Pattern.compile("|0|-?[1-9][0-9]{0,18}|ALL|DELIVERY|RESULT", Pattern.CASE_INSENSITIVE);
-
   private final List<Deferred> puts = new ArrayList<>();
   private final Map<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
   private final Map<Target, Long> answeredAt = new HashMap<>();
@@ -81,7 +71,7 @@ final class TransactionPuts implements TransactionSynchronization {
    * @param put null for a value
    */
   private record Deferred(
-      @Nullable Put put,
+      @Nullable FrameworkPut put,
       Target target,
       String description,
       Duration limit,
@@ -106,7 +96,10 @@ final class TransactionPuts implements TransactionSynchronization {
    * @throws QueueException if the server would not accept it
    */
   static boolean defer(
-      Put put, Target target, Duration limit, Supplier<CompletableFuture<List<String>>> send) {
+      FrameworkPut put,
+      Target target,
+      Duration limit,
+      Supplier<CompletableFuture<List<String>>> send) {
     String description = String.join(", ", put.ids()) + " of queue " + put.queue();
     return defer(new Deferred(put, target, description, limit, send));
   }
@@ -153,7 +146,7 @@ final class TransactionPuts implements TransactionSynchronization {
       return false;
     }
     if (deferred.put() != null) {
-      check(deferred.put().options());
+      deferred.put().validate();
     }
     if (state.isCertainlyOpen()) {
       requireServer(deferred.target());
@@ -166,71 +159,6 @@ final class TransactionPuts implements TransactionSynchronization {
     if (last == null || System.nanoTime() - last > ANSWER_AGE_NANOS) {
       target.check().require(target.tolerance());
       answeredAt.put(target, System.nanoTime());
-    }
-  }
-
-  /** Throws for options that the server would refuse after the commit, too late for a rollback. */
-  static void check(PutOptions options) {
-    String id = options.id();
-    if (id != null && REFUSED_ID.matcher(id).matches()) {
-      throw new IllegalArgumentException(
-          "the ID of a job must not be empty, a number, ALL, DELIVERY or RESULT, was \""
-              + id
-              + "\": give it a prefix, as in order-17");
-    }
-    if ("".equals(options.group())) {
-      throw new IllegalArgumentException("the job group must not be empty");
-    }
-    checkLength("ID", id);
-    checkLength("job group", options.group());
-    checkHeaders(options.headers());
-    checkTimes(options);
-  }
-
-  private static void checkTimes(PutOptions options) {
-    Instant readyAt = options.readyAt();
-    Instant now = Instant.now();
-    Duration delay = Objects.requireNonNullElse(options.delay(), Duration.ZERO);
-    if (readyAt != null && readyAt.isAfter(now)) {
-      delay = Duration.between(now, readyAt);
-    }
-    checkRange(readyAt == null ? "delay" : "time until readyAt", delay, 0);
-    checkRange("ttl", options.ttl(), 1 + delay.toMillis());
-    checkRange("time limit", options.timeLimit(), 1);
-    if (options.maxDelay() != null) {
-      checkRange("delay of a debounce", delay, 1);
-      checkRange("maximum delay", options.maxDelay(), delay.toMillis());
-    }
-  }
-
-  private static void checkLength(String name, @Nullable String text) {
-    int bytes = text == null ? 0 : text.getBytes(StandardCharsets.UTF_8).length;
-    if (bytes > MAX_ID_BYTES) {
-      throw new IllegalArgumentException(
-          "the " + name + " must have at most " + MAX_ID_BYTES + " bytes, was " + bytes);
-    }
-  }
-
-  private static void checkHeaders(Map<String, String> headers) {
-    long bytes =
-        headers.entrySet().stream()
-            .mapToLong(header -> packedSize(header.getKey()) + packedSize(header.getValue()))
-            .sum();
-    if (bytes > MAX_HEADER_BYTES) {
-      throw new IllegalArgumentException(
-          "the headers of a job must have at most " + MAX_HEADER_BYTES + " bytes, was " + bytes);
-    }
-  }
-
-  private static long packedSize(String text) {
-    return (long) Short.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
-  }
-
-  private static void checkRange(String name, @Nullable Duration time, long minMillis) {
-    if (time != null
-        && (time.compareTo(Duration.ofMillis(minMillis)) < 0 || time.compareTo(MAX_TIME) > 0)) {
-      throw new IllegalArgumentException(
-          "the " + name + " must be from " + minMillis + " ms to 100 years, was " + time);
     }
   }
 
@@ -328,7 +256,8 @@ final class TransactionPuts implements TransactionSynchronization {
             + "docs/guides/queue-spring.md). The reason: "
             + cause.getMessage();
     LOG.error(message, cause);
-    List<Put> failed = sending.failed.stream().map(Deferred::put).filter(Objects::nonNull).toList();
+    List<Put> failed =
+        sending.failed.stream().<Put>map(Deferred::put).filter(Objects::nonNull).toList();
     return new PutAfterCommitException(message, failed, cause);
   }
 
