@@ -110,6 +110,22 @@ enum OutboxDialect {
         : name;
   }
 
+  /** The order of the index by group. MariaDB sorts if that names a column with a fixed value. */
+  String byGroup(boolean isOneGroup) {
+    String group = isOneGroup ? "" : "job_group, ";
+    return " ORDER BY " + (this == MYSQL ? group : "job_group, state, queue, ") + "application, id";
+  }
+
+  /** Selects, for each of some job IDs, the first row that meets a condition. */
+  String selectFirstOfJobs() {
+    // As in selectHeld, LATERAL keeps PostgreSQL from visiting all held rows.
+    return this == POSTGRESQL
+        ? "SELECT v, id FROM unnest(ARRAY[{values}]) v, LATERAL (SELECT MIN(id + 0) id FROM {table}"
+            + " WHERE job_id = v AND {others}) held WHERE id IS NOT NULL"
+        : "SELECT job_id, MIN(id) FROM {table} WHERE job_id IN ({values}) AND {others}"
+            + " GROUP BY job_id";
+  }
+
   /** Whether a statement with NOWAIT has failed because a row is locked. */
   boolean isLocked(SQLException failure) {
     return switch (this) {

@@ -156,6 +156,8 @@ final class OutboxRelay {
     private final Set<String> queuesWithValues = new HashSet<>();
     private long nextSurvey = System.nanoTime();
     private long lastSurveyNanos;
+    private long nextLookup = System.nanoTime();
+    private OutboxSurvey survey = new OutboxSurvey();
 
     @Override
     public void run() {
@@ -164,6 +166,7 @@ final class OutboxRelay {
           boolean mayEnd = endsWhenIdle;
           long idleNanos = turnOrRecover();
           if (mayEnd && idleNanos > 0 && lanes.values().stream().noneMatch(OutboxLane::isBusy)) {
+            survey = new OutboxSurvey();
             survey();
             break;
           }
@@ -244,16 +247,25 @@ final class OutboxRelay {
 
     private void survey() {
       lanes.values().removeIf(OutboxLane::isUnused);
-      queuesWithValues.clear();
+      if (survey.isComplete()) {
+        survey = new OutboxSurvey();
+        queuesWithValues.clear();
+      }
       long queryNanos = 0;
+      boolean goesOn = false;
       try {
         location.follow(db);
         long start = System.nanoTime();
         try {
-          wakeLanes(table.survey(db));
+          survey.countNextPart(table, db);
+          goesOn = !survey.isComplete();
+          wakeLanes(survey.tallies());
         } catch (SQLException e) {
           reportFailedSurvey(e);
-          // A table that is too large to be counted within the time limit must still drain.
+        }
+        // A table that takes long to count, or cannot be counted, must still drain.
+        if (!survey.isComplete() && start - nextLookup >= 0) {
+          nextLookup = start + SECONDS.toNanos(1);
           table.queues(db, State.READY).forEach(queue -> lane(queue, Kind.READY).wake());
           table.queues(db, State.HELD).forEach(queue -> lane(queue, Kind.HELD).wake());
         }
@@ -263,13 +275,14 @@ final class OutboxRelay {
       }
       // A single slow survey may only have met a lock, so it takes two to lengthen the pause.
       long usualNanos = Math.min(queryNanos, lastSurveyNanos);
-      nextSurvey = System.nanoTime() + OutboxRetryPolicy.pollPause(usualNanos);
+      nextSurvey =
+          System.nanoTime() + (goesOn ? 5 * usualNanos : OutboxRetryPolicy.pollPause(usualNanos));
       lastSurveyNanos = queryNanos;
     }
 
     private void wakeLanes(List<Tally> tallies) {
       OutboxStatus status = OutboxStatus.of(table, tallies);
-      if (loop == this) {
+      if (loop == this && (survey.isComplete() || status.rows() >= surveyed.rows())) {
         surveyed = status;
       }
       if (status.warning() != null && System.nanoTime() - nextWarning >= 0) {

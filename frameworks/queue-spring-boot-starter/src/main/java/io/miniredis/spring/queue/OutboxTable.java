@@ -86,7 +86,21 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
       long rows,
       long refused,
       @Nullable String error,
-      LocalDateTime oldest) {
+      LocalDateTime oldest,
+      long lastId) {
+    Tally plus(Tally later) {
+      return new Tally(
+          application,
+          queue,
+          state,
+          areValues,
+          rows + later.rows,
+          refused + later.refused,
+          error != null ? error : later.error,
+          oldest.isBefore(later.oldest) ? oldest : later.oldest,
+          later.lastId);
+    }
+
     boolean is(State other) {
       return state.equals(other.text());
     }
@@ -263,7 +277,7 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   /** Returns the first held rows of a job group, without their content. */
   List<OutboxRow> heldOfGroup(OutboxConnection db, String queue, String group, int max)
       throws SQLException {
-    return selectHeld(db, queue, dialect.ofGroup, List.of(group, group), max);
+    return selectHeld(db, queue, dialect.ofGroup, List.of(group, group), true, max);
   }
 
   /**
@@ -274,24 +288,29 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
   List<OutboxRow> heldByGroup(OutboxConnection db, String queue, @Nullable String after, int max)
       throws SQLException {
     return after == null
-        ? selectHeld(db, queue, "job_group IS NOT NULL", List.of(), max)
-        : selectHeld(db, queue, "job_group > ?", List.of(after), max);
+        ? selectHeld(db, queue, "job_group IS NOT NULL", List.of(), false, max)
+        : selectHeld(db, queue, "job_group > ?", List.of(after), false, max);
   }
 
   /** Returns the held rows without a job group that follow an ID, without their content. */
   List<OutboxRow> heldWithoutGroup(OutboxConnection db, String queue, long after, int max)
       throws SQLException {
-    return selectHeld(db, queue, "job_group IS NULL AND id > ?", List.of(after), max);
+    return selectHeld(db, queue, "job_group IS NULL AND id > ?", List.of(after), true, max);
   }
 
   /** CONCAT keeps the planner from the index by queue, where it would visit all held rows. */
   private List<OutboxRow> selectHeld(
-      OutboxConnection db, String queue, String condition, List<?> values, int max)
+      OutboxConnection db,
+      String queue,
+      String condition,
+      List<?> values,
+      boolean isOneGroup,
+      int max)
       throws SQLException {
     String sql =
         (selectRows(-1) + " FROM " + name + " WHERE " + condition)
             + " AND state = 'held' AND queue = ? AND CONCAT(application, '') = ?"
-            + (" ORDER BY job_group, state, queue, application, id" + dialect.limit(max));
+            + (dialect.byGroup(isOneGroup) + dialect.limit(max));
     List<Object> parameters = new ArrayList<>(values);
     parameters.addAll(List.of(queue, application));
     List<OutboxRow> rows = new ArrayList<>();
@@ -305,12 +324,22 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     Map<String, Long> first = new HashMap<>();
     if (!rows.isEmpty()) {
       String sql =
-          ("SELECT job_id, MIN(id) FROM " + name + " WHERE job_id" + in(rows, row -> "?"))
-              + " AND state = 'held' AND CONCAT(queue, '') = ? AND CONCAT(application, '') = ?"
-              + (" AND id + 0 NOT" + in(rows, row -> Long.toString(row.id())) + " GROUP BY job_id");
+          dialect
+              .selectFirstOfJobs()
+              .replace("{values}", String.join(",", Collections.nCopies(rows.size(), "?")))
+              .replace(
+                  "{others}",
+                  "state = 'held' AND CONCAT(queue, '') = ? AND CONCAT(application, '') = ?"
+                      + (" AND id + 0 NOT" + in(rows, row -> Long.toString(row.id()))))
+              .replace("{table}", name);
       List<String> parameters = new ArrayList<>(rows.stream().map(OutboxRow::jobId).toList());
       parameters.addAll(List.of(queue, application));
-      db.execute(sql, parameters, row -> first.put(row.getString(1), row.getLong(2)) == null);
+      Reader reader =
+          row -> {
+            first.put(row.getString(1), row.getLong(2));
+            return true;
+          };
+      db.execute(sql, parameters, reader);
     }
     return first;
   }
@@ -418,16 +447,18 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     return rows.stream().map(sql).collect(Collectors.joining(",", " IN (", ")"));
   }
 
-  /** Counts the rows of all applications. */
-  List<Tally> survey(OutboxConnection db) throws SQLException {
+  /** Counts the first rows that follow an ID, of all applications. */
+  List<Tally> survey(OutboxConnection db, long after, int max) throws SQLException {
     String sql =
         "SELECT application, queue, state, command, COUNT(*), COUNT(error), MIN(error),"
-            + (" CONCAT(MIN(created_at), '') FROM " + name)
+            + " CONCAT(MIN(created_at), ''), MAX(id) FROM"
+            + " (SELECT id, application, queue, state, command, error, created_at"
+            + (" FROM " + name + " WHERE id > ? ORDER BY id" + dialect.limit(max) + ") part")
             + " GROUP BY application, state, queue, command";
     List<Tally> tallies = new ArrayList<>();
     db.execute(
         sql,
-        List.of(),
+        List.of(after),
         row ->
             tallies.add(
                 new Tally(
@@ -438,9 +469,8 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
                     row.getLong(5),
                     row.getLong(6),
                     row.getString(7),
-                    LocalDateTime.parse(row.getString(8).replace(' ', 'T')))),
-        0,
-        true);
+                    LocalDateTime.parse(row.getString(8).replace(' ', 'T')),
+                    row.getLong(9))));
     return tallies;
   }
 

@@ -596,6 +596,33 @@ abstract class OutboxContract {
   }
 
   @Test
+  @Tag("slow")
+  void aBacklogIsCountedInParts() {
+    server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
+    Shop shop = shop().start();
+    shop.jobs.put("q", "fills it", GROUPED);
+    shop.commit(() -> shop.jobs.put("q", "waits", GROUPED));
+    shop.context.stop();
+    String columns =
+        "application, created_at, queue, job_group, job_id, state, format, command, byte_count,"
+            + " arguments, payload";
+    while (shop.rows() <= OutboxSurvey.PART_ROWS) {
+      shop.database.update(
+          "INSERT INTO mini_redis_outbox ("
+              + columns
+              + ") SELECT "
+              + columns
+              + " FROM mini_redis_outbox");
+    }
+    int rows = shop.rows();
+
+    shop.context.start();
+
+    Await.patiently("all are counted", () -> shop.gauge("rows") == rows);
+    assertThat(shop.health().getStatus()).isEqualTo(Status.UP);
+  }
+
+  @Test
   void aListenerThatPutsIntoItsOwnFullGroupDoesNotWait() {
     server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
     Shop shop = shop().start();
