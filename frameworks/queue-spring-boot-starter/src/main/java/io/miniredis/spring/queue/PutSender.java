@@ -55,6 +55,7 @@ final class PutSender implements FrameworkHooks {
     timeout = timeout(environment, "put-timeout", DEFAULT_TIMEOUT);
     failoverTimeout = timeout(environment, "failover-timeout", DEFAULT_FAILOVER_TIMEOUT);
     joinsTransactions = joinsTransactions(environment);
+    isOutboxKnown = !OutboxSetup.isPossible(environment); // a parent context may have one
   }
 
   private static Duration timeout(Environment environment, String name, Duration fallback) {
