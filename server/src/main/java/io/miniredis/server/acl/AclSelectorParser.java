@@ -51,13 +51,21 @@ final class AclSelectorParser {
     this.keepsUnknown = keepsUnknown;
     this.catalog = catalog;
     commands = (BitSet) from.commands().clone();
-    from.firstArguments()
-        .forEach((id, words) -> firstArguments.put(id, new LinkedHashSet<>(words)));
-    from.commandRules().forEach(rule -> recordRule(rule.substring(1), rule.startsWith("+")));
+    // Every start runs this, and would load a class for each lambda.
+    for (Map.Entry<Integer, List<String>> words : from.firstArguments().entrySet()) {
+      firstArguments.put(words.getKey(), new LinkedHashSet<>(words.getValue()));
+    }
+    for (String rule : from.commandRules()) {
+      recordRule(rule.substring(1), rule.startsWith("+"));
+    }
     allKeys = from.allKeys();
-    from.keys().forEach(key -> keys.put(key.pattern().toString(), key));
+    for (KeyPermission key : from.keys()) {
+      keys.put(key.pattern().toString(), key);
+    }
     allChannels = from.allChannels();
-    from.channels().forEach(channel -> channels.put(channel.toString(), channel));
+    for (var channel : from.channels()) {
+      channels.put(channel.toString(), channel);
+    }
   }
 
   AclSelector toSelector() {
@@ -65,7 +73,9 @@ final class AclSelectorParser {
     List<KeyPermission> sorted = new ArrayList<>(keys.values());
     sorted.sort(Comparator.comparing(key -> key.toString().equals("~*")));
     Map<Integer, List<String>> arguments = new HashMap<>();
-    firstArguments.forEach((id, words) -> arguments.put(id, List.copyOf(words)));
+    for (var words : firstArguments.entrySet()) {
+      arguments.put(words.getKey(), List.copyOf(words.getValue()));
+    }
     return new AclSelector(
         commands,
         Map.copyOf(arguments),

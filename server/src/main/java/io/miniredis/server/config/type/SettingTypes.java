@@ -34,20 +34,16 @@ public final class SettingTypes {
 
   /** The letters of {@link KeyspaceEventMask}, in any order. */
   public static final SettingType<KeyspaceEventMask> KEYSPACE_EVENTS =
-      type(
-          "letters of KESTIVg$lshzxetdmnocaA",
-          KeyspaceEventMask::parse,
-          KeyspaceEventMask::toString);
+      type("letters of KESTIVg$lshzxetdmnocaA", KeyspaceEventMask::parse);
 
   private SettingTypes() {}
 
   public static SettingType<Integer> integer(int min, int max) {
-    return type(
-        range(min, max), text -> (int) SettingNumbers.within(text, min, max), String::valueOf);
+    return type(range(min, max), text -> (int) SettingNumbers.within(text, min, max));
   }
 
   public static SettingType<Long> longInteger(long min, long max) {
-    return type(range(min, max), text -> SettingNumbers.within(text, min, max), String::valueOf);
+    return type(range(min, max), text -> SettingNumbers.within(text, min, max));
   }
 
   /** A power of two in a range; the error has the setting's name, as in Redis. */
@@ -60,16 +56,14 @@ public final class SettingTypes {
             throw new ConfigException(name + " must be a power of two");
           }
           return value;
-        },
-        String::valueOf);
+        });
   }
 
   /** An int from 0 on that is clamped to a range. */
   public static SettingType<Integer> clampedInteger(int min, int max) {
     return type(
         range(min, max),
-        text -> MoreMath.clamp(SettingNumbers.within(text, 0, Integer.MAX_VALUE), min, max),
-        String::valueOf);
+        text -> MoreMath.clamp(SettingNumbers.within(text, 0, Integer.MAX_VALUE), min, max));
   }
 
   /** Any text. The rule may reject it by throwing, or normalize it. */
@@ -105,6 +99,10 @@ public final class SettingTypes {
                     () ->
                         new ConfigException("argument(s) must be one of the following: " + words)),
         printer);
+  }
+
+  private static <T> SettingType<T> type(String description, Function<String, T> parser) {
+    return type(description, parser, String::valueOf);
   }
 
   private static <T> SettingType<T> type(
