@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>CONFIG REWRITE and ACL SAVE each write one file, while the next start also reads the other
  * one, included files, the environment and the arguments. So they refuse, and name the source, if
  * that start would fail because of {@code requirepass} and {@code nopass}. CONFIG REWRITE also
- * refuses if it would bring back a deleted user.
+ * refuses if that would bring back a deleted user, or a revoked password of the default user.
  */
 final class SavedUsers implements StoredUsers {
   private final Config config;
@@ -106,7 +106,20 @@ final class SavedUsers implements StoredUsers {
       if (hasRequirepass && user.isOpenDefault()) {
         throw new ConfigException(wouldFail(file, "Give it a password, and run ACL SAVE first"));
       }
+      if (user.name().equals(Users.DEFAULT) && admitsMore(user, users.defaultUser())) {
+        throw new ConfigException(
+            "the default user's password would change at the next start, since "
+                + file
+                + " has another one, or none. Run ACL SAVE first");
+      }
     }
+  }
+
+  /** Whether a saved user accepts a password that the running one refuses. */
+  private static boolean admitsMore(User saved, User running) {
+    List<String> valid = running.userPermissions().passwords();
+    return !running.acceptsAnyPassword()
+        && (saved.acceptsAnyPassword() || !valid.containsAll(saved.userPermissions().passwords()));
   }
 
   /** Checks that the next start would accept an ACL file whose default user needs no password. */

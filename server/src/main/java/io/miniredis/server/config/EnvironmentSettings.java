@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings from environment variables, for containers: {@code MINI_REDIS_MAXMEMORY_POLICY} is
@@ -64,7 +65,7 @@ public final class EnvironmentSettings {
               boolean isDefault = variable.startsWith(DEFAULT);
               if (variable.startsWith(prefix) && isDefault == prefix.equals(DEFAULT)) {
                 String name = variable.substring(prefix.length());
-                if (!isOther(name, value)) {
+                if (!isOther(name, value) && !isMissingSecret(name, value)) {
                   directives.add(directive(variable, name, value));
                 }
               }
@@ -76,6 +77,11 @@ public final class EnvironmentSettings {
     return OTHERS.contains(name)
         || name.matches(KUBERNETES_SERVICE)
         || (name.endsWith("PORT") && value.contains("://"));
+  }
+
+  /** Compose passes an unset {@code ${PASSWORD}} as empty, which must not remove a file's. */
+  private static boolean isMissingSecret(String name, String value) {
+    return value.isEmpty() && opensWhenEmpty(Settings.find(setting(name)));
   }
 
   private static ConfigDirective directive(String variable, String name, String value) {
@@ -106,7 +112,7 @@ public final class EnvironmentSettings {
     return new ConfigDirective(variable, setting, words);
   }
 
-  private static boolean opensWhenEmpty(Setting<?> setting) {
+  private static boolean opensWhenEmpty(@Nullable Setting<?> setting) {
     return setting == Settings.REQUIREPASS
         || setting == Settings.CLUSTER_SECRET
         || setting == Settings.SENTINEL_PASSWORD;

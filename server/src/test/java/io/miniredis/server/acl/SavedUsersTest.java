@@ -176,6 +176,15 @@ class SavedUsersTest {
   }
 
   @Test
+  void anEmptyVariableLeavesThePasswordOfTheFile() throws IOException {
+    define(Source.FILE, "requirepass", "pw");
+    define(Source.ENVIRONMENT, "requirepass", "");
+    start();
+    assertThat(isOpen()).isFalse();
+    assertThat(send("PING")).isEqualTo("+PONG");
+  }
+
+  @Test
   void aclLoadDoesNotOpenTheServer() throws IOException {
     define(Source.OWN_FILE, "user", OPEN);
     start();
@@ -228,6 +237,22 @@ class SavedUsersTest {
     assertThat(admin.pipeline("ACL SAVE", "CONFIG REWRITE")).containsOnly(OK);
     start();
     assertThat(isOpen()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "default on nopass ~* +@all, ACL SETUSER default >pw",
+    "default on >old >pw ~* +@all, CONFIG SET requirepass pw"
+  })
+  void aRewriteDoesNotConfirmAPasswordThatTheAclFileWouldUndo(String saved, String change)
+      throws IOException {
+    define(Source.OWN_FILE, "user", saved);
+    start();
+    assertThat(admin.pipeline("CONFIG REWRITE", change)).containsOnly(OK);
+    assertThat(send("CONFIG REWRITE")).contains("users.acl", "Run ACL SAVE first");
+    assertThat(admin.pipeline("ACL SAVE", "CONFIG REWRITE")).containsOnly(OK);
+    start();
+    assertThat(send("AUTH old")).startsWith("-WRONGPASS");
   }
 
   // ---- removing a password
