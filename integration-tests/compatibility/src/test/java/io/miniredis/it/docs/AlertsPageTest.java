@@ -95,7 +95,7 @@ class AlertsPageTest {
       shell.await("redis-cli -p 7000 INFO cluster", "cluster_failure_tolerance:1");
       shell.await("redis-cli -p 7000 CLUSTER FAILOVER; redis-cli -p 7000 INCRBY a 41", "41");
       shell.run("redis-cli -p 7000 NO-SUCH-COMMAND");
-      shell.run("redis-cli -p 7000 Q.PUT mail job");
+      shell.run("redis-cli -p 7000 Q.PUT mail job GROUP tenant");
 
       String ofLeader = get(port, "/metrics");
       promtool("check metrics").input(ofLeader.substring("200 ".length())).run();
