@@ -181,11 +181,12 @@ record OutboxTable(OutboxDialect dialect, String name, String application) {
     return new IllegalStateException(
         "the outbox cannot use its table "
             + name
-            + ". Create it with classpath:"
+            + ". Its user needs SELECT, INSERT, UPDATE and DELETE on it. If it is missing, create it"
+            + " with classpath:"
             + dialect.script
             + ", or set "
             + QueueSettings.PREFIX
-            + ".outbox.initialize-schema=always. The reason: "
+            + ".outbox.initialize-schema=always, which needs CREATE. The reason: "
             + cause.getMessage(),
         cause);
   }

@@ -56,7 +56,7 @@ final class TransactionPuts implements TransactionSynchronization {
   private final Map<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
   private final Map<Target, Long> answeredAt = new HashMap<>();
   private final TransactionState state;
-  private boolean isCommitting;
+  private List<Deferred> doomed = List.of();
   private boolean sendsLast;
   private boolean committed;
 
@@ -177,18 +177,14 @@ final class TransactionPuts implements TransactionSynchronization {
   @Override
   public void beforeCommit(boolean readOnly) {
     if (!state.hasJoinedTooLate()) {
-      isCommitting = true;
       puts.forEach(put -> requireServer(put.target()));
     }
   }
 
   @Override
   public void beforeCompletion() {
-    if (isCommitting && !puts.isEmpty() && state.isDoomed()) {
-      LOG.error(
-          "PostgreSQL rolls this transaction back, since one of its statements has failed, so its"
-              + " jobs are not put: {}. To go on after a failure, roll back to a savepoint",
-          describe(puts));
+    if (!puts.isEmpty() && !state.hasJoinedTooLate() && state.isDoomed()) {
+      doomed = List.copyOf(puts);
       puts.clear();
     }
     sendsLast = true;
@@ -211,6 +207,12 @@ final class TransactionPuts implements TransactionSynchronization {
 
   @Override
   public void afterCompletion(int status) {
+    if (!doomed.isEmpty() && status != STATUS_ROLLED_BACK) {
+      LOG.error(
+          "PostgreSQL has rolled this transaction back, since one of its statements has failed, so"
+              + " its jobs were not put: {}. To go on after a failure, roll back to a savepoint",
+          describe(doomed));
+    }
     if (puts.isEmpty()) {
       return;
     }

@@ -145,7 +145,8 @@ class OutboxByDefaultTest {
             "CREATE USER clerk PASSWORD 'pw'",
             "GRANT SELECT, INSERT, " + right + " ON mini_redis_outbox TO clerk");
     assertThatThrownBy(shop(url + ";USER=clerk;PASSWORD=pw")::start)
-        .hasMessageContainingAll("cannot use its table", "Not enough rights", WAY_OUT);
+        .hasMessageContainingAll(
+            "cannot use its table", "and DELETE", "Not enough rights", WAY_OUT);
   }
 
   @Test

@@ -31,6 +31,8 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 @Tag("external")
 class OutboxOnPostgresTest extends OutboxContract {
@@ -94,6 +96,15 @@ class OutboxOnPostgresTest extends OutboxContract {
         };
 
     assertThat(Logs.of(() -> shop.commit(doomed))).containsPattern("ERROR.*order-1 of queue q");
+    TransactionSynchronization beforeCommit =
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            doomed.run();
+          }
+        };
+    Runnable late = () -> TransactionSynchronizationManager.registerSynchronization(beforeCommit);
+    assertThat(Logs.of(() -> shop.commit(late))).containsPattern("ERROR.*order-1 of queue q");
     shop.commit(
         () -> {
           shop.jobs.put("q", "kept");
