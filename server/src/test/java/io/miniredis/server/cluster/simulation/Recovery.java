@@ -160,12 +160,16 @@ final class Recovery {
 
   /**
    * Runs CLUSTER VERIFY, and returns the difference that it reports, or null. If a corrupted member
-   * has become the leader, this overwrites the corrupted key, as an operator would.
+   * has become the leader, this overwrites the corrupted key, as an operator would. If the flows
+   * have filled the memory, it chooses the leader's copy instead.
    */
   private @Nullable String difference(SimulatedGroup group) {
     String reply = simulation.anyOf(simulation.members(group)).call("CLUSTER VERIFY");
     if (reply.contains(UNDECIDED) && faults.hasCorrupted(group)) {
-      simulation.leader(group).call("SET " + faults.victim(group) + " overwritten");
+      SimulatedNode leader = simulation.leader(group);
+      if (leader.call("SET " + faults.victim(group) + " overwritten").startsWith("-OOM")) {
+        leader.call("CLUSTER REPAIR " + leader.address.endpoint());
+      }
     }
     return reply.equals(OK) ? null : "CLUSTER VERIFY answers " + reply;
   }
