@@ -99,8 +99,9 @@ final class BaseParts {
     identity = new ServerIdentity(clock.uncorrected(clock.millis()), environment.entropy());
     settingReplication = new SettingReplication(config);
     users = new Users(config, new CommandTableCatalog(commands));
-    users.afterChange(conditions::revokeAdmissions);
-    config.afterChange(conditions::revokeAdmissions);
+    Runnable revokeAdmissions = conditions::revokeAdmissions;
+    users.afterChange(revokeAdmissions);
+    config.afterChange(revokeAdmissions);
     outputBufferLimiter = new OutputBufferLimiter(config);
     pubsub = new PubSub(eventLoops);
     notifications = new KeyspaceNotifications(config, pubsub, conditions, cluster);

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.pubsub.Mailbox;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -153,12 +154,13 @@ final class DispatcherFactory {
   private EventLoopState newLoopState(Mailbox mailbox) {
     Reentry reentry = new Reentry();
     LruLfuClock lruClock = new LruLfuClock(base.settings, base.environment.random());
+    BooleanSupplier mayEvict = base::mayEvict;
     EvictionSampler sampler =
         new EvictionSampler(
             keyspace.shards,
             keyspace.databases,
             base.busy,
-            base::mayEvict,
+            mayEvict,
             base.config,
             lruClock,
             base.environment.random(),
@@ -169,7 +171,7 @@ final class DispatcherFactory {
             base.clock,
             memory.budget,
             sampler,
-            base::mayEvict,
+            mayEvict,
             base.slowCommandRecorder,
             base.stats);
     return new EventLoopState(

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class StartOptions {
+  private static final Consumer<Server> NO_LISTENER = server -> {};
+  private static final Runnable NO_ACTION = () -> {};
+
   Config config;
   final List<ConfigDirective> directives = new ArrayList<>(); // of the calls, in their order
   final List<Path> seeds = new ArrayList<>();
@@ -35,10 +38,10 @@ public final class StartOptions {
   boolean freeConsolePort;
   @Nullable LocalCluster cluster; // of a node in this JVM
   @Nullable IntConsumer onHealthPort;
-  Consumer<Server> onListening = server -> {};
-  Consumer<Server> onLoaded = server -> {};
-  Runnable onShutdown = () -> {};
-  Runnable onFailure = () -> {};
+  Consumer<Server> onListening = NO_LISTENER;
+  Consumer<Server> onLoaded = NO_LISTENER;
+  Runnable onShutdown = NO_ACTION;
+  Runnable onFailure = NO_ACTION;
 
   private StartOptions(Config config) {
     this.config = config;

@@ -2,7 +2,6 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,15 +34,16 @@ public final class WriteRefusal {
   private volatile int goodMembers = Integer.MAX_VALUE;
   private volatile boolean linkIsUp;
   private volatile boolean hasSynchronized;
-  private volatile BooleanSupplier hasKeys = () -> true;
+  private volatile @Nullable Databases databases;
   private volatile boolean holdsHalfTransaction;
 
   public WriteRefusal(Config config, ServerConditions conditions) {
     this.config = config;
     this.conditions = conditions;
-    config.follow(Settings.MIN_REPLICAS_TO_WRITE, replicas -> update());
-    config.follow(Settings.MIN_REPLICAS_MAX_LAG, seconds -> update());
-    config.follow(Settings.REPLICA_READ_ONLY, isOn -> update());
+    Config.Listener<Object> updater = value -> update();
+    config.follow(Settings.MIN_REPLICAS_TO_WRITE, updater);
+    config.follow(Settings.MIN_REPLICAS_MAX_LAG, updater);
+    config.follow(Settings.REPLICA_READ_ONLY, updater);
   }
 
   /** Sets the error line of a failing disk; null if the disk works. */
@@ -78,7 +78,12 @@ public final class WriteRefusal {
 
   /** Sets the databases whose keys decide {@link #lineForKeys}. */
   public void follow(Databases databases) {
-    hasKeys = () -> !databases.counts().isEmpty();
+    this.databases = databases;
+  }
+
+  private boolean hasKeys() {
+    Databases followed = databases;
+    return followed == null || !followed.counts().isEmpty();
   }
 
   void linkIsUp(boolean isUp) {
@@ -149,7 +154,7 @@ public final class WriteRefusal {
    * never had its master's data; null if they are allowed.
    */
   public @Nullable String lineForKeys() {
-    return !hasSynchronized && followsMaster() && !hasKeys.getAsBoolean() ? NO_DATA_YET : null;
+    return !hasSynchronized && followsMaster() && !hasKeys() ? NO_DATA_YET : null;
   }
 
   private boolean lacksReplicas() {
