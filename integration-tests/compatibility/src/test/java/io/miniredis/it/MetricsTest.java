@@ -78,7 +78,7 @@ class MetricsTest {
       send(jedis, "Q.GET q LEASE 1");
       send(jedis, "Q.GET q"); // blocks until the lease has ended
       send(jedis, "Q.PUT q waiting");
-      send(jedis, "Q.PUT unattended job");
+      send(jedis, "Q.PUT unattended job GROUP tenant");
       send(jedis, "Q.PUT q stale TTL 1");
       Pattern zero = Pattern.compile(" 0(\\.0)?$");
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
