@@ -61,8 +61,8 @@ final class CompatibilityDoc {
         | units | Redis 8.8 passes | this server passes |
         | --- | --- | --- |
         | `unit/` | 3,700 | 3,563 (96.3 %) |
-        | `integration/` | 594 | 488 (82.2 %) |
-        | all | 4,294 | 4,051 (94.3 %) |
+        | `integration/` | 594 | 486 (81.8 %) |
+        | all | 4,294 | 4,049 (94.3 %) |
 
         The figures come from two busy cores. Three units with timing-dependent failures were repeated under less load.
 
