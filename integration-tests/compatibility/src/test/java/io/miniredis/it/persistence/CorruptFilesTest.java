@@ -214,7 +214,11 @@ class CorruptFilesTest {
       Files.createDirectories(file("appendonlydir"));
     }
     write("users.acl", new byte[0]);
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path path : all.toList()) {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxrwx"));
+      }
+    }
     Files.setPosixFilePermissions(file(name), PosixFilePermissions.fromString("---------"));
     List<String> asNobody = List.of();
     if (System.getProperty("user.name").equals("root")) { // root can read every file
