@@ -2,7 +2,7 @@
 
 On a heap of 256 MB, 20 tenants each have a group with `GROUPDEAD HOLD`. One client puts a job of 2 KB for each, fetches them and ends them,
 in pipelines. Then the jobs of one tenant fail, while a second client keeps putting for it as fast as the server accepts. After the outage,
-its jobs are retried, and their order is checked. The second table runs on 1 GB, with two small jobs in each group.
+its jobs are retried, and their order is checked. The second table runs on 1 GB, with one small job in each group.
 """
 import argparse
 import itertools
@@ -105,7 +105,7 @@ def cpu_per_put(server: Server, groups: int, count: int) -> float:
 def scale(options: argparse.Namespace, figures: Figures, groups: int) -> None:
     port = free_port()
     with start(options, "1g", "--metrics-port", port) as server:
-        server.client.load(command("Q.MPUT", QUEUE, "GROUP", f"tenant-{n}", "VALUES", 2, "x", "x") for n in range(groups))
+        server.client.load(command("Q.PUT", QUEUE, "x", "GROUP", f"tenant-{n}") for n in range(groups))
         count = int(options.seconds * 50_000)
         for is_warm in [False] * 2 + [True] * options.rounds:
             cpu, begin = cpu_per_put(server, groups, count), time.perf_counter()
