@@ -29,7 +29,7 @@ BATCH = 100
 OUTAGE_ROWS = BEFORE, DURING, ERRORS, BACKLOG, MISPLACED = (
     "others before the outage, jobs/s", "others during the outage, jobs/s", "puts of the others that failed",
     "jobs of the tenant that is down", "those that arrived out of order")
-SCALE_ROWS = PUT, SCRAPE = "a put, µs of CPU time", "a scrape of `/metrics`, ms"
+SCALE_ROWS = PUT, PIPELINED, SCRAPE = "a put, µs of CPU time", "a put in a pipeline, µs of CPU time", "a scrape of `/metrics`, ms"
 
 
 def start(options: argparse.Namespace, heap: str, *settings: object) -> Server:
@@ -91,12 +91,16 @@ def outage(options: argparse.Namespace, figures: Figures, name: str, limit: int)
             figures.add(row, name, sample)
 
 
-def cpu_per_put(server: Server, groups: int, count: int) -> float:
+def cpu_per_put(server: Server, groups: int, count: int, is_pipelined: bool) -> float:
     """Puts jobs into random groups, and then cancels them, so that the groups keep their sizes."""
-    puts = [command("Q.PUT", QUEUE, "x", "GROUP", f"tenant-{random.randrange(groups)}") for _ in range(count)]
+    puts = [("Q.PUT", QUEUE, "x", "GROUP", f"tenant-{random.randrange(groups)}") for _ in range(count)]
     first = int(server.client.call("Q.PUT", QUEUE, "x"))
     cpu = server.warm_cpu()
-    server.client.load(puts)
+    if is_pipelined:
+        server.client.load([command(*put) for put in puts])
+    else:
+        for put in puts:
+            server.client.call(*put)
     cpu = server.warm_cpu() - cpu
     server.client.load(command("Q.CANCEL", QUEUE, id) for id in range(first, first + count + 1))
     return float(cpu / count * 1e6)
@@ -108,11 +112,14 @@ def scale(options: argparse.Namespace, figures: Figures, groups: int) -> None:
         server.client.load(command("Q.PUT", QUEUE, "x", "GROUP", f"tenant-{n}") for n in range(groups))
         count = int(options.seconds * 50_000)
         for is_warm in [False] * 2 + [True] * options.rounds:
-            cpu, begin = cpu_per_put(server, groups, count), time.perf_counter()
+            pipelined = cpu_per_put(server, groups, count, True)
+            single = cpu_per_put(server, groups, count // 5, False)
+            begin = time.perf_counter()
             for _ in range(BATCH):
                 metric(port, "queues")
             if is_warm:
-                figures.add(PUT, f"{groups:,} groups", cpu)
+                figures.add(PUT, f"{groups:,} groups", single)
+                figures.add(PIPELINED, f"{groups:,} groups", pipelined)
                 figures.add(SCRAPE, f"{groups:,} groups", (time.perf_counter() - begin) / BATCH * 1000)
 
 
