@@ -84,7 +84,7 @@ public record StoredCommand(
 
   /** Whether a put has failed because its job group is full, so that other groups may have room. */
   public static boolean isGroupFull(Throwable problem) {
-    return String.valueOf(problem.getMessage()).startsWith("QUEUEFULL the group is full");
+    return String.valueOf(problem.getMessage()).startsWith(Replies.GROUP_FULL);
   }
 
   /** Whether a value has failed because a put replaces its job when the running delivery ends. */
