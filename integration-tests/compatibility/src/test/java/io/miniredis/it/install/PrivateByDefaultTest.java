@@ -126,8 +126,11 @@ class PrivateByDefaultTest {
             .directory(directory)
             .environment(jdkThatRuns(java))
             .start()) {
-      String node = cluster.nextLine().replaceAll(".* process (\\d+),.*", "$1");
-      Await.until("the node runs", () -> hasLine(directory.resolve(node + ".env"), "=" + PASSWORD));
+      for (int i = 0; i < 3; i++) { // after the last, nothing creates files in the directory
+        String pid = cluster.nextLine().replaceAll(".* process (\\d+),.*", "$1");
+        Path variables = directory.resolve(pid + ".env");
+        Await.until("the node runs", () -> hasLine(variables, "=" + PASSWORD));
+      }
 
       assertThat(commandLine(cluster.pid())).contains("cluster").doesNotContain("hunter2");
     }
