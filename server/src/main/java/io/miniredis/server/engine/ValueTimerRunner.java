@@ -1,5 +1,8 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.changelog.ChangeLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.protocol.ReplyWriter;
@@ -47,6 +50,8 @@ final class ValueTimerRunner {
   private final ObservedKeys observedKeys;
   private final ServerConditions conditions;
   private final LoadingState loading;
+  private final ChangeLog changeLog;
+  private final MemoryBudget memory;
   private final Clock clock;
   private final MonotonicMillis monotonicMillis;
   private final Call call;
@@ -76,6 +81,8 @@ final class ValueTimerRunner {
     observedKeys = parts.observedKeys();
     conditions = parts.conditions();
     loading = parts.loading();
+    changeLog = parts.changeLog();
+    memory = parts.memory();
     clock = parts.clock();
     monotonicMillis = parts.monotonicMillis();
     call = new Call(parts, loop, reply, CallMode.INTERNAL);
@@ -113,7 +120,7 @@ final class ValueTimerRunner {
       } else if (pausedCommands.isOn()) {
         shard.alarm.fired();
         pausedCommands.onEnd(() -> fireSoon(index));
-      } else if (loading.isOn() || conditions.has(ServerConditions.LOG_FULL)) {
+      } else if (loading.isOn() || conditions.has(ServerConditions.LOG_FULL) || mustWaitForLog()) {
         shard.alarm.fired();
         shard.alarm.scheduleAtNanos(nanos + RETRY_NANOS);
       } else {
@@ -129,6 +136,14 @@ final class ValueTimerRunner {
     } finally {
       blockedClientRunner.serveAndUnlock(locked);
     }
+  }
+
+  /**
+   * Whether the change log is so far behind that further steps would overrun the heap. Clients'
+   * writes wait earlier, so they cannot starve the timers.
+   */
+  private boolean mustWaitForLog() {
+    return changeLog.isOverloaded() && memory.roomAbove(Watermark.LOW) < 0;
   }
 
   /** Runs a shard's due work from a timer instead of now, since the caller may hold locks. */

@@ -1,5 +1,8 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.engine.changelog.ChangeLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.keyspace.BusyScript;
@@ -113,6 +116,54 @@ class ValueTimerRunnerTest {
     }
     assertThat(steps).as("each is moved to its time, and made ready").isGreaterThan(2 * jobs / 501);
     local.close();
+  }
+
+  @Test
+  void timersWaitForALogThatFillsTheHeap() {
+    LocalEngine local = new LocalEngine(HeapLimits.ofEmbedded(64 << 20));
+    LocalEngine.Client client = local.client();
+    String key = "k".repeat(50_000);
+    client.send("Q.MPUT " + key + " VALUES 2000" + " job".repeat(2000));
+    client.send("Q.GET " + key + " COUNT 2000 LEASE 10");
+    StalledLog log = new StalledLog();
+    local.engine.follow(log);
+
+    for (int step = 0; step < 2000; step++) {
+      local.advance(Duration.ofMillis(20));
+    }
+    assertThat(log.bytes).isPositive();
+    assertThat(local.engine.memory().roomAbove(Watermark.MIN)).isPositive();
+
+    for (int step = 0; step < 2000; step++) {
+      log.bytes = 0;
+      local.advance(Duration.ofMillis(20));
+    }
+    assertThat(client.send("Q.INFO " + key)).contains("leased :0 ");
+    local.close();
+  }
+
+  private static final class StalledLog implements ChangeLog.Follower {
+    long bytes;
+
+    @Override
+    public void append(byte[] changes, int offset, int length) {
+      bytes += length;
+    }
+
+    @Override
+    public void missed() {
+      throw new AssertionError("a change was lost");
+    }
+
+    @Override
+    public boolean isOverloaded() {
+      return bytes > 0;
+    }
+
+    @Override
+    public long heapBytes() {
+      return bytes;
+    }
   }
 
   @Test
