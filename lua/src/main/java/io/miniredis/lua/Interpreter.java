@@ -96,7 +96,7 @@ final class Interpreter extends Operators {
               int by = Opcode.jump(i);
               pc += by;
               if (by < 0 && --rt.fuel < 0) {
-                rt.refuel();
+                s = refuel();
               }
             }
             case Opcode.EQ, Opcode.LT, Opcode.LE -> {
@@ -124,7 +124,7 @@ final class Interpreter extends Operators {
                 f = t.enter(called, a, args, c);
                 sameFrame = false;
                 if (--rt.fuel < 0) {
-                  rt.refuel();
+                  s = refuel();
                 }
               } else {
                 int n = t.callBuiltin((Builtin) callee, a, args);
@@ -152,7 +152,7 @@ final class Interpreter extends Operators {
                 f.tail = true;
                 sameFrame = false;
                 if (--rt.fuel < 0) {
-                  rt.refuel();
+                  s = refuel();
                 }
               } else {
                 int n = t.callBuiltin((Builtin) callee, a, args);
@@ -186,7 +186,7 @@ final class Interpreter extends Operators {
                 s[a + 3] = boxed;
                 pc += Opcode.jump(i);
                 if (--rt.fuel < 0) {
-                  rt.refuel();
+                  s = refuel();
                 }
               }
             }
@@ -204,6 +204,12 @@ final class Interpreter extends Operators {
       e.addPosition(f.closure.proto, Math.max(0, pc - 1));
       throw e;
     }
+  }
+
+  /** Returns the stack, which has moved. */
+  private Object[] refuel() {
+    rt.refuel();
+    return t.renewStack();
   }
 
   private void addPosition(LuaError e, Frame f, int pc) {

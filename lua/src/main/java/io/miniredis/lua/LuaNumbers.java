@@ -2,6 +2,7 @@ package io.miniredis.lua;
 
 import io.miniredis.protocol.Numbers;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Converts numbers and text as C and Lua 5.1 do. */
 public final class LuaNumbers {
@@ -52,16 +53,21 @@ public final class LuaNumbers {
    * Whether a text is a number: decimal, hexadecimal, infinite or NaN, with optional spaces around.
    */
   public static boolean isNumber(byte[] a) {
-    return whole(a) >= 0 || !read(a, true).isEmpty();
+    return plain(a, 0, a.length) >= 0 || !read(a, true).isEmpty();
   }
 
   /** Parses a number; NaN if the text is not one. */
   public static double parse(byte[] a) {
-    long whole = whole(a);
-    if (whole >= 0) {
-      return (double) whole;
+    return parse(a, 0, a.length);
+  }
+
+  /** Parses a part of an array; NaN if it is not a number. */
+  public static double parse(byte[] a, int from, int to) {
+    double plain = plain(a, from, to);
+    if (plain >= 0) {
+      return plain;
     }
-    String s = read(a, true);
+    String s = read(to - from == a.length ? a : Arrays.copyOfRange(a, from, to), true);
     if (s.isEmpty()) {
       return Double.NaN;
     }
@@ -71,19 +77,26 @@ public final class LuaNumbers {
     return negative ? -d : d;
   }
 
-  /** The value of a few decimal digits, as most arguments of scripts are; else -1. */
-  private static long whole(byte[] a) {
-    if (a.length == 0 || a.length > MAX_EXACT_DIGITS) {
+  /**
+   * The value of a few decimal digits with an optional point, as most arguments of scripts are;
+   * else -1. Dividend and divisor are exact, so the quotient is rounded correctly.
+   */
+  private static double plain(byte[] a, int from, int to) {
+    if (to == from || to - from > MAX_EXACT_DIGITS) {
       return -1;
     }
-    long value = 0;
-    for (byte c : a) {
-      if (!isDigit(c)) {
+    long digits = 0;
+    int decimals = -1;
+    for (int i = from; i < to; i++) {
+      if (isDigit(a[i])) {
+        digits = 10 * digits + a[i] - '0';
+      } else if (a[i] == '.' && decimals < 0 && i > from) {
+        decimals = to - i - 1;
+      } else {
         return -1;
       }
-      value = 10 * value + c - '0';
     }
-    return value;
+    return decimals < 0 ? (double) digits : digits / Printf.POWERS_OF_TEN[decimals];
   }
 
   private static double magnitude(String s) {

@@ -72,6 +72,7 @@ public final class LuaState {
   private LuaTable globals;
   @Nullable LuaTable stringMeta;
   private Watch watch = NO_WATCH;
+  final int[] keyCounts = new int[LuaTable.MAX_BITS + 1]; // while a table is resized
   int fuel = FUEL;
   long random = FIRST_RANDOM; // state of math.random; programs share it
   private final MemoryQuota memory;
@@ -126,6 +127,7 @@ public final class LuaState {
   /** Keeps a function after the end of its program. Its values count towards the memory in use. */
   public void keep(LuaFunction function) {
     kept.add(function);
+    memory.forgetMeasurement();
   }
 
   /** Releases functions of {@link #keep}, between two runs. */

@@ -61,7 +61,7 @@ public final class LuaString implements Comparable<LuaString> {
   }
 
   boolean same(LuaString other) {
-    return Arrays.equals(bytes, other.bytes);
+    return !(hashed && other.hashed && hash != other.hash) && Arrays.equals(bytes, other.bytes);
   }
 
   @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class LuaTable {
   private static final Object[] NONE = {};
   private static final int[] NO_INTS = {};
-  private static final int MAX_BITS = 26;
+  static final int MAX_BITS = 26;
   private static final int NODE_BYTES = 40; // including a boxed number
   private static final int SLOT_BYTES = 20;
   private static final int MAX_CHAIN = 64;
@@ -127,17 +127,34 @@ public final class LuaTable {
   }
 
   public Object get(LuaString key) {
+    int i = findString(key);
+    return i < 0 ? NIL : values[i];
+  }
+
+  private int findString(LuaString key) {
     if (keys.length == 0 && !open()) {
-      return NIL;
+      return -1;
     }
     int i = position(key);
     do {
       if (keys[i] == key || (keys[i] instanceof LuaString s && s.same(key))) {
-        return values[i];
+        return i;
       }
       i = next[i];
     } while (i >= 0);
-    return NIL;
+    return -1;
+  }
+
+  /** Gets a key that is a constant of a program. The table then finds it again by its identity. */
+  Object getField(LuaString name) {
+    int i = findString(name);
+    if (i < 0) {
+      return NIL;
+    }
+    if (keys[i] != name) {
+      keys[i] = name;
+    }
+    return values[i];
   }
 
   public Object get(int key) {
@@ -173,9 +190,12 @@ public final class LuaTable {
     if (key instanceof Double d) {
       return findNumber(d);
     }
+    if (key instanceof LuaString s) {
+      return findString(s);
+    }
     int i = position(key);
     do {
-      if (keys[i] == key || (key instanceof LuaString s && s.equals(keys[i]))) {
+      if (keys[i] == key) {
         return i;
       }
       i = next[i];
@@ -351,7 +371,8 @@ public final class LuaTable {
 
   /** Resizes both parts. More than half of the array part will be in use. */
   private void rehash(Object extra) {
-    int[] counts = new int[MAX_BITS + 1]; // number of keys in (2^(i-1), 2^i]
+    int[] counts = rt.keyCounts; // number of keys in (2^(i-1), 2^i]
+    Arrays.fill(counts, 0);
     int total = 1;
     for (int i = 0; i < array.length; i++) {
       if (array[i] != NIL) {

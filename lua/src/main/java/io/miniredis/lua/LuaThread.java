@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LuaThread {
   static final int MAX_FRAMES = 20_000;
   private static final int SMALL_STACK = 64;
-  private static final int KEPT_STACK = 4096;
+  private static final int MAX_RENEWED_STACK = 1024;
   private static final int KEPT_FRAMES = 256;
   private static final int MAX_NESTED = 200; // maximum depth of calls from Java to Lua
   static final int MAX_PUSHED = 8000; // maximum values that a builtin function may push
@@ -65,6 +65,17 @@ public final class LuaThread {
       stack = Arrays.copyOf(stack, n);
     }
     used = size;
+  }
+
+  /**
+   * Moves the stack to a new array, and returns it. G1's write barrier costs several times more for
+   * an old array than for a young one, and nearly each instruction stores a value.
+   */
+  Object[] renewStack() {
+    if (stack.length <= MAX_RENEWED_STACK) {
+      stack = stack.clone();
+    }
+    return stack;
   }
 
   /** Begins a call of a Lua function whose arguments are on the stack. */
@@ -132,11 +143,7 @@ public final class LuaThread {
 
   /** Clears the thread for the next program. */
   public void reset() {
-    if (stack.length > KEPT_STACK) {
-      stack = new Object[SMALL_STACK];
-    } else {
-      Arrays.fill(stack, 0, used, null);
-    }
+    stack = new Object[SMALL_STACK]; // see renewStack
     used = 0;
     if (frames.length > KEPT_FRAMES) {
       frames = new Frame[8];

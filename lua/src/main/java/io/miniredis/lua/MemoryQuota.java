@@ -35,6 +35,8 @@ final class MemoryQuota {
   private boolean wasMeasured; // since then
   private long dropped; // bytes since then
   private long charged; // bytes in total
+  private long inUse;
+  private long chargedAtInUse = -1;
   private long window = CLOSED; // value of charged when the running builtin function began
 
   MemoryQuota(LuaState rt, long limit, LongSupplier room) {
@@ -78,6 +80,7 @@ final class MemoryQuota {
   }
 
   void reset() {
+    forgetMeasurement();
     window = CLOSED;
   }
 
@@ -90,6 +93,7 @@ final class MemoryQuota {
    * functions one by one takes linear time.
    */
   void dropped(Collection<LuaFunction> functions) {
+    forgetMeasurement();
     if (kept > 0) {
       dropped += reachableBytes(new ArrayDeque<>(functions));
     }
@@ -105,8 +109,17 @@ final class MemoryQuota {
     }
   }
 
+  /** The bytes of all values. They are measured again only if any may have been added. */
   long inUse() {
-    return measured();
+    if (chargedAtInUse != charged) {
+      inUse = measured();
+      chargedAtInUse = charged;
+    }
+    return inUse;
+  }
+
+  void forgetMeasurement() {
+    chargedAtInUse = -1;
   }
 
   private void measure(long wanted) {
@@ -115,7 +128,7 @@ final class MemoryQuota {
     left = step;
     wasMeasured = true;
     long most = Math.min(limit - kept, room.getAsLong()) + kept;
-    long used = inUse();
+    long used = measured();
     long all = used + unreachable;
     if (unreachable > most || all > most) {
       // The error's handler may go one step beyond the limit, but not one more for each error.

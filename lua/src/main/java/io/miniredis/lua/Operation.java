@@ -255,7 +255,7 @@ enum Operation {
 
   private static Object field(Operators ops, Object table, Object name, Frame f, int pc) {
     if (table instanceof LuaTable l) {
-      Object value = l.get((LuaString) name);
+      Object value = l.getField((LuaString) name);
       if (value != NIL || l.meta == null) {
         return value;
       }

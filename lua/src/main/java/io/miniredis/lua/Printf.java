@@ -3,9 +3,14 @@ package io.miniredis.lua;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /** Formats numbers as C's {@code printf} does. */
 final class Printf {
+  static final double[] POWERS_OF_TEN = {
+    1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17
+  };
+
   private Printf() {}
 
   /** Formats as {@code %.Pg}. */
@@ -27,6 +32,10 @@ final class Printf {
     if (Double.isInfinite(d)) {
       return sign + "inf";
     }
+    String usual = alternate ? null : usual(Math.abs(d), conversion, precision);
+    if (usual != null) {
+      return negative ? sign + usual : usual;
+    }
     BigDecimal exact = new BigDecimal(Math.abs(d));
     return sign
         + switch (conversion) {
@@ -34,6 +43,42 @@ final class Printf {
           case 'e' -> scientific(exact, precision, alternate);
           default -> shorter(exact, precision == 0 ? 1 : precision, alternate);
         };
+  }
+
+  /** Formats a number of up to 15 digits without an exponent; null for any other. */
+  private static @Nullable String usual(double d, char conversion, int precision) {
+    if (conversion == 'f') {
+      return fixed(d, precision);
+    }
+    if (conversion != 'g' || precision == 0 || !(d >= 1e-4 && d < 1e15)) {
+      return null;
+    }
+    int exponent = -4;
+    while (d >= (exponent < -1 ? 1 / POWERS_OF_TEN[-exponent - 1] : POWERS_OF_TEN[exponent + 1])) {
+      exponent++;
+    }
+    // Rounding may add a digit, and so need an exponent, if there are no decimals.
+    String s = exponent < precision - 1 ? fixed(d, precision - 1 - exponent) : null;
+    return s == null ? null : trim(s);
+  }
+
+  private static @Nullable String fixed(double d, int decimals) {
+    if (decimals >= POWERS_OF_TEN.length || d * POWERS_OF_TEN[decimals] >= 1e15) {
+      return null;
+    }
+    double scaled = d * POWERS_OF_TEN[decimals];
+    double rounded = Math.rint(scaled);
+    if (Math.abs(scaled - rounded) == 0.5) { // only then can the product's error matter
+      double error = Math.fma(d, POWERS_OF_TEN[decimals], -scaled);
+      rounded = error == 0 ? rounded : scaled + Math.copySign(0.5, error);
+    }
+    long one = (long) POWERS_OF_TEN[decimals];
+    StringBuilder s = new StringBuilder().append((long) rounded / one);
+    if (decimals > 0) {
+      int point = s.length();
+      s.append(one + (long) rounded % one).setCharAt(point, '.');
+    }
+    return s.toString();
   }
 
   private static String fixed(BigDecimal d, int precision, boolean alternate) {

@@ -1,6 +1,5 @@
 package io.miniredis.lua;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** {@code string.format}. */
@@ -118,11 +117,15 @@ final class StringFormat {
   }
 
   private static void write(String s, LuaBuffer out) {
-    out.write(s.getBytes(StandardCharsets.ISO_8859_1));
+    for (int i = 0; i < s.length(); i++) {
+      out.write(s.charAt(i));
+    }
   }
 
   private String withSign(boolean negative, String magnitude) {
-    return (negative ? "-" : plus ? "+" : space ? " " : "") + magnitude;
+    return negative
+        ? "-" + magnitude
+        : plus ? "+" + magnitude : space ? " " + magnitude : magnitude;
   }
 
   /** Pads digits with zeros to the precision. */
@@ -163,7 +166,7 @@ final class StringFormat {
   }
 
   private void text(LuaString s, LuaBuffer out) {
-    if (precision < 0 && s.length() >= LONG_STRING) {
+    if (precision < 0 && (s.length() >= LONG_STRING || (width == 0 && !hasNul(s)))) {
       out.write(s.bytes);
       return;
     }
@@ -174,6 +177,15 @@ final class StringFormat {
       end = Math.min(end, precision);
     }
     write(Printf.pad(all.substring(0, end), width, left, false), out);
+  }
+
+  private static boolean hasNul(LuaString s) {
+    for (byte b : s.bytes) {
+      if (b == 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void quote(byte[] s, LuaBuffer out) {

@@ -4,13 +4,17 @@ import io.miniredis.lua.LuaBuffer;
 import io.miniredis.lua.LuaError;
 import io.miniredis.lua.LuaNumbers;
 import io.miniredis.lua.LuaState;
+import io.miniredis.lua.LuaString;
 import io.miniredis.lua.LuaTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Parses JSON into Lua values. */
 final class JsonDecoder {
   private static final int MAX_DEPTH = 1000; // fixed maximum depth: recursion uses the Java stack
+
+  private static final long STRING_BYTES = 40;
 
   /** The kinds of tokens, with their names in error messages. */
   private enum Token {
@@ -31,6 +35,7 @@ final class JsonDecoder {
   private final CjsonLibrary cjsonLibrary;
   private final LuaState rt;
   private final byte[] in;
+  private final @Nullable LuaString[] recent = new LuaString[32];
   private int at;
   private int depth;
   private Token token = Token.T_END;
@@ -230,14 +235,23 @@ final class JsonDecoder {
       error("invalid number");
       return;
     }
-    value = LuaNumbers.parse(Arrays.copyOfRange(in, at, end));
+    value = LuaNumbers.parse(in, at, end);
     at = end;
     token = Token.T_NUMBER;
   }
 
   private void string() {
+    int start = ++at;
+    while (at < in.length && in[at] != '"' && in[at] != '\\' && in[at] != 0) {
+      at++;
+    }
+    if (peek(0) == '"') {
+      value = shared(start, at++);
+      token = Token.T_STRING;
+      return;
+    }
     LuaBuffer text = new LuaBuffer(rt);
-    at++;
+    text.write(in, start, at - start);
     while (peek(0) != '"') {
       int c = peek(0);
       if (c == 0) {
@@ -256,6 +270,22 @@ final class JsonDecoder {
     at++;
     token = Token.T_STRING;
     value = text.toLuaString();
+  }
+
+  /** Returns a string without escapes. The keys of an array's objects repeat, and are shared. */
+  private LuaString shared(int from, int to) {
+    int length = to - from;
+    int slot = length == 0 ? 0 : (31 * length + 7 * in[from] + in[to - 1]) & (recent.length - 1);
+    LuaString known = recent[slot];
+    if (known != null && Arrays.equals(known.bytes(), 0, known.length(), in, from, to)) {
+      return known;
+    }
+    rt.charge(STRING_BYTES + length);
+    LuaString text = LuaString.of(in, from, length);
+    if (peek(0) == ':') {
+      recent[slot] = text;
+    }
+    return text;
   }
 
   private boolean escape(LuaBuffer text) {

@@ -77,26 +77,31 @@ final class JsonEncoder {
   private void string(LuaString s) {
     byte[] a = s.bytes();
     out.write('"');
-    for (byte b : a) {
-      switch (b) {
-        case '"' -> text("\\\"");
-        case '\\' -> text("\\\\");
-        case '/' -> text("\\/");
-        case '\b' -> text("\\b");
-        case '\t' -> text("\\t");
-        case '\n' -> text("\\n");
-        case '\f' -> text("\\f");
-        case '\r' -> text("\\r");
-        default -> {
-          if ((b >= 0 && b < 32) || b == 127) {
-            text("\\u00" + HEX.charAt(b >> 4) + HEX.charAt(b & 15));
-          } else {
-            out.write(b);
-          }
-        }
+    int written = 0;
+    for (int i = 0; i < a.length; i++) {
+      byte b = a[i];
+      if ((b >= 0 && b < 32) || b == '"' || b == '\\' || b == '/' || b == 127) {
+        out.write(a, written, i - written);
+        text(escaped(b));
+        written = i + 1;
       }
     }
+    out.write(a, written, a.length - written);
     out.write('"');
+  }
+
+  private static String escaped(byte b) {
+    return switch (b) {
+      case '"' -> "\\\"";
+      case '\\' -> "\\\\";
+      case '/' -> "\\/";
+      case '\b' -> "\\b";
+      case '\t' -> "\\t";
+      case '\n' -> "\\n";
+      case '\f' -> "\\f";
+      case '\r' -> "\\r";
+      default -> "\\u00" + HEX.charAt(b >> 4) + HEX.charAt(b & 15);
+    };
   }
 
   private void table(LuaTable t, int depth) {

@@ -8,7 +8,7 @@ final class InfoText {
   private static final int KILO = 1024;
   private static final long[] POWERS_OF_TEN = {1, 10, 100, 1000, 10_000, 100_000, 1_000_000};
 
-  private final StringBuilder text = new StringBuilder(8 * KILO);
+  private final StringBuilder text = new StringBuilder(2 * KILO);
 
   /** Begins a section, after a blank line. */
   InfoText section(String title) {
