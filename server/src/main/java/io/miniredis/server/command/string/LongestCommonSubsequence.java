@@ -5,11 +5,12 @@ import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
- * A longest common subsequence of two strings, by dynamic programming over prefix lengths.
+ * A longest common subsequence of two strings, by dynamic programming over prefix lengths, 64 cells
+ * at a time (Hyyrö, "Bit-parallel LCS-length computation revisited", 2004).
  *
  * <p>Of several, the result is the one that Redis finds: the way back from the ends takes equal
- * bytes, else it goes up (to a shorter first string) only if that is strictly longer than left. So
- * each cell needs only one bit, "up", and the lengths only one row.
+ * bytes, else it goes up (to a shorter first string) only if that is strictly longer than left.
+ * That is where a cell is longer than its left neighbor, so each cell needs only one bit, "up".
  */
 final class LongestCommonSubsequence {
   /** Receives the matching ranges, last first. */
@@ -47,48 +48,43 @@ final class LongestCommonSubsequence {
     if (words > MAX_ARRAY_LENGTH) {
       throw NO_MEMORY;
     }
-    heap.add((words + b.length()) * Long.BYTES);
+    heap.add(words * Long.BYTES + a.length());
     up = new long[(int) words];
-    length = withPath ? fill() : measure();
+    length = fill(withPath);
   }
 
   int length() {
     return length;
   }
 
-  private int measure() {
-    int[] row = new int[b.length() + 1];
-    for (int i = 0; i < a.length(); i++) {
-      int diagonal = 0;
-      for (int j = 0; j < b.length(); j++) {
-        int above = row[j + 1];
-        row[j + 1] = a.byteAt(i) == b.byteAt(j) ? diagonal + 1 : Math.max(above, row[j]);
-        diagonal = above;
+  /** Computes the table in strips of 64 columns, and returns its last cell. */
+  private int fill(boolean withPath) {
+    int strips = (int) (rowBits / Long.SIZE);
+    long[] columnsOfByte = new long[1 << Byte.SIZE];
+    byte[] carries = new byte[a.length()]; // of each row, from the last strip
+    int longest = 0;
+    for (int strip = 0; strip < strips; strip++) {
+      int first = strip * Long.SIZE;
+      int columns = Math.min(Long.SIZE, b.length() - first);
+      for (int j = 0; j < columns; j++) {
+        columnsOfByte[b.byteAt(first + j) & 0xff] |= 1L << j;
       }
-    }
-    return row[b.length()];
-  }
-
-  private int fill() {
-    int[] row = new int[b.length() + 1];
-    for (int i = 0; i < a.length(); i++) {
-      int diagonal = 0;
-      int word = (int) (i * (rowBits / 64));
-      for (int j = 0; j < b.length(); j++) {
-        int above = row[j + 1];
-        int left = row[j];
-        if (a.byteAt(i) == b.byteAt(j)) {
-          row[j + 1] = diagonal + 1;
-        } else if (above > left) {
-          row[j + 1] = above;
-          up[word + (j >> 6)] |= 1L << j;
-        } else {
-          row[j + 1] = left;
+      long level = -1; // the cells that equal their left neighbor
+      for (int i = 0; i < a.length(); i++) {
+        long matched = level & columnsOfByte[a.byteAt(i) & 0xff];
+        long sum = level + matched + carries[i];
+        carries[i] = (byte) ((matched | (level & ~sum)) >>> (Long.SIZE - 1));
+        level = sum | (level - matched);
+        if (withPath) {
+          up[i * strips + strip] = ~level;
         }
-        diagonal = above;
+      }
+      longest += Long.bitCount(~level);
+      for (int j = 0; j < columns; j++) {
+        columnsOfByte[b.byteAt(first + j) & 0xff] = 0;
       }
     }
-    return row[b.length()];
+    return longest;
   }
 
   /** Passes the matching ranges to the consumer. */

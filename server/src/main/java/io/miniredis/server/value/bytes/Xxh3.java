@@ -136,13 +136,13 @@ public final class Xxh3 {
   private static long longer(byte[] a, int at, int n) {
     long[] sums = {P32_3, P64_1, P64_2, P64_3, P64_4, P32_2, P64_5, P32_1};
     int stripes = (n - 1) / STRIPE;
-    for (int i = 0; i < stripes; i++) {
-      add(sums, a, at + i * STRIPE, 8 * (i % STRIPES));
-      if (i % STRIPES == STRIPES - 1) {
+    for (int i = 0; i < stripes; i += STRIPES) {
+      add(sums, a, at + i * STRIPE, 0, Math.min(STRIPES, stripes - i));
+      if (stripes - i >= STRIPES) {
         scramble(sums);
       }
     }
-    add(sums, a, at + n - STRIPE, LAST_SECRET - 7);
+    add(sums, a, at + n - STRIPE, LAST_SECRET - 7, 1);
     long h = n * P64_1;
     for (int i = 0; i < 4; i++) {
       h += fold(sums[2 * i] ^ secret(11 + 16 * i), sums[2 * i + 1] ^ secret(19 + 16 * i));
@@ -150,13 +150,29 @@ public final class Xxh3 {
     return avalanche(h);
   }
 
-  private static void add(long[] sums, byte[] a, int at, int secret) {
-    for (int i = 0; i < 8; i++) {
-      long value = read(a, at + 8 * i);
-      long key = value ^ secret(secret + 8 * i);
-      sums[i ^ 1] += value;
-      sums[i] += (key & 0xffffffffL) * (key >>> 32);
+  /** Adds stripes to the sums, one pair of lanes at a time, so that those stay in registers. */
+  private static void add(long[] sums, byte[] a, int at, int secret, int stripes) {
+    for (int lane = 0; lane < 8; lane += 2) {
+      long even = sums[lane];
+      long odd = sums[lane + 1];
+      int data = at + 8 * lane;
+      int keys = secret + 8 * lane;
+      long key = secret(keys);
+      for (int i = 0; i < stripes; i++) {
+        long nextKey = secret(keys + 8 * i + 8);
+        long first = read(a, data + i * STRIPE);
+        long second = read(a, data + i * STRIPE + 8);
+        even += second + halvesMultiplied(first ^ key);
+        odd += first + halvesMultiplied(second ^ nextKey);
+        key = nextKey;
+      }
+      sums[lane] = even;
+      sums[lane + 1] = odd;
     }
+  }
+
+  private static long halvesMultiplied(long x) {
+    return (x & 0xffffffffL) * (x >>> 32);
   }
 
   private static void scramble(long[] sums) {

@@ -1,6 +1,8 @@
 package io.miniredis.server.command.string;
 
 import io.miniredis.server.testing.LineTest;
+import io.miniredis.server.testing.SeededRandom;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LcsTest extends LineTest {
@@ -32,6 +34,50 @@ class LcsTest extends LineTest {
     check("bdab", "LCS a b");
     check("+OK", "MSET a abab b baba");
     check("[matches [[[:1 :3] [:0 :2]]] len :3]", "LCS a b IDX");
+  }
+
+  @Test
+  void takesTheSamePathAsThePlainTable() {
+    Random random = SeededRandom.random("LcsTest");
+    for (int round = 0; round < 200; round++) {
+      int letters = 1 + random.nextInt(6);
+      String a = text(random, letters);
+      String b = text(random, letters);
+      String expected = byTable(a, b);
+      check("+OK", "MSET a " + a + " b " + b);
+      check(expected.isEmpty() ? "''" : expected, "LCS a b");
+      check(":" + expected.length(), "LCS a b LEN");
+    }
+  }
+
+  private static String text(Random random, int letters) {
+    StringBuilder text = new StringBuilder();
+    random.ints(1 + random.nextInt(260), 'a', 'a' + letters).forEach(text::appendCodePoint);
+    return text.toString();
+  }
+
+  private static String byTable(String a, String b) {
+    int[][] table = new int[a.length() + 1][b.length() + 1];
+    for (int i = 0; i < a.length(); i++) {
+      for (int j = 0; j < b.length(); j++) {
+        table[i + 1][j + 1] =
+            a.charAt(i) == b.charAt(j)
+                ? table[i][j] + 1
+                : Math.max(table[i][j + 1], table[i + 1][j]);
+      }
+    }
+    StringBuilder backwards = new StringBuilder();
+    for (int i = a.length(), j = b.length(); i > 0 && j > 0; ) {
+      if (a.charAt(i - 1) == b.charAt(j - 1)) {
+        backwards.append(a.charAt(--i));
+        j--;
+      } else if (table[i - 1][j] > table[i][j - 1]) {
+        i--;
+      } else {
+        j--;
+      }
+    }
+    return backwards.reverse().toString();
   }
 
   @Test
