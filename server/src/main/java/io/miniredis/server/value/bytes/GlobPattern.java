@@ -35,8 +35,24 @@ public final class GlobPattern {
     if (tl == 0) {
       return pl == 0 || (pl == 1 && pattern[po] == '*');
     }
-    int p = po;
-    int t = to;
+    int prefix = 0; // most patterns begin with plain bytes, at which most texts differ
+    while (!ignoreCase && prefix < Math.min(pl, tl) && isPlain(pattern[po + prefix])) {
+      if (pattern[po + prefix] != text[to + prefix]) {
+        return false;
+      }
+      prefix++;
+    }
+    return matchesFrom(prefix, pattern, po, pl, text, to, tl, ignoreCase);
+  }
+
+  private static boolean isPlain(byte b) {
+    return b != '*' && b != '?' && b != '[' && b != '\\';
+  }
+
+  private static boolean matchesFrom(
+      int prefix, byte[] pattern, int po, int pl, byte[] text, int to, int tl, boolean ignoreCase) {
+    int p = po + prefix;
+    int t = to + prefix;
     int pEnd = po + pl;
     int tEnd = to + tl;
     int star = -1; // index in the pattern after the last star
