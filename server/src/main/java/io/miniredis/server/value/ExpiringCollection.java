@@ -3,6 +3,7 @@ package io.miniredis.server.value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.ElementEncoding;
 import io.miniredis.server.value.table.ElementExpiries;
+import io.miniredis.server.value.table.PackedElements;
 import io.miniredis.server.value.table.PositionalAccess;
 import java.util.ArrayList;
 import java.util.List;
@@ -269,5 +270,12 @@ public abstract class ExpiringCollection<E extends ElementEncoding> extends Valu
 
   private boolean isExpired(int position, long now) {
     return expiries != null && expiries.isExpired(position, now);
+  }
+
+  /** Announces that the elements of a listpack of this size will be added. */
+  public final void expectListpack(int bytes) {
+    if (form instanceof PackedElements packed) {
+      packed.array().expectListpack(bytes);
+    }
   }
 }

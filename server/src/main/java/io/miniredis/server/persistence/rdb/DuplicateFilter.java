@@ -11,9 +11,9 @@ import java.util.Arrays;
  */
 final class DuplicateFilter {
   private static final long FACTOR = 0x9E3779B97F4A7C15L;
-  private static final int MIN_CAPACITY = 8;
+  private static final int MIN_CAPACITY = 64;
 
-  private long[] hashes = new long[MIN_CAPACITY]; // 0 is an empty slot
+  private int[] hashes = new int[MIN_CAPACITY]; // 0 is an empty slot
   private int size;
 
   void clear() {
@@ -28,7 +28,7 @@ final class DuplicateFilter {
     if (2 * size >= hashes.length) {
       grow();
     }
-    long hash = hash(element.array(), element.offset(), element.length());
+    int hash = hash(element.array(), element.offset(), element.length());
     int i = place(hash);
     if (hashes[i] == hash) {
       return false;
@@ -38,9 +38,9 @@ final class DuplicateFilter {
     return true;
   }
 
-  private int place(long hash) {
+  private int place(int hash) {
     int mask = hashes.length - 1;
-    int i = (int) (hash >>> 32) & mask;
+    int i = (hash >>> 1) & mask;
     while (hashes[i] != 0 && hashes[i] != hash) {
       i = (i + 1) & mask;
     }
@@ -48,16 +48,16 @@ final class DuplicateFilter {
   }
 
   private void grow() {
-    long[] old = hashes;
-    hashes = new long[2 * old.length];
-    for (long hash : old) {
+    int[] old = hashes;
+    hashes = new int[4 * old.length];
+    for (int hash : old) {
       if (hash != 0) {
         hashes[place(hash)] = hash;
       }
     }
   }
 
-  private static long hash(byte[] a, int offset, int length) {
+  private static int hash(byte[] a, int offset, int length) {
     long h = length + 1;
     int end = offset + length;
     int i = offset;
@@ -65,10 +65,14 @@ final class DuplicateFilter {
       h = ((h ^ (long) LONG_LE.get(a, i)) * FACTOR);
       h ^= h >>> 29;
     }
-    for (; i < end; i++) {
-      h = (h ^ a[i]) * FACTOR;
+    if (length >= Long.BYTES) {
+      h = (h ^ (long) LONG_LE.get(a, end - Long.BYTES)) * FACTOR;
+    } else {
+      for (; i < end; i++) {
+        h = h << Byte.SIZE | (a[i] & 0xff);
+      }
     }
     h = (h ^ h >>> 32) * FACTOR;
-    return h == 0 ? 1 : h;
+    return (int) (h >>> 32) | 1;
   }
 }

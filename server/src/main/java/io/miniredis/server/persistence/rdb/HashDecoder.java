@@ -35,7 +35,7 @@ final class HashDecoder {
       return hash;
     }
     long offset = in.offset();
-    in.readPacked(packed);
+    hash.expectListpack(in.readPacked(packed).length());
     PackedArrayReader pairs =
         switch (type) {
           case RdbType.HASH_ZIPMAP -> new ZipmapReader(packed, offset);

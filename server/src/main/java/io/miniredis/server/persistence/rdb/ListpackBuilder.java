@@ -14,10 +14,11 @@ final class ListpackBuilder {
   static final int COUNT_UNKNOWN = 65_535;
 
   private static final int HEAD_AND_LENGTH = 10; // maximum overhead per element
+  private static final int FIRST_CAPACITY = 64;
   private static final int MAX_BUILT = 32 << 10;
   private static final int KEPT = 4 * MAX_BUILT;
 
-  private byte[] bytes = new byte[1 << 10];
+  private byte[] bytes = new byte[FIRST_CAPACITY];
   private int at = Listpack.HEADER;
   private int count;
   private @Nullable ByteSink sink; // while a large listpack is written
@@ -27,7 +28,7 @@ final class ListpackBuilder {
     at = Listpack.HEADER;
     count = 0;
     if (bytes.length > KEPT) {
-      bytes = new byte[1 << 10];
+      bytes = new byte[FIRST_CAPACITY];
     }
   }
 
@@ -39,6 +40,9 @@ final class ListpackBuilder {
    */
   void write(RdbOutput out, long size, Runnable elements) {
     if (size <= MAX_BUILT) {
+      if (bytes.length < size) {
+        bytes = Arrays.copyOf(bytes, Math.max((int) size, 2 * bytes.length));
+      }
       elements.run();
       writeTo(out);
       return;

@@ -4,6 +4,7 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.wildCopy;
 
+import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 
 /**
@@ -33,18 +34,22 @@ public final class Lzf {
   /** The maximum number of output bytes per input byte: a match of 264 bytes takes three. */
   private static final int MAX_GAIN = MAX_MATCH_LENGTH / MAX_TOKEN_LENGTH;
 
-  private static final int HASH_BITS = 14;
+  private static final int HASH_FACTOR = 0x9e3779b1;
+  private static final int MIN_SLOTS = 64;
+  private static final int MAX_SLOTS = 1 << 14;
 
   /** The step grows with each 32 bytes without a match, as in LZ4: such data rarely compresses. */
   private static final int SKIP_SHIFT = 5;
 
   private static final int MAX_SKIP = 6;
 
-  /** The heap size of an instance. */
-  static final int HEAP_BYTES = Integer.BYTES << HASH_BITS;
-
-  private final int[] places = new int[1 << HASH_BITS];
+  private int[] places = {}; // grows with the blocks: DUMP compresses one short string
   private int base = 1;
+
+  /** The heap size of an instance. */
+  int heapBytes() {
+    return Integer.BYTES * places.length;
+  }
 
   /** Whether a block of this length can decompress to the given size at all. */
   public static boolean isPossible(long blockLength, long length) {
@@ -79,6 +84,15 @@ public final class Lzf {
     int to = outOffset;
     while (at < end) {
       int control = in[at++] & 0xff;
+      if (control >= MAX_LITERALS && control >>> 5 < LONG_FORM && at < end) {
+        int distance = ((control & 0x1f) << 8 | in[at] & 0xff) + 1;
+        if (distance >= Long.BYTES && distance <= to && outEnd - to >= Long.BYTES) {
+          LONG_LE.set(out, to, (long) LONG_LE.get(out, to - distance)); // most tokens are such
+          to += (control >>> 5) + 2;
+          at++;
+          continue;
+        }
+      }
       if (control < MAX_LITERALS) {
         int n = control + 1;
         if (n > end - at || n > outEnd - to) {
@@ -128,6 +142,11 @@ public final class Lzf {
    * @return the end of the output, or 0 if that would exceed {@code outEnd}
    */
   public int compress(byte[] in, int offset, int length, byte[] out, int outOffset, int outEnd) {
+    if (places.length < Math.min(length / 2, MAX_SLOTS) || places.length == 0) {
+      places = new int[MoreMath.clamp(Integer.highestOneBit(length), MIN_SLOTS, MAX_SLOTS)];
+    }
+    int[] places = this.places;
+    int shift = Integer.numberOfLeadingZeros(places.length - 1);
     int first = reservePositions(length); // the number of the block's first position
     int end = offset + length;
     int lastHashable = end - Integer.BYTES;
@@ -138,7 +157,7 @@ public final class Lzf {
     while (at <= lastHashable) {
       int next = (int) INT_LE.get(in, at);
       if ((int) INT_LE.get(in, at - distance) != next) {
-        int slot = slotOf(next);
+        int slot = next * HASH_FACTOR >>> shift;
         int candidate = reachableDistance(at - offset, places[slot] - first);
         places[slot] = at - offset + first;
         if ((int) INT_LE.get(in, at - candidate) != next) {
@@ -178,10 +197,6 @@ public final class Lzf {
    */
   private static int reachableDistance(int position, int earlier) {
     return (position - Math.max(0, earlier) - 1 & MAX_DISTANCE - 1) + 1;
-  }
-
-  private static int slotOf(int fourBytes) {
-    return fourBytes * 0x9e3779b1 >>> Integer.SIZE - HASH_BITS;
   }
 
   private static int matchLength(byte[] in, int from, int at, int end) {

@@ -116,7 +116,7 @@ public final class RdbOutput {
 
   private void updateAccount() {
     long now = pieceBytes + chunk.length + scratch.length + longStrings.heapBytes();
-    long change = now + (lzf == null ? 0 : Lzf.HEAP_BYTES) - accounted;
+    long change = now + (lzf == null ? 0 : lzf.heapBytes()) - accounted;
     if (change != 0) {
       accounted += change;
       account.accept(change);
@@ -373,9 +373,10 @@ public final class RdbOutput {
     int end = kept + room;
     if (scratch.length < end) {
       scratch = Arrays.copyOf(scratch, Math.max(end, Math.min(2 * scratch.length, maxBuffer)));
-      updateAccount();
     }
-    return compressor.compress(a, offset, length, scratch, kept, end);
+    int compressedEnd = compressor.compress(a, offset, length, scratch, kept, end);
+    updateAccount();
+    return compressedEnd;
   }
 
   void writeCompressedHead(long compressedLength, long length) {

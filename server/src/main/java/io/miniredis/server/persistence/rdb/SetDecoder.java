@@ -77,6 +77,7 @@ final class SetDecoder {
     }
     long offset = in.offset();
     ListpackReader members = new ListpackReader(in.readPacked(packed), offset);
+    set.expectListpack(packed.length());
     duplicateFilter.clear();
     while (members.next(member)) {
       long at = timed ? ElementExpiryReader.read(members, expiry) : 0;

@@ -80,6 +80,7 @@ final class SortedSetDecoder {
 
   private SortedSetValue readPacked(PackedArrayReader elements, long offset) throws RdbException {
     SortedSetValue set = new SortedSetValue(limits);
+    set.expectListpack(packed.length());
     double greatest = Double.NEGATIVE_INFINITY;
     last.wrap(held, 0, 0);
     duplicateFilter.clear();

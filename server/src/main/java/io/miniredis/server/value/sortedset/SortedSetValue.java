@@ -202,6 +202,13 @@ public final class SortedSetValue extends Value {
     }
   }
 
+  /** Announces that the members and scores of a listpack of this size will be added. */
+  public void expectListpack(int bytes) {
+    if (form instanceof PackedSortedSet packed) {
+      packed.pairs.expectListpack(bytes + bytes / 4); // a short score takes more room here
+    }
+  }
+
   static boolean mayRescore(int conditions, double old, double score) {
     return score != old
         && (conditions & ONLY_NEW) == 0

@@ -17,6 +17,8 @@ public sealed class PackedArray permits ExpiringPackedArray {
    */
   public static final int MAX_BYTES = 1 << 20;
 
+  private static final int MAX_EXPECTED = 16 * 1024;
+
   private static final int OBJECT_BYTES = 32;
 
   private byte[] bytes;
@@ -196,6 +198,13 @@ public sealed class PackedArray permits ExpiringPackedArray {
   public void ensureCapacity(int capacity) {
     if (capacity > bytes.length) {
       bytes = Arrays.copyOf(bytes, capacity);
+    }
+  }
+
+  /** Makes room for the elements of a listpack of this size, unless they may need a table. */
+  public void expectListpack(int listpackBytes) {
+    if (listpackBytes <= MAX_EXPECTED) {
+      ensureCapacity(listpackBytes);
     }
   }
 
