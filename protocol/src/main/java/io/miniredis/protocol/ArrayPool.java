@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class ArrayPool {
   static final int MIN_LENGTH = 16 * 1024;
   static final int MAX_LENGTH = 8 << 20;
-  static final int MAX_ARRAYS = 4096; // keys expire in bursts
+
+  /** The most arrays that a pool holds. Keys expire in bursts. */
+  public static final int MAX_ARRAYS = 4096;
 
   private static final class Entry extends WeakReference<byte[]> {
     final int length; // reading the referent would keep it alive during a marking cycle

@@ -19,6 +19,7 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.table.Recycler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -120,7 +121,8 @@ public final class BlockedClientRunner {
    */
   void park(Call blocked, CommandTable.Row row, long shards) {
     BlockRequest request = blocked.block().request();
-    QueuedCommand saved = QueuedCommand.of(row.id(), row.spec(), blocked, request.replaced);
+    QueuedCommand saved =
+        QueuedCommand.of(row.id(), row.spec(), blocked, request.replaced, Recycler.NONE);
     blockedClients.park(blocked.session(), saved, shards, request, loop.millis);
   }
 
@@ -281,6 +283,9 @@ public final class BlockedClientRunner {
 
   private void sendReply(BlockedClient blockedClient) {
     DeliveryUndo undo = call.block().undo();
+    if (undo != DeliveryUndo.NOTHING) {
+      shards.keepLargeElements(blockedClient.shards);
+    }
     boolean delivered = false;
     DetachedReply answer = null;
     try {

@@ -28,6 +28,7 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.Recycler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -596,7 +597,8 @@ public final class Call extends Arguments {
    * first key must exist; the two must differ.
    */
   public void copy(int from, int to, int toDatabase) {
-    DetachedKey copy = keys.records(from).detach(keys.locate(from)).copy(loop.access.fresh());
+    DetachedKey copy =
+        keys.records(from).detach(keys.locate(from)).copy(loop.access.fresh(), recycler(from));
     permissions.requireLinks(to, copy.value());
     adopt(to, toDatabase, copy);
   }
@@ -766,8 +768,8 @@ public final class Call extends Arguments {
   }
 
   /**
-   * Returns the key's string in a form that can be modified in place, and reserves the memory to
-   * grow it to {@code length} bytes. Creates the key if needed.
+   * Returns the key's string in a form that can be modified in place, with room to grow to {@code
+   * length} bytes. Creates the key if needed.
    *
    * @throws CommandError {@link CommandError#WRONGTYPE}; {@link CommandError#OUT_OF_HEAP} if the
    *     heap has no room for this length
@@ -790,7 +792,13 @@ public final class Call extends Arguments {
       value.copyArray();
     }
     value.unshare();
+    value.ensureCapacity(length, recycler(arg));
     return value;
+  }
+
+  /** Supplies the array of a large value that will be stored under this key. */
+  public Recycler recycler(int arg) {
+    return keys.keyspace(arg).recycler();
   }
 
   /**

@@ -509,9 +509,8 @@ public final class CommandDispatcher {
     int keyIndex = spec.singleKey;
     long keyShards =
         keyIndex > 0 ? shards.bit(hash(row, keyIndex, index)) : locks.declare(call, spec);
-    session
-        .transaction()
-        .add(QueuedCommand.of(row.id, spec, call, Map.of()), keyShards, row.flags(call));
+    QueuedCommand queued = QueuedCommand.of(row.id, spec, call, Map.of(), shards.arrayPool());
+    session.transaction().add(queued, keyShards, row.flags(call));
     reply.simple(SharedReplies.QUEUED);
     return Outcome.DONE;
   }

@@ -352,6 +352,9 @@ public final class CommandRunner {
     if (unitLackedMemory) {
       abandonHalfUnit("EXEC"); // a script may have caught the error, and written after it
     }
+    for (int i = 0; i < transaction.size(); i++) {
+      transaction.command(i).retireTo(shards.arrayPool());
+    }
     settled = reply.mark();
   }
 

@@ -17,7 +17,7 @@ public interface DeliveryUndo {
 
   /**
    * Returns a copy of a popped element, so that it can be put back later. A large element is shared
-   * instead, since its bytes never change.
+   * instead: its bytes never change, and its array is not recycled.
    *
    * @param heap the reservation that is charged for the copy
    */

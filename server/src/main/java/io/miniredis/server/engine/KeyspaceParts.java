@@ -57,6 +57,7 @@ final class KeyspaceParts {
             i ->
                 new ShardTimer(
                     base.timerQueue, base.monotonicMillis, () -> onShardTimer.accept(i)));
+    base.changeLog.recycleWith(shards.arrayPool());
     role = new ServerRole(base.conditions, shards, base.downtime, base.clock, base.writeRefusal);
     observedKeys = new ObservedKeys(shards, base.busy);
     watchedKeys = new WatchedKeys(shards, observedKeys, base.busy);

@@ -39,14 +39,18 @@ public final class HeapSize {
   /**
    * The bytes by which a recycled array may be longer than needed, so that it takes at most an
    * eighth more heap. That is an eighth of the length, unless such an array would need a larger
-   * part of a region.
+   * part of a region, or the {@link #freeSurplus} is more.
    */
   public static int toleratedSurplus(int length) {
     long heap = ofBytes(length);
-    int eighth = (length / 8) & ~7;
-    return ofBytes((long) length + eighth) <= heap + heap / 8
-        ? eighth
-        : (int) ((heap & ~7L) - HEADER - length);
+    int eighth = length / 8;
+    int free = freeSurplus(length);
+    return ofBytes((long) length + eighth) <= heap + heap / 8 ? Math.max(eighth, free) : free;
+  }
+
+  /** The bytes by which an array could be longer without taking more heap. */
+  public static int freeSurplus(int length) {
+    return (int) ((ofBytes(length) & ~7L) - HEADER - length);
   }
 
   /** Whether the array of a slice takes hardly more than a copy of the slice would. */

@@ -11,9 +11,11 @@ import io.miniredis.testkit.TestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writers on 16 event loops pass the arrays of elements of 3 to 70 KB to each other through the
+ * Writers on 16 event loops pass the arrays of elements of 3 to 530 KB to each other through the
  * server's pool, which overwrites what it gets. Each has its own keys, and sends its commands to
  * Redis too. Every reply, snapshot, rewritten file and replica must agree with Redis. {@code
  * -Drounds=N} makes it longer.
@@ -254,8 +256,8 @@ class RecycledElementsTest {
 
   private final class Writer {
     /**
-     * H, L, X and S are keys of the four types, and L2 is the other list. F is a field, N the id of
-     * a new entry, O that of an earlier one, and E a new element.
+     * H, L, X and S are keys of the four types, and L2 and S2 are the other list and string. F is a
+     * field, N the id of a new entry, O that of an earlier one, and E a new element.
      */
     private static final List<String> COMMANDS =
         """
@@ -281,6 +283,8 @@ class RecycledElementsTest {
         SET S E GET
         GETDEL S
         SET S E; SETRANGE S 72000 !; GET S
+        SET S E; APPEND S E; SETBIT S 1200000 1
+        BITOP XOR S S S2; BITOP NOT S2 S; BITOP ONE S S S2
         """
             .lines()
             .toList();
@@ -291,6 +295,8 @@ class RecycledElementsTest {
     private final Random random;
     private int version;
     private int entries;
+    private final Deque<String> jobs = new ArrayDeque<>();
+    private int jobsPut;
     volatile int steps;
 
     Writer(int id) {
@@ -335,6 +341,7 @@ class RecycledElementsTest {
           expire(ours, theirs, "HPEXPIRE " + hash + " 1 FIELDS 1 f1", "HEXISTS " + hash + " f1");
         }
         case 7 -> serveBlockedClient(ours, theirs, key('l', number));
+        case 11, 12, 13 -> passJob(ours);
         case 8, 9, 10 -> both(ours, theirs, read(key));
         default ->
             both(ours, theirs, expand(COMMANDS.get(random.nextInt(COMMANDS.size())), number));
@@ -364,6 +371,24 @@ class RecycledElementsTest {
       }
     }
 
+    /** Redis has no queues, so the writer remembers the payloads. */
+    private void passJob(Client ours) {
+      String queue = "{" + id + "}queue";
+      jobs.add(element());
+      ours.send("Q.PUT " + queue + " " + jobs.getLast() + " ID j" + ++jobsPut);
+      if (jobs.size() > 3) {
+        String job = "j" + (jobsPut - 3);
+        String payload = jobs.remove();
+        ours.send("COPY " + queue + " " + queue + "2 REPLACE");
+        for (String key : List.of(queue, queue + "2")) {
+          String reply = ours.send("Q.GET " + key + " NOWAIT; Q.DONE " + key + " " + job);
+          assertThat(reply.contains(job + " " + payload + " "))
+              .withFailMessage("seed %d: %s has changed in %s", SEED, job, key)
+              .isTrue();
+        }
+      }
+    }
+
     private String expand(String commands, int number) {
       StringBuilder expanded = new StringBuilder();
       for (String word : commands.replace(";", " ;").split(" ")) {
@@ -371,7 +396,7 @@ class RecycledElementsTest {
         expanded.append(
             switch (word) {
               case "H", "L", "X", "S" -> key(Character.toLowerCase(word.charAt(0)), number);
-              case "L2" -> key('l', 1 - number);
+              case "L2", "S2" -> key(Character.toLowerCase(word.charAt(0)), 1 - number);
               case "F" -> "f" + random.nextInt(8);
               case "N" -> "1-" + ++entries;
               case "O" -> "1-" + Math.max(1, entries - random.nextInt(4));
@@ -400,6 +425,7 @@ class RecycledElementsTest {
             case 0 -> 4096 - 32 + random.nextInt(64);
             case 1 -> 65_536 - 48 + random.nextInt(64);
             case 2, 3 -> 3000 + random.nextInt(6000);
+            case 4 -> random.nextInt(20) == 0 ? 530_000 : 66_000 + random.nextInt(30_000);
             default -> 3000 + random.nextInt(67_000);
           };
       return word.repeat(length / word.length() + 1).substring(0, length);

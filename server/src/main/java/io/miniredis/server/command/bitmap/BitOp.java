@@ -65,7 +65,8 @@ final class BitOp implements Command {
     if (longest > 0) {
       long working = operation == BitOperation.ONE ? longest : 0; // the bits of several sources
       call.memory().reserve(StoredResult.need(call, 2, longest, working, 0));
-      call.put(2, StringValue.owning(operation.apply(sources, longest)));
+      byte[] result = operation.apply(sources, longest, call.recycler(2));
+      call.put(2, StringValue.owning(result, longest));
       call.changed(2, EVENT);
     } else if (call.delete(2)) {
       call.changed(2, KeyspaceEvent.DEL);

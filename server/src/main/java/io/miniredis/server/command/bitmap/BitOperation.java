@@ -1,9 +1,15 @@
 package io.miniredis.server.command.bitmap;
 
-import io.miniredis.server.value.bytes.Bits;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.Recycler;
+import java.util.Arrays;
 
-/** The operations of BITOP. Sources shorter than the longest one end in zeros. */
+/**
+ * The operations of BITOP. Sources shorter than the longest one end in zeros.
+ *
+ * <p>The JIT vectorizes a loop only if it has one store, and the same index in all arrays. So a
+ * source that does not begin its array, which is a short one, is copied first.
+ */
 enum BitOperation {
   AND,
   OR,
@@ -25,68 +31,96 @@ enum BitOperation {
   }
 
   /**
-   * Combines the sources.
+   * Combines the sources, and returns an array of the recycler that begins with the result.
    *
    * @param sources at least one; NOT takes the first alone
    * @param length of the longest
    */
-  byte[] apply(Slice[] sources, int length) {
-    Slice first = sources[0];
-    byte[] result = needsOthers() || this == ONE ? new byte[length] : padded(first, length);
-    switch (this) {
-      case DIFF, DIFF1, ANDOR -> {
-        for (int i = 1; i < sources.length; i++) {
-          Bits.or(result, sources[i]);
-        }
-        against(first, result);
+  byte[] apply(Slice[] sources, int length, Recycler recycler) {
+    byte[] result = recycler.take(length);
+    if (this == NOT) {
+      invert(result, aligned(sources[0]), length);
+      return result;
+    }
+    int first = needsOthers() ? 1 : 0;
+    sources[first].copyTo(result, 0);
+    Arrays.fill(result, sources[first].length(), length, (byte) 0);
+    if (this == ONE) {
+      addSingles(result, length, sources, recycler);
+      return result;
+    }
+    for (int i = first + 1; i < sources.length; i++) {
+      switch (this) {
+        case AND -> and(result, length, sources[i]);
+        case XOR -> xor(result, aligned(sources[i]), sources[i].length());
+        default -> or(result, aligned(sources[i]), sources[i].length());
       }
-      case ONE -> {
-        byte[] many = new byte[length];
-        for (Slice source : sources) {
-          Bits.tally(result, many, source);
-        }
-        Bits.andNot(result, Slice.of(many));
-      }
-      default -> {
-        for (int i = 1; i < sources.length; i++) {
-          combine(result, sources[i]);
-        }
-        if (this == NOT) {
-          Bits.not(result);
-        }
-      }
+    }
+    if (this == DIFF) {
+      invert(result, result, length);
+    }
+    if (this == DIFF1) {
+      clear(result, aligned(sources[0]), sources[0].length());
+    } else if (needsOthers()) {
+      and(result, length, sources[0]);
     }
     return result;
   }
 
-  /** Copies a source. A copy of its own length is not zeroed first. */
-  private static byte[] padded(Slice source, int length) {
-    if (source.length() == length) {
-      return source.toBytes();
+  /** Adds the further sources to the first, and keeps the bits that only one of them has. */
+  private static void addSingles(byte[] any, int length, Slice[] sources, Recycler recycler) {
+    byte[] many = recycler.take(length);
+    Arrays.fill(many, 0, length, (byte) 0);
+    for (int i = 1; i < sources.length; i++) {
+      byte[] source = aligned(sources[i]);
+      orCommon(many, any, source, sources[i].length());
+      or(any, source, sources[i].length());
     }
-    byte[] copy = new byte[length];
-    source.copyTo(copy, 0);
-    return copy;
+    clear(any, many, length);
+    recycler.retire(many);
   }
 
-  private void combine(byte[] result, Slice source) {
-    switch (this) {
-      case AND -> Bits.and(result, source);
-      case OR -> Bits.or(result, source);
-      case XOR -> Bits.xor(result, source);
-      default -> throw new IllegalStateException(this + " takes one source");
+  private static byte[] aligned(Slice source) {
+    return source.offset() == 0 ? source.array() : source.toBytes();
+  }
+
+  private static void and(byte[] result, int length, Slice source) {
+    byte[] bytes = aligned(source);
+    int n = source.length();
+    for (int i = 0; i < n; i++) {
+      result[i] &= bytes[i];
+    }
+    Arrays.fill(result, n, length, (byte) 0);
+  }
+
+  private static void or(byte[] result, byte[] source, int n) {
+    for (int i = 0; i < n; i++) {
+      result[i] |= source[i];
     }
   }
 
-  private void against(Slice first, byte[] others) {
-    switch (this) {
-      case ANDOR -> Bits.and(others, first);
-      case DIFF1 -> Bits.andNot(others, first);
-      case DIFF -> {
-        Bits.not(others);
-        Bits.and(others, first);
-      }
-      default -> throw new IllegalStateException(this + " treats all sources alike");
+  private static void xor(byte[] result, byte[] source, int n) {
+    for (int i = 0; i < n; i++) {
+      result[i] ^= source[i];
+    }
+  }
+
+  private static void orCommon(byte[] result, byte[] a, byte[] b, int n) {
+    for (int i = 0; i < n; i++) {
+      result[i] = (byte) (result[i] | (a[i] & b[i]));
+    }
+  }
+
+  /** Clears the bits that are set in the source. */
+  private static void clear(byte[] result, byte[] source, int n) {
+    for (int i = 0; i < n; i++) {
+      result[i] = (byte) (result[i] & ~source[i]);
+    }
+  }
+
+  private static void invert(byte[] result, byte[] source, int n) {
+    for (int i = 0; i < n; i++) {
+      result[i] = (byte) ~source[i];
     }
   }
 }

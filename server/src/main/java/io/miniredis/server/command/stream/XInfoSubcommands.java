@@ -71,7 +71,7 @@ final class XInfoSubcommands {
   static void head(Call call, ReplyMap map, StreamEntryReply entries, StreamValue stream) {
     map.put("length", stream.size());
     map.put("radix-tree-keys", stream.blocks());
-    map.put("radix-tree-nodes", RadixTreeNodeCounter.nodes(stream));
+    map.put("radix-tree-nodes", stream.radixTreeNodes());
     entries.id(map, "last-generated-id", stream.lastId());
     entries.id(map, "max-deleted-entry-id", stream.maxDeletedId());
     map.put("entries-added", stream.entriesAdded());

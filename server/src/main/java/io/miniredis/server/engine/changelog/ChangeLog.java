@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.changelog;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.Recycler;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
@@ -29,10 +30,18 @@ public final class ChangeLog {
     /**
      * Receives the changes of one command, transaction or script as RESP commands, with a SELECT if
      * the database has changed, and within MULTI and EXEC if there are several. Must not block,
-     * since shards are locked. The bytes are valid only during the call, except that an array
-     * longer than {@link Effects#KEPT} never changes again and may be retained.
+     * since shards are locked. The bytes are valid only during the call, unless the follower {@link
+     * #retains} them.
      */
     void append(byte[] bytes, int offset, int length);
+
+    /**
+     * Whether the follower keeps an array with this many bytes of changes, instead of a copy. It
+     * may only if they are more than {@link Effects#KEPT}. The array then does not change.
+     */
+    default boolean retains(int length) {
+      return length > Effects.KEPT;
+    }
 
     /**
      * Reports that the changes of a command or transaction could not be logged, so this follower's
@@ -85,10 +94,11 @@ public final class ChangeLog {
   private volatile List<Follower> followers = List.of(); // replaced while all shards are locked
   private volatile boolean on;
   private @Nullable PinListener pinListener; // set before any command runs
+  private Recycler pool = Recycler.NONE; // likewise
   private int selected = NONE;
 
   private Reference<Effects> newUnit() {
-    Effects unit = new Effects(unitBytes::addAndGet);
+    Effects unit = new Effects(unitBytes::addAndGet, pool);
     units.put(Thread.currentThread(), unit);
     return new WeakReference<>(unit);
   }
@@ -138,6 +148,19 @@ public final class ChangeLog {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Sets the pool for the arrays of large units. */
+  public void recycleWith(Recycler arrays) {
+    pool = arrays;
+  }
+
+  /**
+   * Where a follower may return the array that it is just retaining, once it has no more use for
+   * it. That is nowhere if other followers may hold it too.
+   */
+  public Recycler poolOfRetained() {
+    return followers.size() == 1 ? pool : Recycler.NONE;
   }
 
   /** Whether commands that write are to wait until a follower has caught up. */
@@ -248,6 +271,7 @@ public final class ChangeLog {
         int from = unit.complete(selected != unit.firstDatabase());
         selected = unit.lastDatabase();
         for (; served < all.size(); served++) {
+          noteRetention(all.get(served), unit, from);
           all.get(served).append(unit.bytes(), from, unit.length() - from);
         }
       }
@@ -260,6 +284,12 @@ public final class ChangeLog {
     }
   }
 
+  private static void noteRetention(Follower follower, Effects unit, int from) {
+    if (unit.isLarge() && follower.retains(unit.length() - from)) {
+      unit.markRetained();
+    }
+  }
+
   /**
    * Passes published messages to the followers. If they did not fit the heap, they are dropped,
    * which harms no data.
@@ -267,6 +297,7 @@ public final class ChangeLog {
   private void propagateMessages(Effects messages) {
     for (Follower follower : messages.isWhole() ? followers : List.<Follower>of()) {
       try {
+        noteRetention(follower, messages, Effects.FRONT);
         follower.appendMessages(messages.bytes(), Effects.FRONT, messages.length() - Effects.FRONT);
       } catch (OutOfMemoryError e) {
         follower.missed();

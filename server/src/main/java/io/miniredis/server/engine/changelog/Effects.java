@@ -4,6 +4,7 @@ import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.Recycler;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
@@ -31,7 +32,7 @@ public final class Effects {
   private static final int DOUBLED = 1 << 20; // a larger buffer grows by a quarter
 
   /**
-   * The maximum size in bytes of a buffer that is kept for reuse. A larger one is discarded after
+   * The maximum size in bytes of a buffer that is kept for reuse. A larger one is given up after
    * use.
    */
   public static final int KEPT = 64 * 1024;
@@ -61,11 +62,13 @@ public final class Effects {
   private boolean incomplete;
   private boolean hasPinnedKeyChange;
   private final LongConsumer onResize;
+  private final Recycler pool;
+  private boolean isRetained; // its array, by a follower
   private @Nullable Effects messages; // made for the first message of this unit
 
   /** Creates a buffer that does not count against the memory budget. */
   public Effects() {
-    this(bytes -> {});
+    this(bytes -> {}, Recycler.NONE);
   }
 
   /**
@@ -73,8 +76,10 @@ public final class Effects {
    *
    * @param onResize receives the change in heap bytes whenever a large array is allocated or
    *     dropped
+   * @param pool supplies the large arrays
    */
-  Effects(LongConsumer onResize) {
+  Effects(LongConsumer onResize, Recycler pool) {
+    this.pool = pool;
     this.onResize = onResize;
   }
 
@@ -280,7 +285,7 @@ public final class Effects {
    */
   public Effects messages() {
     if (messages == null) {
-      messages = new Effects(onResize);
+      messages = new Effects(onResize, pool);
     }
     return messages;
   }
@@ -356,6 +361,11 @@ public final class Effects {
     return length;
   }
 
+  /** Leaves the array, if it is a large one, to a follower. */
+  void markRetained() {
+    isRetained = true;
+  }
+
   /** Removes all effects, for the next unit. */
   public void clear() {
     length = FRONT;
@@ -377,11 +387,22 @@ public final class Effects {
     if (bytes.length > KEPT) {
       replace(new byte[FIRST_CAPACITY]);
     }
+    isRetained = false;
   }
 
   private void replace(byte[] next) {
     onResize.accept(heapBytes(next.length) - heapBytes(bytes.length));
+    if (bytes.length > KEPT && !isRetained) {
+      pool.retire(bytes);
+    }
     bytes = next;
+  }
+
+  private void resize(long needed) {
+    int capacity = capacityFor(needed);
+    byte[] larger = capacity > KEPT ? pool.take(capacity) : new byte[capacity];
+    System.arraycopy(bytes, 0, larger, 0, length);
+    replace(larger);
   }
 
   private static long heapBytes(long capacity) {
@@ -397,7 +418,7 @@ public final class Effects {
   /** Reserves space for additional bytes, before the change that they describe. */
   public void ensureRoom(long more) {
     if (growthFor(more) > 0) {
-      replace(Arrays.copyOf(bytes, capacityFor(length + more + EXEC.length)));
+      resize(length + more + EXEC.length);
     }
   }
 
@@ -427,7 +448,7 @@ public final class Effects {
   private void grow(long needed) {
     try {
       if (needed <= MAX_BYTES) {
-        replace(Arrays.copyOf(bytes, capacityFor(needed)));
+        resize(needed);
       } else {
         incomplete = true;
       }

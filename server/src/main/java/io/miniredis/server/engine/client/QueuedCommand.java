@@ -3,6 +3,7 @@ package io.miniredis.server.engine.client;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.HeapSize;
+import io.miniredis.server.value.table.Recycler;
 import java.util.Arrays;
 import java.util.Map;
 
@@ -32,7 +33,7 @@ public final class QueuedCommand {
    * @param replaced arguments to substitute in the copy, keyed by argument index
    */
   public static QueuedCommand of(
-      int id, CommandSpec spec, Arguments args, Map<Integer, byte[]> replaced) {
+      int id, CommandSpec spec, Arguments args, Map<Integer, byte[]> replaced, Recycler pool) {
     boolean asItIs = replaced.isEmpty();
     int n = args.argc();
     int[] lengths = new int[n];
@@ -42,7 +43,7 @@ public final class QueuedCommand {
       lengths[i] = other == null ? args.length(i) : other.length;
       size += lengths[i];
     }
-    byte[] bytes = new byte[Math.toIntExact(size)];
+    byte[] bytes = pool.take(Math.toIntExact(size));
     int[] offsets = new int[n];
     int at = 0;
     for (int i = 0; i < n; i++) {
@@ -73,13 +74,18 @@ public final class QueuedCommand {
     into.show(bytes, offsets, lengths, 0, offsets.length);
   }
 
+  /** Gives up the array of the arguments, which must not be read again. */
+  public void retireTo(Recycler pool) {
+    pool.retire(bytes);
+  }
+
   /** A copy of an argument. */
   public byte[] arg(int index) {
     return Arrays.copyOfRange(bytes, offsets[index], offsets[index] + lengths[index]);
   }
 
   long argumentBytes() {
-    return bytes.length;
+    return (long) offsets[offsets.length - 1] + lengths[lengths.length - 1];
   }
 
   /** The estimated heap size in bytes. */

@@ -239,7 +239,7 @@ public final class DatabaseShard {
       int flags,
       int access) {
     if (StringValue.needsOwnArray(length)) {
-      StringValue string = StringValue.copyOf(value, offset, length, shard.recycler.take(length));
+      StringValue string = StringValue.copyOf(value, offset, length, shard.recycler);
       putValue(old, key, hash, string, expiry, access);
       return table.find(key.array(), key.offset(), key.length(), hash);
     }
@@ -296,6 +296,11 @@ public final class DatabaseShard {
   public void unpack(int address, Slice key, long hash) {
     StringValue value = new StringValue(records.packedString(address, new Slice()), 0);
     putValue(address, key, hash, value, records.expiry(address), records.access(address));
+  }
+
+  /** Supplies the arrays of values that will be stored here. */
+  public Recycler recycler() {
+    return shard.recycler;
   }
 
   /** Sets or removes the expiry of a key. */

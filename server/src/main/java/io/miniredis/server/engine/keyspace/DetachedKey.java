@@ -2,6 +2,8 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.string.StringValue;
+import io.miniredis.server.value.table.Recycler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record DetachedKey(@Nullable Value value, Slice text, long expiry, int flags, int access) {
   /** Returns a copy with its own copy of the value, and with the given LRU or LFU bits. */
-  public DetachedKey copy(int accessBits) {
-    return new DetachedKey(value == null ? null : value.copy(), text, expiry, flags, accessBits);
+  public DetachedKey copy(int accessBits, Recycler recycler) {
+    Value copy =
+        value instanceof StringValue string
+            ? StringValue.copyOf(string.array(), 0, string.length(), recycler)
+            : value == null ? null : value.copy();
+    return new DetachedKey(copy, text, expiry, flags, accessBits);
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.ValueLimits;
+import io.miniredis.server.value.table.Recycler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -18,6 +19,7 @@ public final class Shards {
 
   private final Shard[] shards;
   private final BorrowedArrays borrowed;
+  private final ValuePool pool;
   private final int mask;
   private final long all;
 
@@ -40,7 +42,7 @@ public final class Shards {
     }
     shards = new Shard[n];
     borrowed = new BorrowedArrays(shards);
-    ValuePool pool = new ValuePool(borrowed);
+    pool = new ValuePool(borrowed);
     long objectBytes = Flattener.objectBytesFor(hardLimit) / n;
     for (int i = 0; i < n; i++) {
       shards[i] = new Shard(databases, n, listener, limits, objectBytes, pool, timers.apply(i));
@@ -75,6 +77,21 @@ public final class Shards {
   /** The stored arrays that replies are still reading. */
   public BorrowedArrays borrowedArrays() {
     return borrowed;
+  }
+
+  /** The pool of the values' arrays, for other owners of such bytes. Thread-safe. */
+  public Recycler arrayPool() {
+    return pool;
+  }
+
+  /**
+   * Keeps the large elements that were removed from these locked shards readable after they are
+   * unlocked.
+   */
+  public void keepLargeElements(long locked) {
+    for (long rest = locked; rest != 0; rest &= rest - 1) {
+      shards[Long.numberOfTrailingZeros(rest)].recycler.keepLarge();
+    }
   }
 
   /** All shards. The array is not a copy, and must not be modified. */

@@ -10,22 +10,24 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Recycles the arrays of strings that are too long for an arena, and of hash records, list nodes
- * and stream blocks of 4 to 64 KiB. Otherwise the garbage collector would copy each of them once,
- * and mark the heap to free it, which costs more than the rest of the command. All shards and types
- * share one pool, so a mistake would show one key's bytes in another.
+ * Recycles the arrays of strings, hash records, list nodes, stream blocks and jobs from 4 KiB on,
+ * and those that carry such a value through a transaction and the change log. Otherwise the garbage
+ * collector would copy each of them once, and mark the heap to free it, which costs more than the
+ * rest of the command. All shards and types share one pool, so a mistake would show one key's bytes
+ * in another.
  *
- * <p><b>The rule of ownership:</b> an array belongs to one stored value, and may be read only under
- * that value's shard lock. The value <i>retires</i> it, and the pool gets it when the shard is
+ * <p><b>The rule of ownership:</b> an array has one owner. That of a stored value may be read only
+ * under the value's shard lock. The value <i>retires</i> it, and the pool gets it when the shard is
  * unlocked, that is, after the command, transaction or script. Whoever needs bytes for longer must
- * copy them, as undo records, search indexes, scripts and the change log do. There are three other
- * kinds of readers, and their arrays are left to the collector:
+ * copy them, as search indexes, scripts and the change log do. There are four other kinds of
+ * readers, and their arrays are left to the collector:
  *
  * <ul>
  *   <li>A snapshot, which also serves digests, rewrites and replicas. Nothing is retired while one
  *       runs.
- *   <li>A reply, which borrows from {@link Slice#LARGE} bytes on. No recycled element is that long,
- *       and a borrowed string is in {@link BorrowedArrays}.
+ *   <li>A reply, which borrows from {@link Slice#LARGE} bytes on. Its array is in {@link
+ *       BorrowedArrays}.
+ *   <li>The undo of a delivery to a blocked client: see {@link OfShard#keepLarge}.
  *   <li>A copy of a list or stream. Neither retires an array with a copy-on-write mark.
  * </ul>
  *
@@ -35,28 +37,41 @@ import java.util.List;
  * <p>With assertions on, a released array is overwritten, so that tests notice a later read.
  *
  * <p>Retired and pooled arrays are limited in number and held weakly, so they are ordinary garbage
- * to the memory account.
+ * to the memory account. But a young collection that promotes a weak reference also promotes its
+ * array. So the pool takes back only as many arrays of a length as it has handed out: those that
+ * nobody asks for die young.
  */
-final class ValuePool {
+final class ValuePool implements Recycler {
   private static final int MAX_RETIRED = 512; // in a shard
+  private static final int SIZE_CLASSES = 32; // per power of two
+  private static final int RANGE_BITS = 3; // demand is counted in 8 ranges per power of two
   private static final byte POISON = (byte) 0xdb;
 
-  private final ArrayPool arrays = new ArrayPool(Recycler.MIN_LENGTH); // guarded by this
+  private final ArrayPool arrays = new ArrayPool(MIN_LENGTH); // guarded by this
+  private final int[] handedOut = new int[Integer.SIZE << RANGE_BITS]; // guarded by this
   private final BorrowedArrays borrowed;
 
   ValuePool(BorrowedArrays borrowed) {
     this.borrowed = borrowed;
   }
 
-  private byte[] take(int length, KeyspaceListener listener) {
+  /** Returns an array for an owner that is not a stored value. Thread-safe. */
+  @Override
+  public byte[] take(int length) {
+    return take(length, false);
+  }
+
+  private byte[] take(int length, boolean isReplayed) {
     if (!arrays.isPooled(length)) {
       return new byte[length];
     }
     int shortest = sizeClass(length);
-    int longest = listener.isReplaying() ? shortest : longestFor(length);
+    int longest = isReplayed ? shortest : Math.max(shortest, longestFor(length));
     byte[] recycled;
     synchronized (this) {
       recycled = arrays.poll(shortest, longest - shortest);
+      int range = rangeOf(recycled == null ? shortest : recycled.length);
+      handedOut[range] = Math.min(handedOut[range] + 1, ArrayPool.MAX_ARRAYS);
     }
     return recycled == null ? new byte[shortest] : recycled;
   }
@@ -67,16 +82,40 @@ final class ValuePool {
         : length + HeapSize.toleratedSurplus(length);
   }
 
-  /** Rounds up to one of 32 classes per power of two, so that the array fits more later values. */
+  /**
+   * Rounds up, so that the array fits more later values, but not so far that it needs a larger part
+   * of a region.
+   */
   private static int sizeClass(int length) {
-    int step = Integer.highestOneBit(length) / 32;
-    return length > Slice.LARGE ? length : (length + step - 1) & -step;
+    int step = Integer.highestOneBit(length) / SIZE_CLASSES;
+    int rounded = (length + step - 1) & -step;
+    return HeapSize.ofBytes(rounded) <= HeapSize.ofBytes(length) + step
+        ? rounded
+        : length + HeapSize.freeSurplus(length);
   }
 
-  private void release(byte[] array) {
+  private static int rangeOf(int length) {
+    int power = Integer.SIZE - 1 - Integer.numberOfLeadingZeros(length);
+    return (power << RANGE_BITS) + (length >>> (power - RANGE_BITS)) % (1 << RANGE_BITS);
+  }
+
+  /** Takes an array back at once. Thread-safe. */
+  @Override
+  public void retire(byte[] array) {
+    if (!arrays.isPooled(array.length) || borrowed.contains(array)) {
+      return;
+    }
     assert overwrite(array);
-    synchronized (this) {
-      arrays.release(array);
+    int range = rangeOf(array.length);
+    try {
+      synchronized (this) {
+        if (handedOut[range] > 0) {
+          handedOut[range]--;
+          arrays.release(array);
+        }
+      }
+    } catch (OutOfMemoryError e) {
+      // The array is ordinary garbage.
     }
   }
 
@@ -96,12 +135,16 @@ final class ValuePool {
 
     @Override
     public byte[] take(int length) {
-      return ValuePool.this.take(length, shard.listener);
+      return length < MIN_LENGTH
+          ? new byte[length]
+          : ValuePool.this.take(length, shard.listener.isReplaying());
     }
 
     @Override
     public void retire(byte[] array) {
-      if (shard.snapshot != null || retired.size() == MAX_RETIRED) {
+      if (!arrays.isPooled(array.length)
+          || shard.snapshot != null
+          || retired.size() == MAX_RETIRED) {
         return;
       }
       try {
@@ -111,24 +154,29 @@ final class ValuePool {
       }
     }
 
+    /** Keeps the arrays of the {@linkplain Slice#LARGE large} elements retired so far intact. */
+    void keepLarge() {
+      for (int i = retired.size() - 1; i >= 0; i--) {
+        byte[] array = retired.get(i).get();
+        if (array != null && array.length >= Slice.LARGE) {
+          retired.remove(i);
+        }
+      }
+    }
+
     boolean hasRetired() {
       return !retired.isEmpty();
     }
 
     /** Passes the retired arrays to the pool. No command may be running in the shard. */
     void releaseRetired() {
-      try {
-        for (int i = 0; i < retired.size(); i++) {
-          byte[] array = retired.get(i).get();
-          if (array != null && !borrowed.contains(array)) {
-            release(array);
-          }
+      for (int i = 0; i < retired.size(); i++) {
+        byte[] array = retired.get(i).get();
+        if (array != null) {
+          ValuePool.this.retire(array);
         }
-      } catch (OutOfMemoryError e) {
-        // The remaining arrays are ordinary garbage.
-      } finally {
-        retired.clear();
       }
+      retired.clear();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.server.persistence.aof;
 
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.Crc64;
+import io.miniredis.server.value.table.Recycler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ final class AofBatch {
   // A large unit is not copied. It lies between the header in `buffer` and `checksum`.
   private @Nullable ByteBuffer unit;
   private @Nullable ByteBuffer checksum;
+  private Recycler poolOfUnit = Recycler.NONE;
   private Disk.@Nullable Appender nextFile;
 
   /** Creates an empty batch that collects changes in an array. */
@@ -34,9 +36,10 @@ final class AofBatch {
     buffer = ByteBuffer.wrap(array);
   }
 
-  /** Returns a batch of one unit, whose array never changes again. */
-  static AofBatch ofUnit(byte[] bytes, int offset, int length, long position) {
+  /** Returns a batch of one unit, whose array does not change until {@link #retireUnit}. */
+  static AofBatch ofUnit(byte[] bytes, int offset, int length, long position, Recycler pool) {
     AofBatch batch = new AofBatch(new byte[OVERHEAD]);
+    batch.poolOfUnit = pool;
     batch.unit = ByteBuffer.wrap(bytes, offset, length);
     batch.position = position;
     return batch;
@@ -99,6 +102,13 @@ final class AofBatch {
   /** Whether this batch has collected changes in its array, and so can do that again. */
   boolean isReusable() {
     return length > 0;
+  }
+
+  /** Gives up the array of a large unit that has been written. */
+  void retireUnit() {
+    if (unit != null) {
+      poolOfUnit.retire(unit.array());
+    }
   }
 
   void clear() {

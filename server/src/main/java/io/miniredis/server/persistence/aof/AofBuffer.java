@@ -2,6 +2,7 @@ package io.miniredis.server.persistence.aof;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.persistence.disk.Disk;
 import java.lang.ref.WeakReference;
@@ -15,15 +16,18 @@ import org.jspecify.annotations.Nullable;
  * turns. Guarded by the lock of the change log, unless a method says otherwise.
  */
 final class AofBuffer {
+  /** A unit of this size is retained, since a full heap has no room for a copy. */
+  static final int LARGE_UNIT = 512 * 1024;
+
   private static final int FIRST_CAPACITY = 64 * 1024;
   private static final int KEPT_CAPACITY = 4 << 20;
   private static final int MIN_REUSED_CAPACITY = 256 * 1024;
-  private static final int LARGE_UNIT = 512 * 1024;
   private static final int MAX_CAPACITY = Integer.MAX_VALUE - 64;
   private static final int MILLIS = 1000;
 
   private final Config config;
   private final Clock clock;
+  private final ChangeLog changeLog;
   private final Queue<AofBatch> ended = new ArrayDeque<>(); // before `filling`
   private AofBatch filling = newBatch();
   private @Nullable AofBatch spare = newBatch(); // of the thread that writes
@@ -35,7 +39,8 @@ final class AofBuffer {
   /** An unused array that is too large to keep, but that the next backlog may need. */
   private volatile WeakReference<byte[]> largeArray = new WeakReference<>(null);
 
-  AofBuffer(Config config, Clock clock, long position) {
+  AofBuffer(Config config, Clock clock, ChangeLog changeLog, long position) {
+    this.changeLog = changeLog;
     this.config = config;
     this.clock = clock;
     this.position = position;
@@ -60,8 +65,7 @@ final class AofBuffer {
     if (!hasGap) {
       collectTimestamp();
       if (length >= LARGE_UNIT) {
-        endWith(
-            AofBatch.ofUnit(bytes, offset, length, after)); // a full heap has no room for a copy
+        endWith(AofBatch.ofUnit(bytes, offset, length, after, changeLog.poolOfRetained()));
       } else {
         collect(bytes, offset, length, after);
       }
@@ -154,6 +158,7 @@ final class AofBuffer {
 
   /** Takes a batch back from the thread that writes, which need not hold the change log's lock. */
   void recycle(AofBatch written) {
+    written.retireUnit();
     if (!written.isReusable()) {
       return;
     }

@@ -121,7 +121,7 @@ final class AofWriter implements ChangeLog.Follower {
     ticker = engine.ticker();
     maxPending = // see heapBytes
         Math.min(MAX_PENDING_BYTES, engine.memory().share(MemoryShare.CHANGE_LOG) / 2);
-    buffer = new AofBuffer(config, clock, first);
+    buffer = new AofBuffer(config, clock, engine.changeLog(), first);
     output = new AofOutput(buffer, engine.changeLog(), engine.debugSwitches(), file);
     durable = first;
     lastForce = clock.nanos();
@@ -155,6 +155,11 @@ final class AofWriter implements ChangeLog.Follower {
     if (idle || pending() > Math.min(LARGE_BACKLOG, maxPending)) {
       wakeUp();
     }
+  }
+
+  @Override
+  public boolean retains(int length) {
+    return length >= AofBuffer.LARGE_UNIT;
   }
 
   @Override

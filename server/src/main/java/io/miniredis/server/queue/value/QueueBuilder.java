@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.Recycler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,11 +71,18 @@ final class QueueBuilder implements QueueVisitor {
   @Override
   public void job(QueueJob job) {
     if (job == successor) {
-      succeed(job.record, job.priority(), job.due);
+      succeed(job.recordForCopy(), job.priority(), job.due);
       return;
     }
     successor = job.successor();
-    add(job.record, job.state, job.deliveries, job.delivery, job.priority(), job.due, job.error());
+    add(
+        job.recordForCopy(),
+        job.state,
+        job.deliveries,
+        job.delivery,
+        job.priority(),
+        job.due,
+        job.error());
   }
 
   /**
@@ -97,7 +105,7 @@ final class QueueBuilder implements QueueVisitor {
       long due,
       long putAt,
       byte @Nullable [] error) {
-    byte[] record = QueueJob.record(id, payload, putAt);
+    byte[] record = QueueJob.record(id, payload, putAt, Recycler.NONE);
     if (queue.find(id) == null) {
       add(record, state, deliveries, delivery, priority, due, error);
     } else {

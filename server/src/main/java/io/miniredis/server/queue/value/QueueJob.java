@@ -5,6 +5,8 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.Recycler;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -77,22 +79,41 @@ public class QueueJob extends QueueNode {
   }
 
   /**
-   * Packs a job's id, put time and payload into a byte array. The array is never modified, so
-   * copies of a queue can share it.
+   * Packs a job's id, put time and payload into a byte array. The array is not modified, so copies
+   * of a queue can share it, unless it is a recycled one.
    *
    * @param millis the put time in milliseconds since the epoch
    */
-  static byte[] record(Slice id, Slice payload, long millis) {
+  static byte[] record(Slice id, Slice payload, long millis, Recycler recycler) {
     byte[] record =
         PackedRecord.create(
-            PackedRecord.NO_EXPIRY, id.array(), id.offset(), id.length(), HEAD + payload.length());
+            PackedRecord.NO_EXPIRY,
+            id.array(),
+            id.offset(),
+            id.length(),
+            HEAD + payload.length(),
+            recycler);
     LONG_LE.set(record, PackedRecord.valueOffset(record), millis);
     payload.copyTo(record, PackedRecord.valueOffset(record) + HEAD);
     return record;
   }
 
-  final void replacePayload(Slice payload) {
-    record = record(id(new Slice()), payload, putAt());
+  /** The record for a copy of this job. */
+  final byte[] recordForCopy() {
+    return PackedRecord.isRecycled(record) ? record.clone() : record;
+  }
+
+  /** Gives up the record. Its id and payload must not be read after the command. */
+  final void retireTo(Recycler recycler) {
+    if (PackedRecord.isRecycled(record)) {
+      recycler.retire(record);
+    }
+  }
+
+  /** Orders jobs by id, alike on every server. */
+  static int compareIds(QueueJob a, QueueJob b) {
+    int endOfA = PackedRecord.valueOffset(a.record);
+    return Arrays.compare(a.record, 1, endOfA, b.record, 1, PackedRecord.valueOffset(b.record));
   }
 
   /** Points {@code into} at the id. */
@@ -102,8 +123,8 @@ public class QueueJob extends QueueNode {
 
   /** Points {@code into} at the payload. */
   public final Slice payload(Slice into) {
-    int at = PackedRecord.valueOffset(record) + HEAD;
-    return into.wrap(record, at, record.length - at);
+    PackedRecord.value(record, into);
+    return into.wrap(record, into.offset() + HEAD, into.length() - HEAD);
   }
 
   /** The time when the job was put, in milliseconds since the epoch. */

@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.Recycler;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,6 +46,8 @@ final class QueueJobs {
   final GuardedJobs guarded = new GuardedJobs();
   private long bytes;
   long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
+
+  Recycler recycler = Recycler.NONE;
 
   QueueJobs(QueueOptions options) {
     this.options = options;
@@ -387,6 +390,7 @@ final class QueueJobs {
     scheduled(job, false);
     bytes -= job.bytes();
     job.ended = true;
+    job.retireTo(recycler);
     guarded.remove(job);
     countLetter(job, -1);
     stopExpiry(job);
@@ -451,9 +455,7 @@ final class QueueJobs {
     dropSuccessor(job);
     long later = next.putAt() - job.putAt();
     attempts(job, job.attempts().stream().map(attempt -> attempt.ifPutLater(later)).toList());
-    bytes -= job.bytes();
-    job.record = next.record;
-    bytes += job.bytes();
+    replaceRecord(job, next.record);
     job.delivery = 0;
     if (job instanceof QueueJob.Prioritized p) {
       p.priority = next.priority();
@@ -581,18 +583,21 @@ final class QueueJobs {
     }
     beforeChange(job);
     byId.remove(job);
-    bytes -= job.bytes();
-    job.record = QueueJob.record(id, job.payload(new Slice()), job.putAt());
-    bytes += job.bytes();
+    replaceRecord(job, QueueJob.record(id, job.payload(new Slice()), job.putAt(), recycler));
     byId.insert(job);
   }
 
   /** Replaces a job's payload. Its last consumer can then no longer acknowledge it. */
   void payload(QueueJob job, Slice payload) {
     beforeChange(job);
-    bytes -= job.bytes();
-    job.replacePayload(payload);
+    replaceRecord(job, QueueJob.record(job.id(new Slice()), payload, job.putAt(), recycler));
     job.delivery = 0;
+  }
+
+  private void replaceRecord(QueueJob job, byte[] record) {
+    bytes -= job.bytes();
+    job.retireTo(recycler);
+    job.record = record;
     bytes += job.bytes();
   }
 
@@ -607,7 +612,7 @@ final class QueueJobs {
       List<QueueJob> found = new ArrayList<>(n);
       forEach(state, 0, n, found::add);
       if (opensGroups) { // their next jobs must line up alike on every server
-        found.sort((a, b) -> Arrays.compare(a.record, b.record));
+        found.sort(QueueJob::compareIds);
       }
       removeAll(found, visitor);
     } else if (n > 0) {

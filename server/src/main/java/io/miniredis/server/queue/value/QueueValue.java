@@ -12,6 +12,7 @@ import io.miniredis.server.value.module.IncrementalValue;
 import io.miniredis.server.value.module.ModuleOutput;
 import io.miniredis.server.value.module.ModuleType;
 import io.miniredis.server.value.module.ModuleValue;
+import io.miniredis.server.value.table.Recycler;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -794,7 +795,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       QueueJob former = old.successor();
       totals.put += former == null ? 1 : 0;
       long putAt = former == null ? millis : former.putAt();
-      return jobs.succeed(old, QueueJob.record(old.id(new Slice()), payload, putAt), priority, due);
+      return jobs.succeed(
+          old, QueueJob.record(old.id(new Slice()), payload, putAt, jobs.recycler), priority, due);
     }
     if (old != null && old.state != JobState.DEAD) {
       jobs.clearPutOptions(old);
@@ -808,7 +810,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     Slice free = id == null ? nextId() : id;
     history.forget(free); // of an earlier job
     totals.put++;
-    QueueJob job = jobs.add(QueueJob.record(free, payload, millis), priority);
+    QueueJob job = jobs.add(QueueJob.record(free, payload, millis, jobs.recycler), priority);
     if (heldGroup != null) {
       jobs.inheritTurn(job, heldGroup);
     }
@@ -1206,7 +1208,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       return null; // a new job with this id was put meanwhile
     }
     history.forgetFinished(id);
-    QueueJob job = jobs.add(QueueJob.record(id, payload, millis), priority);
+    QueueJob job = jobs.add(QueueJob.record(id, payload, millis, jobs.recycler), priority);
     job.deliveries = deliveries;
     if (!group.isEmpty()) {
       jobs.inheritTurn(job, group);
@@ -1499,6 +1501,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** Returns an independent copy, including leases. */
+  @Override
+  public void recycleWith(Recycler recycler) {
+    jobs.recycler = recycler;
+  }
+
   @Override
   public QueueValue copy() {
     return QueueBuilder.copy(this);

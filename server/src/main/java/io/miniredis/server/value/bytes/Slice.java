@@ -18,8 +18,8 @@ public final class Slice {
   /**
    * The length from which stored bytes are immutable: a key, or an element of any type. A change
    * makes a new array and leaves the old one alone, so a view of such bytes stays valid without a
-   * lock, as a reply needs it. Only a string is exempt: its array changes, or passes to another
-   * key, unless a reply or a snapshot has registered its use.
+   * lock, as a reply needs it. That use must be registered: otherwise the array may be recycled,
+   * and that of a string may change. {@code ValuePool} lists such readers.
    */
   public static final int LARGE = ReplyWriter.BORROWED_LENGTH;
 

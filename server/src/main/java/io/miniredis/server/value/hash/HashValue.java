@@ -105,7 +105,7 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
 
   @Override
   public void retireTo(Recycler to) {
-    if (form instanceof TableHash table && table.size() <= COMPACT_FIELDS) { // such as a session
+    if (form instanceof TableHash table && table.size() <= Recycler.MAX_OF_DELETED) {
       table.retireTo(to);
     }
   }

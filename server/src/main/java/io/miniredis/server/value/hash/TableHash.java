@@ -58,26 +58,20 @@ final class TableHash extends TableElements implements HashEncoding {
       return;
     }
     table.replace(token, PackedRecord.withValue(record, value, recycler));
-    retire(record, recycler);
+    recycler.retire(record);
   }
 
   @Override
   public void removeAt(int position) {
     byte[] record = table.recordAt(position);
     super.removeAt(position);
-    retire(record, recycler);
+    recycler.retire(record);
   }
 
   /** Gives up all records. */
   void retireTo(Recycler to) {
     for (int p = next(NONE); p != NONE; p = next(p)) {
-      retire(table.recordAt(p), to);
-    }
-  }
-
-  private static void retire(byte[] record, Recycler to) {
-    if (Recycler.suitsElements(record.length)) {
-      to.retire(record);
+      to.retire(table.recordAt(p));
     }
   }
 

@@ -80,6 +80,16 @@ public final class ListValue extends Value {
   }
 
   @Override
+  public void retireTo(Recycler to) {
+    QuicklistNode node = head;
+    for (int i = 0; node != null && i < Recycler.MAX_OF_DELETED; i++, node = node.next) {
+      if (node.count == 1) {
+        node.retireTo(to);
+      }
+    }
+  }
+
+  @Override
   public ValueType<?> type() {
     return TYPE;
   }
@@ -239,10 +249,7 @@ public final class ListValue extends Value {
       node = fresh;
     }
     if (node.count == 0) {
-      if (node.bytes.length == 0 && Recycler.suitsElements(Listpack.sizeOf(element))) {
-        node.reserve(Listpack.sizeOf(element), recycler);
-        heapBytes += node.contentBytes();
-      }
+      reserveIfLong(node, element);
       node.begin(end);
     }
     insert(node, left ? node.from : node.to, element);
@@ -450,8 +457,7 @@ public final class ListValue extends Value {
     if (node == null || node.bytes.length < need || node.bytes == element.array()) {
       node = new QuicklistNode();
       int capacity = capacityOfNext(need);
-      boolean isRecycled = capacity == need && Recycler.suitsElements(need);
-      node.reserve(capacity, isRecycled ? recycler : Recycler.NONE);
+      node.reserve(capacity, capacity == need ? recycler : Recycler.NONE);
       heapBytes += heapBytes(node);
     } else {
       spare = null;
@@ -538,8 +544,17 @@ public final class ListValue extends Value {
     return right;
   }
 
+  /** Gives a node that has no array yet a recycled one, if its first element is long enough. */
+  private void reserveIfLong(QuicklistNode node, Slice element) {
+    if (node.bytes.length == 0 && element.length() >= Recycler.MIN_LENGTH) {
+      node.reserve(Listpack.sizeOf(element), recycler);
+      heapBytes += node.contentBytes();
+    }
+  }
+
   private void insert(QuicklistNode node, int position, Slice element) {
     found = null;
+    reserveIfLong(node, element);
     long before = node.contentBytes();
     node.insert(position, element, roomyCapacity());
     heapBytes += node.contentBytes() - before;
@@ -549,7 +564,7 @@ public final class ListValue extends Value {
   /** Removes the element at a position. Its node stays, even if it is empty. */
   private void remove(QuicklistNode node, int position) {
     long before = node.contentBytes();
-    node.remove(position);
+    node.remove(position, recycler);
     heapBytes += node.contentBytes() - before;
     size--;
   }

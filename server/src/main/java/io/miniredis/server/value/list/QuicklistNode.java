@@ -104,7 +104,7 @@ final class QuicklistNode {
 
   /** Gives up the array of a node that has left its list, unless it is shared. */
   void retireTo(Recycler recycler) {
-    if (Recycler.suitsElements(bytes.length) && !CopyOnWriteMark.isActive(copyOnWriteMark)) {
+    if (!CopyOnWriteMark.isActive(copyOnWriteMark)) {
       recycler.retire(bytes);
     }
   }
@@ -124,8 +124,9 @@ final class QuicklistNode {
   }
 
   /** Removes the element at {@code position}. */
-  void remove(int position) {
+  void remove(int position, Recycler recycler) {
     if (count == 1 && bytes.length > Slice.LARGE) {
+      retireTo(recycler);
       bytes = NOTHING; // a reply may still read the element
       from = 0;
       to = 0;
@@ -283,7 +284,7 @@ final class QuicklistNode {
   /** Releases the free space of a node that is not being filled, if it exceeds an eighth. */
   void trim() {
     if (!CopyOnWriteMark.isActive(copyOnWriteMark)
-        && bytes.length - used() > (used() >> 3) + SMALL_SURPLUS) {
+        && bytes.length - used() > HeapSize.toleratedSurplus(used()) + SMALL_SURPLUS) {
       resize(used());
     }
   }

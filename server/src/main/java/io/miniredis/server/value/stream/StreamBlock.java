@@ -82,8 +82,7 @@ final class StreamBlock extends SortedRun {
     for (int i = 0; i < entry.elements(); i++) {
       size += Listpack.sizeOf(entry.element(i));
     }
-    boolean isRecycled = size >= capacity && Recycler.suitsElements(size);
-    byte[] bytes = isRecycled ? recycler.take(size) : new byte[Math.max(capacity, size)];
+    byte[] bytes = size >= capacity ? recycler.take(size) : new byte[capacity];
     int at = Listpack.write(fields, bytes, 0);
     for (int i = 0; i < entry.elements(); i += 2) {
       at = Listpack.write(entry.element(i), bytes, at);
@@ -176,14 +175,15 @@ final class StreamBlock extends SortedRun {
 
   /** Gives up the array of a block that has left its stream, unless it is shared. */
   void retireTo(Recycler recycler) {
-    if (Recycler.suitsElements(bytes.length) && !CopyOnWriteMark.isActive(copyOnWriteMark)) {
+    if (!CopyOnWriteMark.isActive(copyOnWriteMark)) {
       recycler.retire(bytes);
     }
   }
 
   /** Releases the room after the last entry, but for what a recycled array may have. */
   void shrink() {
-    if (bytes.length - used > (used < Recycler.MIN_LENGTH ? used >> 4 : used >> 3)) {
+    if (bytes.length - used
+        > (used < Recycler.MIN_LENGTH ? used >> 4 : HeapSize.toleratedSurplus(used))) {
       bytes = Arrays.copyOf(bytes, used);
     }
   }

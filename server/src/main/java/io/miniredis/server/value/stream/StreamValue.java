@@ -38,6 +38,7 @@ public final class StreamValue extends Value {
   private final HeapCounter account = new HeapCounter();
   private long size;
   private long entriesAdded;
+  private int radixTreeNodes; // 0 until they are counted
   private long
       lastMs; // no object: the collector would have to copy one for each XADD to an old key
   private long lastSeq;
@@ -54,6 +55,13 @@ public final class StreamValue extends Value {
   @Override
   public void recycleWith(Recycler recycler) {
     this.recycler = recycler;
+  }
+
+  @Override
+  public void retireTo(Recycler to) {
+    for (int i = 0; i < Math.min(blocks.size(), Recycler.MAX_OF_DELETED); i++) {
+      blocks.get(i).retireTo(to);
+    }
   }
 
   @Override
@@ -139,6 +147,14 @@ public final class StreamValue extends Value {
     return nodes;
   }
 
+  /** The number of nodes of the radix tree in which Redis would keep the blocks. */
+  public long radixTreeNodes() {
+    if (radixTreeNodes == 0) {
+      radixTreeNodes = (int) RadixTreeNodeCounter.nodes(this);
+    }
+    return radixTreeNodes;
+  }
+
   /** The first id of a block. */
   public StreamId blockId(int index) {
     StreamBlock block = blocks.get(index);
@@ -222,6 +238,7 @@ public final class StreamValue extends Value {
       }
       block = StreamBlock.forEntry(id, entry, capacity, recycler);
       blocks.append(block);
+      radixTreeNodes = 0;
     } else {
       account.bytes -= block.heapBytes();
     }
@@ -252,6 +269,7 @@ public final class StreamValue extends Value {
       block = block.rebuilt();
     }
     blocks.append(block);
+    radixTreeNodes = 0;
     account.bytes += block.heapBytes();
     firstId = size == 0 ? c.id() : firstId;
     lastId(block.lastId());
@@ -370,6 +388,7 @@ public final class StreamValue extends Value {
     StreamBlock block = blocks.get(index);
     account.bytes -= block.heapBytes();
     blocks.remove(index);
+    radixTreeNodes = 0;
     size -= block.live;
     block.retireTo(recycler);
   }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * the key's record instead, unless it is too long for an arena.)
  *
  * <p>It grows to twice the required size, or by 1 MiB more than required if that is less, so
- * appending has a constant amortized cost per byte. Gaps are filled with 0.
+ * appending has a constant amortized cost per byte. Gaps are filled with 0. The array may have the
+ * bytes of another key after the string's end.
  */
 public final class StringValue extends Value {
   public static final ValueType<StringValue> TYPE =
@@ -48,13 +49,18 @@ public final class StringValue extends Value {
     return value;
   }
 
-  /** Copies bytes into a used array, which the string then owns. Nothing of its past remains. */
-  public static StringValue copyOf(byte[] source, int offset, int length, byte[] into) {
-    StringValue value = owning(into);
-    System.arraycopy(source, offset, value.bytes, 0, length);
-    Arrays.fill(value.bytes, length, value.bytes.length, (byte) 0); // SETRANGE would reveal it
+  /** Wraps the start of an array, which the string then owns. */
+  public static StringValue owning(byte[] bytes, int length) {
+    StringValue value = owning(bytes);
     value.length = length;
     return value;
+  }
+
+  /** Copies bytes into a recycled array. */
+  public static StringValue copyOf(byte[] source, int offset, int length, Recycler recycler) {
+    byte[] bytes = recycler.take(length);
+    System.arraycopy(source, offset, bytes, 0, length);
+    return owning(bytes, length);
   }
 
   /** Whether a string of this length has an array of its own, instead of being packed. */
@@ -64,9 +70,7 @@ public final class StringValue extends Value {
 
   @Override
   public void retireTo(Recycler recycler) {
-    if (needsOwnArray(bytes.length)) {
-      recycler.retire(bytes);
-    }
+    recycler.retire(bytes);
   }
 
   @Override
@@ -96,10 +100,8 @@ public final class StringValue extends Value {
 
   @Override
   public StringValue share(CopyOnWriteMark with) {
-    StringValue view = owning(bytes);
-    view.length = length;
     sharing = with;
-    return view;
+    return owning(bytes, length);
   }
 
   @Override
@@ -147,8 +149,9 @@ public final class StringValue extends Value {
   /** Appends {@code n} bytes of an array, which may be this value's own. */
   public void append(byte[] a, int offset, int n) {
     int at = length;
-    ensureLength((long) at + n);
+    ensureCapacity((long) at + n, Recycler.NONE);
     System.arraycopy(a, offset, bytes, at, n);
+    length = at + n;
   }
 
   /**
@@ -161,22 +164,32 @@ public final class StringValue extends Value {
     if (range.isEmpty()) {
       return;
     }
-    ensureLength(end);
+    ensureCapacity(end, Recycler.NONE);
+    ensureLength(offset);
     range.copyTo(bytes, (int) offset);
+    length = Math.max(length, (int) end);
   }
 
   /** Extends the string to a minimum length with zeros. */
   public void ensureLength(long atLeast) {
-    if (atLeast <= length) {
-      return;
+    if (atLeast > length) {
+      ensureCapacity(atLeast, Recycler.NONE);
+      Arrays.fill(bytes, length, (int) atLeast, (byte) 0);
+      length = (int) atLeast;
+    }
+  }
+
+  /** Moves the string to a larger array, unless it has room for a length. */
+  public void ensureCapacity(long atLeast, Recycler recycler) {
+    if (atLeast > MAX_LENGTH) {
+      throw new IllegalArgumentException("a string cannot hold " + atLeast + " bytes");
     }
     if (atLeast > bytes.length) {
-      if (atLeast > MAX_LENGTH) {
-        throw new IllegalArgumentException("a string cannot hold " + atLeast + " bytes");
-      }
-      bytes = Arrays.copyOf(bytes, (int) growth(atLeast));
+      byte[] larger = recycler.take((int) growth(atLeast));
+      System.arraycopy(bytes, 0, larger, 0, length);
+      recycler.retire(bytes);
+      bytes = larger;
     }
-    length = (int) atLeast;
   }
 
   /** The number of bytes to allocate for a minimum length; 0 if there is room. */
@@ -206,8 +219,5 @@ public final class StringValue extends Value {
     System.arraycopy(bytes, tail, bytes, at + n, oldLength - tail);
     System.arraycopy(a, 0, bytes, at, n);
     length = oldLength + n - removed;
-    if (length < oldLength) {
-      Arrays.fill(bytes, length, oldLength, (byte) 0); // SETRANGE would reveal it
-    }
   }
 }

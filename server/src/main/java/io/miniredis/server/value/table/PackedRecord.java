@@ -2,13 +2,11 @@ package io.miniredis.server.value.table;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
-import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.HeapLayout;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of a record: key, value and expiry in one byte array, so that an entry is a single
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * [8 bytes]    expiry, milliseconds since the epoch, if HAS_EXPIRY
  * 1 or 5 bytes key length: one byte up to 127, else -1 and an int
  * key bytes, then value bytes
- * [padding]    to the end of a recycled array, if PADDED; the last two bytes are its length
+ * [padding]    to the end of a recycled array, if PADDED; the last four bytes are its length
  * </pre>
  */
 public final class PackedRecord {
@@ -39,24 +37,20 @@ public final class PackedRecord {
    */
   public static byte[] create(
       long expiry, byte[] key, int keyOffset, int keyLength, int valueLength) {
-    return create(expiry, key, keyOffset, keyLength, valueLength, null);
+    return create(expiry, key, keyOffset, keyLength, valueLength, Recycler.NONE);
   }
 
-  private static byte[] create(
-      long expiry,
-      byte[] key,
-      int keyOffset,
-      int keyLength,
-      int valueLength,
-      @Nullable Recycler recycler) {
+  /** Creates a record whose value has undefined bytes if its array comes from the recycler. */
+  public static byte[] create(
+      long expiry, byte[] key, int keyOffset, int keyLength, int valueLength, Recycler recycler) {
     int f = expiry == NO_EXPIRY ? 0 : HAS_EXPIRY;
     int at = headLength(f);
     int lengthBytes = keyLength <= 127 ? 1 : 5;
     int length = Math.addExact(at + lengthBytes + keyLength, valueLength);
     byte[] r;
-    if (recycler != null && Recycler.suitsElements((long) length + Short.BYTES)) {
-      r = recycler.take(length + Short.BYTES);
-      SHORT_LE.set(r, r.length - Short.BYTES, (short) (r.length - length));
+    if (length >= Recycler.MIN_LENGTH && recycler != Recycler.NONE) {
+      r = recycler.take(Math.addExact(length, Integer.BYTES));
+      INT_LE.set(r, r.length - Integer.BYTES, r.length - length);
       f |= PADDED;
     } else {
       r = new byte[length];
@@ -122,7 +116,12 @@ public final class PackedRecord {
   }
 
   private static int end(byte[] r) {
-    return r.length - ((r[0] & PADDED) == 0 ? 0 : (short) SHORT_LE.get(r, r.length - Short.BYTES));
+    return r.length - (isRecycled(r) ? (int) INT_LE.get(r, r.length - Integer.BYTES) : 0);
+  }
+
+  /** Whether the record's array has come from a {@link Recycler}. */
+  public static boolean isRecycled(byte[] r) {
+    return (r[0] & PADDED) != 0;
   }
 
   public static boolean keyEquals(byte[] r, byte[] key, int offset, int length) {

@@ -10,6 +10,9 @@ public interface Recycler {
   /** The length of the shortest array that is worth recycling. */
   int MIN_LENGTH = 4096;
 
+  /** The most elements, nodes or blocks that a deleted collection examines for their arrays. */
+  int MAX_OF_DELETED = 32;
+
   /** For a value that belongs to no key: it gets new arrays of the exact length. */
   Recycler NONE =
       new Recycler() {
@@ -22,20 +25,17 @@ public interface Recycler {
         public void retire(byte[] array) {}
       };
 
-  /** Whether a collection recycles arrays of this length. Replies may borrow longer ones. */
-  static boolean suitsElements(long length) {
-    return length >= MIN_LENGTH && length <= Slice.LARGE;
-  }
-
   /**
-   * Returns an array of this length, or up to an eighth longer, but beyond {@link Slice#LARGE} only
-   * if the length is. It may contain another key's bytes, which must never be shown.
+   * Returns an array of at least this length, which takes up to an eighth more heap, and is longer
+   * than {@link Slice#LARGE} only if the length is. It may contain another key's bytes, which must
+   * never be shown.
    */
   byte[] take(int length);
 
   /**
    * Gives up an array that the value no longer refers to, and does not share with a copy. Its bytes
-   * stay valid until the command ends.
+   * stay valid until the command ends. Arrays that are too short or too long to recycle are
+   * ignored.
    */
   void retire(byte[] array);
 }

@@ -24,20 +24,17 @@ class BitOpTest {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 200; round++) {
-      String[] words = new String[3 + 2 + random.nextInt(4)];
+      BitOperation operation = BitOperation.VALUES[random.nextInt(BitOperation.VALUES.length)];
+      String[] words = new String[3 + (operation == BitOperation.NOT ? 1 : 2 + random.nextInt(4))];
       byte[][] sources = new byte[words.length - 3][];
       int longest = 0;
       for (int i = 0; i < sources.length; i++) {
-        sources[i] = new byte[random.nextInt(30)];
+        sources[i] =
+            new byte[random.nextInt(round % 10 == 0 ? 24_000 : 30)]; // also recycled arrays
         random.nextBytes(sources[i]);
         longest = Math.max(longest, sources[i].length);
         words[3 + i] = "s" + i;
         client.send("SET", "s" + i, text(sources[i]));
-      }
-      BitOperation[] all = BitOperation.values();
-      BitOperation operation = all[random.nextInt(all.length)];
-      if (operation == BitOperation.NOT) {
-        continue;
       }
       words[0] = "BITOP";
       words[1] = operation.name();
@@ -70,7 +67,7 @@ class BitOpTest {
       case DIFF -> first && !others;
       case DIFF1 -> others && !first;
       case ANDOR -> first && others;
-      case NOT -> throw new IllegalArgumentException();
+      case NOT -> !first;
     };
   }
 

@@ -23,9 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The bytes of a {@linkplain Slice#LARGE large} element never change in their array, whatever the
- * settings of the encodings are. In the commands, $A is that element and $B another of its length.
- * Strings do change in place; {@code LargeStringsTest} shows that no reader sees it.
+ * The bytes of a {@linkplain Slice#LARGE large} element that a reply has borrowed never change in
+ * their array, whatever the settings of the encodings are. In the commands, $A is that element and
+ * $B another of its length. Strings do change in place; {@code LargeStringsTest} shows that no
+ * reader sees it.
  */
 @Tag("slow")
 class LargeElementsTest {
@@ -85,11 +86,14 @@ class LargeElementsTest {
       }
       List<Slice> views = viewsOfA();
       assertThat(views).isNotEmpty();
+      BorrowedArrays borrowed = local.engine.shards().borrowedArrays();
+      views.forEach(view -> borrowed.borrow(view.array(), true));
 
       run(change);
 
       assertThat(views)
           .allMatch(view -> view.toString().equals(A), "unchanged, loaded: " + isLoaded);
+      views.forEach(view -> borrowed.giveBack(view.array()));
     }
   }
 
@@ -113,9 +117,10 @@ class LargeElementsTest {
       })
   void theAccountHasTheArrayOnce(String commands) {
     int length = 600_000;
+    int sizeClass = 606_208;
     run(commands.replace("$A", "a".repeat(length)));
     assertThat(Long.parseLong(client.send("MEMORY USAGE k").substring(1)))
-        .isBetween(HeapSize.ofBytes(length), HeapSize.ofBytes(length) + 4096);
+        .isBetween(HeapSize.ofBytes(length), HeapSize.ofBytes(sizeClass) + 4096);
   }
 
   @ParameterizedTest

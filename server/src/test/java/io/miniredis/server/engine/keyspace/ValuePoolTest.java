@@ -3,7 +3,9 @@ package io.miniredis.server.engine.keyspace;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.host.CommandReplay;
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
@@ -12,6 +14,7 @@ import io.miniredis.server.value.list.ListValue;
 import io.miniredis.server.value.stream.StreamValue;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.table.Recycler;
 import io.miniredis.testkit.TestClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +35,8 @@ class ValuePoolTest {
     STRING("SET # @", "SET # v", "GET #"),
     HASH("HSET # f @", "HDEL # f", "HGET # f"),
     LIST("RPUSH # @", "LPOP #", "LINDEX # 0"),
-    STREAM("XADD # 1 f @", "XTRIM # MAXLEN 0", "XRANGE # - +");
+    STREAM("XADD # 1 f @", "XTRIM # MAXLEN 0", "XRANGE # - +"),
+    JOB("Q.PUT # @ ID f", "Q.CANCEL # f", "Q.GET # NOWAIT");
 
     final String add;
     final String remove;
@@ -42,6 +46,11 @@ class ValuePoolTest {
       this.add = add;
       this.remove = remove;
       this.read = read;
+    }
+
+    /** The element in the reply to the command that reads it. */
+    String element(String reply) {
+      return reply.replaceAll("^\\[.{0,40}f |( :\\d.{0,200})?]+$", "");
     }
   }
 
@@ -67,8 +76,7 @@ class ValuePoolTest {
       String shorter = "b".repeat(LENGTH - 1000);
       run(next.add, next.name(), shorter);
       assertThat(arrayOf(next.name()) == array).as(next.name()).isTrue();
-      assertThat(run(next.read, next.name(), "").replaceAll("^\\[.*f |]+$", "").equals(shorter))
-          .isTrue();
+      assertThat(next.element(run(next.read, next.name(), "")).equals(shorter)).isTrue();
       run(next.remove, next.name(), "");
     }
   }
@@ -93,7 +101,14 @@ class ValuePoolTest {
     "HSET # f @ g v, HPEXPIRE # 1 FIELDS 1 f",
     "RPUSH # @ v, LTRIM # 1 1",
     "RPUSH # @ v, LMOVE # other LEFT LEFT",
-    "XADD # 1 f @, XDEL # 1"
+    "RPUSH # @, DEL #",
+    "XADD # 1 f @, XDEL # 1",
+    "XADD # 1 f @, DEL #",
+    "SET # @, SETRANGE # 90000 v",
+    "SET # @, BITOP NOT # #",
+    "SET s @; COPY s #, DEL #",
+    "Q.PUT # @ ID f; Q.GET #, Q.DONE # f",
+    "Q.PUT # @ ID f, Q.PUT # v ID f REPLACE"
   })
   void otherRemovalsReleaseItToo(String add, String remove) {
     run(add, "k", "a".repeat(LENGTH));
@@ -134,14 +149,93 @@ class ValuePoolTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "STRING", mode = EnumSource.Mode.EXCLUDE)
-  void anElementThatAReplyMayBorrowIsLeftAlone(Type type) {
+  @EnumSource
+  void largeElementsOfSimilarLengthsShareAnArray(Type type) {
+    for (int length : new int[] {Slice.LARGE + 100, 240_000, 1_000_000}) {
+      run(type.add, "k", "a".repeat(length));
+      byte[] array = arrayOf("k");
+      run(type.remove + "; DEL k", "k", "");
+
+      String longer = "b".repeat(length + 20);
+      run(type.add, "k", longer);
+
+      assertThat(arrayOf("k") == array).as("%d bytes", length).isTrue();
+      assertThat(type.element(run(type.read, "k", "")).equals(longer)).isTrue();
+      run(type.remove + "; DEL k", "k", "");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SETRANGE # 59999 !", "SETBIT # 479999 1", "BITFIELD # SET u8 479992 1"})
+  void aStringThatGrowsShowsNoOtherKeysBytes(String grow) {
+    for (int length : new int[] {60_000, 120_000}) { // a growing string takes twice its length
+      run("SET # @; DEL #", "other", "x".repeat(length));
+    }
+    for (String before : List.of("DEL k", "SET k @", "SET k @; APPEND k a")) {
+      run(before + "; " + grow, "k", "a".repeat(LENGTH));
+
+      assertThat(run("GETRANGE # 30001 59998", "k", "").matches("(\\\\x00|\\x00)++"))
+          .as(before)
+          .isTrue();
+    }
+  }
+
+  @Test
+  void aTransactionReturnsTheArraysOfItsArguments() {
+    run("SET # @", "k", "a".repeat(LENGTH));
+    byte[] array = arrayOf("k");
+    run("DEL #", "k", "");
+
+    run("MULTI; EXISTS @; EXEC", "k", "b".repeat(LENGTH));
+    run("SET # @", "k", "c".repeat(LENGTH));
+
+    assertThat(arrayOf("k") == array).isTrue();
+  }
+
+  /** A pool that held them would get the collector to promote them. */
+  @Test
+  void thePoolKeepsOnlyAsManyArraysAsItHasHandedOut() {
+    Recycler pool = server.engine().shards().arrayPool();
+    byte[] own = pool.take(LENGTH);
+    byte[] foreign = own.clone();
+    pool.retire(own);
+    pool.retire(foreign);
+
+    assertThat(pool.take(LENGTH) == own).isTrue();
+    assertThat(pool.take(LENGTH) == foreign).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anElementThatAReplyHasBorrowedIsLeftAlone(Type type) {
     run(type.add, "k", "a".repeat(Slice.LARGE));
     byte[] array = arrayOf("k");
+    BorrowedArrays borrowed = server.engine().shards().borrowedArrays();
+    borrowed.borrow(array, true);
 
     run(type.remove, "k", "");
 
     assertThat(isOverwritten(array)).isFalse();
+    borrowed.giveBack(array);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BLPOP k 0, RPUSH k, LPOP k",
+    "BLMPOP 0 1 k LEFT, RPUSH k, LPOP k",
+    "Q.GET k LEASE 0, Q.PUT k, Q.GET k"
+  })
+  void aLargeElementOfAClientThatHasGoneIsPutBackWhole(String waits, String add, String read) {
+    String element = "a".repeat(100_000);
+    LocalEngine local = new LocalEngine();
+    LocalEngine.Client gone = local.client();
+    assertThat(gone.send(waits)).isEqualTo(LocalEngine.Client.WAITS);
+
+    local.client().send(add + " " + element);
+    gone.goes();
+
+    assertThat(local.client().send(read).contains(element)).isTrue();
+    local.close();
   }
 
   /** The pool has longer arrays at the replay, which the collector had taken originally. */
@@ -227,6 +321,8 @@ class ValuePoolTest {
       list.get(0, element);
     } else if (value instanceof StreamValue stream) {
       element = stream.liveNodes().getFirst().elements();
+    } else if (value instanceof QueueValue queue) {
+      requireNonNull(queue.find(Slice.of("f"))).payload(element);
     } else {
       ((StringValue) value).view(element);
     }

@@ -3,6 +3,7 @@ package io.miniredis.server.queue.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.Recycler;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ class JobIndexTest {
   private final JobIndex index = new JobIndex();
 
   private QueueJob add(String id) {
-    QueueJob job = new QueueJob(QueueJob.record(Slice.of(id), Slice.of("payload"), 0));
+    QueueJob job =
+        new QueueJob(QueueJob.record(Slice.of(id), Slice.of("payload"), 0, Recycler.NONE));
     index.insert(job);
     return job;
   }

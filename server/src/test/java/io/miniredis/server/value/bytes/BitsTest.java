@@ -6,7 +6,6 @@ import io.miniredis.server.testing.SeededRandom;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Random;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,47 +90,5 @@ class BitsTest {
     assertThat(Bits.field(one, 4, 8)).isEqualTo(0xf0);
     assertThat(Bits.field(one, 1L << 40, 64)).isZero();
     assertThat(Bits.get(one, 8)).isFalse();
-  }
-
-  @Test
-  void combinesStringsOfSeveralLengths() {
-    for (int round = 0; round < ROUNDS; round++) {
-      fill();
-      byte[] target = new byte[bytes.length() + random.nextInt(20)];
-      random.nextBytes(target);
-      BitSet before = model(Slice.of(target));
-      check(target, before, "and", t -> Bits.and(t, bytes), m -> m.and(model));
-      check(target, before, "or", t -> Bits.or(t, bytes), m -> m.or(model));
-      check(target, before, "xor", t -> Bits.xor(t, bytes), m -> m.xor(model));
-      check(target, before, "andNot", t -> Bits.andNot(t, bytes), m -> m.andNot(model));
-      check(target, before, "not", Bits::not, m -> m.flip(0, target.length * 8));
-    }
-  }
-
-  private void check(
-      byte[] target, BitSet before, String name, Consumer<byte[]> ours, Consumer<BitSet> theirs) {
-    byte[] result = target.clone();
-    BitSet expected = (BitSet) before.clone();
-    ours.accept(result);
-    theirs.accept(expected);
-    assertThat(model(Slice.of(result))).as(name).isEqualTo(expected);
-  }
-
-  @Test
-  void talliesBitsSetMoreThanOnce() {
-    for (int round = 0; round < ROUNDS; round++) {
-      byte[] any = new byte[60];
-      byte[] many = new byte[60];
-      int[] counts = new int[480];
-      for (int n = random.nextInt(5); n > 0; n--) {
-        fill();
-        Bits.tally(any, many, bytes);
-        model.stream().forEach(i -> counts[i]++);
-      }
-      for (int i = 0; i < counts.length; i++) {
-        assertThat(Bits.get(Slice.of(any), i)).isEqualTo(counts[i] > 0);
-        assertThat(Bits.get(Slice.of(many), i)).isEqualTo(counts[i] > 1);
-      }
-    }
   }
 }

@@ -1,7 +1,4 @@
-package io.miniredis.server.command.stream;
-
-import io.miniredis.server.value.stream.StreamId;
-import io.miniredis.server.value.stream.StreamValue;
+package io.miniredis.server.value.stream;
 
 /**
  * Counts the nodes of the radix tree in which Redis keeps the blocks of a stream, for XINFO STREAM.
