@@ -135,6 +135,10 @@ public final class Slice {
   /** Whether the bytes are well-formed UTF-8 (RFC 3629). Allocates nothing for ASCII. */
   public boolean isUtf8() {
     int ascii = 0;
+    while (ascii <= length - Long.BYTES
+        && ((long) ByteArrayViews.LONG_LE.get(array, offset + ascii) & 0x8080808080808080L) == 0) {
+      ascii += Long.BYTES;
+    }
     while (ascii < length && byteAt(ascii) >= 0) {
       ascii++;
     }

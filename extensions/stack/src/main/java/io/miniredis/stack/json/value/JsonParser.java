@@ -1,16 +1,15 @@
 package io.miniredis.stack.json.value;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Parses JSON (RFC 8259), with Redis's error messages. The last of two equal names wins. */
@@ -25,11 +24,15 @@ public final class JsonParser {
   /** More members are packed in their order: a map of them takes several times their text. */
   private static final int MAPPED_MEMBERS = 1024;
 
+  /** Up to this many members are compared one by one, without a map. */
+  private static final int LISTED_MEMBERS = 12;
+
   private final HeapMeter heap;
   private final byte[] text;
   private final int start;
   private final int end;
   private int at;
+  private int respelled; // counts the values whose canonical text differs by more than blanks
 
   private JsonParser(Slice source, HeapMeter heap) {
     this.heap = heap;
@@ -57,7 +60,7 @@ public final class JsonParser {
     if (parser.nextToken() != END) {
       throw parser.error("trailing characters");
     }
-    return value.isContainer() ? value : new PackedJson(value.text().toBytes());
+    return value instanceof PackedJson ? new PackedJson(value.text().toBytes()) : value;
   }
 
   /**
@@ -66,15 +69,7 @@ public final class JsonParser {
    * @throws JsonException if it is not UTF-8
    */
   public static void checkUtf8(Slice text) {
-    int bits = 0;
-    for (int i = 0; i < text.length(); i++) {
-      bits |= text.byteAt(i);
-    }
-    try {
-      if (bits < 0) {
-        UTF_8.newDecoder().decode(ByteBuffer.wrap(text.array(), text.offset(), text.length()));
-      }
-    } catch (CharacterCodingException e) {
+    if (!text.isUtf8()) {
       throw new JsonException("Couldn't parse as UTF-8 string");
     }
   }
@@ -150,9 +145,43 @@ public final class JsonParser {
   }
 
   private JsonNode object(int depth) {
+    int from = at - 1;
+    int respelledBefore = respelled;
+    List<JsonNode> names = new ArrayList<>();
+    List<JsonNode> values = new ArrayList<>();
+    long length = 1;
+    int c = nextToken("an object");
+    for (; c != '}' && names.size() < LISTED_MEMBERS; c = nextItem('}', "an object")) {
+      JsonNode name = name(c);
+      JsonNode value = value(depth);
+      int position = names.indexOf(name);
+      if (position < 0) {
+        names.add(name);
+        values.add(value);
+        length += name.length() + value.length() + 2L;
+      } else {
+        values.set(position, value);
+        respelled++;
+      }
+    }
+    if (c != '}') {
+      return mappedObject(names, values, c, depth);
+    }
+    boolean isCanonical = respelled == respelledBefore && length == at - from;
+    return isCanonical && length <= JsonNode.PACKED_LENGTH
+        ? new PackedJson(text, from, at)
+        : JsonNodes.object(names, values);
+  }
+
+  /** Continues an object at the first character of a name. */
+  private JsonNode mappedObject(List<JsonNode> names, List<JsonNode> values, int first, int depth) {
     long mark = heap.used();
+    respelled++; // perhaps, by a duplicate
     Map<JsonNode, JsonNode> members = new LinkedHashMap<>();
-    for (int c = nextToken("an object"); c != '}'; c = nextItem('}', "an object")) {
+    for (int i = 0; i < names.size(); i++) {
+      members.put(names.get(i), values.get(i));
+    }
+    for (int c = first; c != '}'; c = nextItem('}', "an object")) {
       if (members.size() == MAPPED_MEMBERS) {
         JsonNode object = largeObject(members, c, depth);
         heap.rewind(mark);
@@ -227,6 +256,7 @@ public final class JsonParser {
       }
     }
     JsonNode string = new PackedJson(text, from, at);
+    respelled += isCanonical ? 0 : 1;
     return isCanonical ? string : JsonStrings.quote(string.asBytes().toBytes());
   }
 
@@ -280,6 +310,7 @@ public final class JsonParser {
     if (Double.isInfinite(value)) {
       throw error("number out of range");
     }
+    respelled++;
     return JsonNodes.of(value);
   }
 

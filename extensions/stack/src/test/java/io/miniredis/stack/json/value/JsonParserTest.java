@@ -20,7 +20,7 @@ class JsonParserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1023", "1024", "1025", "100000"})
+  @CsvSource({"11", "12", "13", "1023", "1024", "1025", "100000"})
   @Tag("slow")
   void theLastOfTwoEqualNamesWinsInAnObjectOfAnySize(int members) {
     StringBuilder rest = new StringBuilder();
@@ -29,7 +29,7 @@ class JsonParserTest {
     }
     String distinct = "{\"0\":0" + rest + "}";
     assertThat(parse(distinct)).hasToString(distinct);
-    assertThat(parse(distinct).member(JsonNodes.of("1000"))).hasToString("[1000]");
+    assertThat(parse(distinct).member(JsonNodes.of("10"))).hasToString("[10]");
     assertThat(parse("{\"0\":7" + rest + ",\"0\":0}")).hasToString(distinct);
   }
 
@@ -39,6 +39,8 @@ class JsonParserTest {
       textBlock =
           """
           { "a" : [ 1 , { } , [ ] ] } -> {"a":[1,{},[]]}
+          {"a":{"b":1e1,"c":1.50}} -> {"a":{"b":10.0,"c":1.5}}
+          {"a":1e1 } -> {"a":10.0}
           {"a":1,"b":2,"\\u0061":3} -> {"a":3,"b":2}
           "\\/\\u00e9\\u000a\\u001F\\ud83d\\ude00" -> "/é\\n\\u001f😀"
           [1.50,1e2,-0,0.00001,0.000001] -> [1.5,100.0,-0.0,0.00001,1e-6]
@@ -82,7 +84,12 @@ class JsonParserTest {
 
   @Test
   void theResultDoesNotReferToTheInput() {
-    for (String json : List.of("12", "[\"" + "x".repeat(2000) + "\",1]")) {
+    for (String json :
+        List.of(
+            "12",
+            "{\"a\":1}",
+            "[{\"a\":\"" + "x".repeat(1010) + "\"},{\"b\":12345}]",
+            "[\"" + "x".repeat(2000) + "\",1]")) {
       byte[] input = json.getBytes(UTF_8);
       JsonNode value = JsonParser.parse(Slice.of(input));
       Arrays.fill(input, (byte) 0);
