@@ -54,9 +54,7 @@ final class GorillaCodec {
     GorillaCodec copy =
         new GorillaCodec(Arrays.copyOf(words, wordsFor(position)), timestamp, value, compresses);
     copy.position = position;
-    copy.interval = interval;
-    copy.leading = leading;
-    copy.trailing = trailing;
+    copy.takeStateOf(this);
     return copy;
   }
 
@@ -116,11 +114,7 @@ final class GorillaCodec {
       value = take(Long.SIZE);
       return;
     }
-    int ones = 0;
-    while (ones < MAX_ONES && take(1) == 1) {
-      ones++;
-    }
-    interval += signed(take(WIDTHS[ones]), WIDTHS[ones]);
+    interval += readChange();
     timestamp += interval;
     if (take(1) == 1) {
       if (take(1) == 1) {
@@ -129,6 +123,86 @@ final class GorillaCodec {
       }
       value ^= take(width()) << trailing;
     }
+  }
+
+  private long readChange() {
+    int ones = 0;
+    while (ones < MAX_ONES && take(1) == 1) {
+      ones++;
+    }
+    return ones == 0 ? 0 : signed(take(WIDTHS[ones]), WIDTHS[ones]);
+  }
+
+  /** The time of the next sample. */
+  private long nextTimestamp() {
+    long start = position;
+    long next = compresses ? timestamp + interval + readChange() : take(Long.SIZE);
+    position = start;
+    return next;
+  }
+
+  /**
+   * Reads all samples before a time, and returns whether the next one has that time.
+   *
+   * @param source the writer of the samples
+   */
+  boolean skipTo(long time, GorillaCodec source) {
+    while (position < source.position) {
+      long next = nextTimestamp();
+      if (next >= time) {
+        return next == time;
+      }
+      read();
+    }
+    return false;
+  }
+
+  /** A writer that continues after what this reader has read. */
+  GorillaCodec writer() {
+    GorillaCodec writer = copy();
+    if (position % Long.SIZE != 0) {
+      int last = writer.words.length - 1;
+      writer.words[last] = lowest(writer.words[last], (int) (position % Long.SIZE));
+    }
+    return writer;
+  }
+
+  /**
+   * Writes the samples that a reader has not read yet. Once both are in the same state, their bits
+   * are copied.
+   *
+   * @param source the writer of those samples
+   */
+  void writeRest(GorillaCodec reader, GorillaCodec source) {
+    while (reader.position < source.position && !isInStateOf(reader)) {
+      reader.read();
+      write(reader.timestamp, reader.value);
+    }
+    if (reader.position < source.position) {
+      words = Arrays.copyOf(words, wordsFor(position + source.position - reader.position));
+      while (reader.position < source.position) {
+        int count = (int) Math.min(Long.SIZE, source.position - reader.position);
+        put(reader.take(count), count);
+      }
+      takeStateOf(source);
+    }
+  }
+
+  private boolean isInStateOf(GorillaCodec other) {
+    return timestamp == other.timestamp
+        && value == other.value
+        && (!compresses
+            || (interval == other.interval
+                && leading == other.leading
+                && trailing == other.trailing));
+  }
+
+  private void takeStateOf(GorillaCodec other) {
+    timestamp = other.timestamp;
+    value = other.value;
+    interval = other.interval;
+    leading = other.leading;
+    trailing = other.trailing;
   }
 
   private int width() {

@@ -35,10 +35,14 @@ public final class SampleChunk {
 
   /** A copy without spare capacity. */
   SampleChunk copy() {
-    SampleChunk copy = new SampleChunk(writer.copy(), firstTimestamp);
+    return copy(writer, size);
+  }
+
+  private SampleChunk copy(GorillaCodec encoded, int samples) {
+    SampleChunk copy = new SampleChunk(encoded.copy(), firstTimestamp);
     copy.lastTimestamp = lastTimestamp;
     copy.lastValue = lastValue;
-    copy.size = size;
+    copy.size = samples;
     return copy;
   }
 
@@ -87,15 +91,24 @@ public final class SampleChunk {
       return time == lastTimestamp ? last() : null;
     }
     GorillaCodec reader = writer.reader(firstTimestamp, 0);
-    for (int i = 1; i < size; i++) {
-      reader.read();
-      if (reader.timestamp >= time) {
-        return reader.timestamp == time
-            ? new Sample(time, Double.longBitsToDouble(reader.value))
-            : null;
-      }
+    if (!reader.skipTo(time, writer)) {
+      return null;
     }
-    return null;
+    reader.read();
+    return new Sample(time, Double.longBitsToDouble(reader.value));
+  }
+
+  /** Returns a copy with a new or changed sample, from the first time to before the last. */
+  SampleChunk with(Sample sample) {
+    GorillaCodec reader = writer.reader(firstTimestamp, 0);
+    boolean exists = reader.skipTo(sample.timestamp(), writer);
+    GorillaCodec changed = reader.writer();
+    changed.write(sample.timestamp(), Double.doubleToLongBits(sample.value()));
+    if (exists) {
+      reader.read();
+    }
+    changed.writeRest(reader, writer);
+    return copy(changed, exists ? size : size + 1);
   }
 
   DecodedChunk decode() {

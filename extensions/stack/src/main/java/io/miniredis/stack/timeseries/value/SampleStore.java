@@ -85,8 +85,24 @@ final class SampleStore {
     } else if (time < chunks.get(indexOf(time)).firstTimestamp()) {
       putBefore(indexOf(time), sample, options);
     } else {
+      putWithin(indexOf(time), sample, options);
+    }
+  }
+
+  private void putWithin(int index, Sample sample, SeriesOptions options) {
+    SampleChunk chunk = chunks.get(index);
+    long time = sample.timestamp();
+    SampleChunk changed = time < chunk.lastTimestamp() ? chunk.with(sample) : null;
+    if (changed != null && fits(changed, options)) {
+      replace(index, index + 1, List.of(changed));
+    } else {
       splice(time, time, sample, options);
     }
+  }
+
+  private static boolean fits(SampleChunk chunk, SeriesOptions options) {
+    return chunk.size() <= SampleChunk.MAX_SAMPLES
+        && chunk.dataBytes() <= options.chunkSize() * 5 / 4;
   }
 
   /**
@@ -156,8 +172,7 @@ final class SampleStore {
   /** Encodes samples as one chunk, or as two halves if that is clearly too large. */
   private static List<SampleChunk> encode(DecodedChunk samples, SeriesOptions options) {
     SampleChunk whole = samples.encode(0, samples.size(), options.isCompressed());
-    if (whole.size() <= SampleChunk.MAX_SAMPLES
-        && whole.dataBytes() <= options.chunkSize() * 5 / 4) {
+    if (fits(whole, options)) {
       return List.of(whole);
     }
     int half = samples.size() / 2;

@@ -66,6 +66,38 @@ class TimeSeriesValueTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLateSampleLeavesAChunkAsAFreshEncodingWould(boolean isCompressed) {
+    for (int round = 0; round < 50; round++) {
+      NavigableMap<Long, Sample> model = new TreeMap<>();
+      SampleChunk chunk = new SampleChunk(0, 0, isCompressed);
+      model.put(0L, new Sample(0, 0));
+      for (long time = 10; time <= 2000; time += 10) {
+        model.put(time, new Sample(time, anyValue()));
+        chunk.putLast(time, model.get(time).value());
+      }
+      for (int i = 0; i < 50; i++) {
+        Sample late = new Sample(5L * random.nextInt(400), anyValue());
+        assertThat(chunk.at(late.timestamp())).isEqualTo(model.put(late.timestamp(), late));
+        chunk = chunk.with(late);
+      }
+      model.put(2010L, new Sample(2010, 1.5));
+      chunk.putLast(2010, 1.5);
+
+      DecodedChunk samples = chunk.decode();
+      assertThat(samples.timestamps).containsExactly(model.keySet().toArray(Long[]::new));
+      assertThat(samples.values)
+          .containsExactly(model.values().stream().mapToDouble(Sample::value).toArray());
+      assertThat(chunk.dataBytes())
+          .isEqualTo(samples.encode(0, samples.size(), isCompressed).dataBytes());
+    }
+  }
+
+  private double anyValue() {
+    return random.nextInt(8) == 0 ? random.nextDouble() : random.nextInt(4);
+  }
+
   @Test
   void aRegularGaugeTakesLessThanTwoBytesASample() {
     TimeSeriesValue series = new TimeSeriesValue(SeriesOptions.DEFAULT);
