@@ -206,8 +206,8 @@ final class QueueJobs {
   void forEach(JobState state, long start, long count, Consumer<QueueJob> visitor) {
     JobPager page = new JobPager(state, start, count, visitor);
     TimerWheel w = wheel;
+    int max = (int) (Math.min(count(state) - start, count) + start);
     if (state == JobState.READY) {
-      int max = (int) Math.min(count(state), start + count);
       forEachReady(
           ready,
           heap,
@@ -220,12 +220,7 @@ final class QueueJobs {
     } else if (state == JobState.DEAD) {
       page.walk(dead, true);
     } else if (w != null) {
-      w.forEach(
-          node -> {
-            if (node instanceof QueueJob job) {
-              page.accept(job);
-            }
-          });
+      w.forEach(state, max, page);
     }
   }
 

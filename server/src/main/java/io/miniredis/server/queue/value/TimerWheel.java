@@ -108,27 +108,40 @@ final class TimerWheel {
     return first;
   }
 
-  /** Visits all nodes, the earliest first. */
-  void forEach(Consumer<QueueNode> visitor) {
-    show(due, visitor);
+  /** Visits up to {@code max} jobs in a state, the earliest first. */
+  void forEach(JobState state, int max, Consumer<QueueJob> visitor) {
+    int left = max - show(due, state, max, visitor);
     if (moving != NONE) {
-      show(slot(moving, digit(time, moving)), visitor);
+      left -= show(slot(moving, digit(time, moving)), state, left, visitor);
     }
     for (int level = 0; level < LEVELS; level++) {
       for (long rest = filled[level]; rest != 0; rest &= rest - 1) {
-        show(slot(level, Long.numberOfTrailingZeros(rest)), visitor);
+        left -= show(slot(level, Long.numberOfTrailingZeros(rest)), state, left, visitor);
       }
     }
   }
 
-  private static void show(QueueNode end, Consumer<QueueNode> visitor) {
-    List<QueueNode> nodes = new ArrayList<>();
-    for (QueueNode node = end.after; node != end; node = node.after) {
-      nodes.add(node);
+  /** Visits the earliest jobs of a slot, which may have millions, and returns their number. */
+  private static int show(QueueNode end, JobState state, int max, Consumer<QueueJob> visitor) {
+    List<QueueJob> jobs = new ArrayList<>();
+    long latest = Long.MAX_VALUE; // of the jobs that can still be among the earliest
+    for (QueueNode node = end.after; node != end && max > 0; node = node.after) {
+      if (node instanceof QueueJob job && job.state == state && job.due <= latest) {
+        jobs.add(job);
+        if (jobs.size() / 2 > max) {
+          keepEarliest(jobs, max);
+          latest = jobs.get(max - 1).due - 1;
+        }
+      }
     }
-    // stable: keeps the order of equal times
-    nodes.sort(Comparator.comparingLong(node -> node.due));
-    nodes.forEach(visitor);
+    keepEarliest(jobs, max);
+    jobs.forEach(visitor);
+    return jobs.size();
+  }
+
+  private static void keepEarliest(List<QueueJob> jobs, int max) {
+    jobs.sort(Comparator.comparingLong(job -> job.due)); // stable: keeps the order of equal times
+    jobs.subList(Math.min(max, jobs.size()), jobs.size()).clear();
   }
 
   private void schedule(QueueNode node) {

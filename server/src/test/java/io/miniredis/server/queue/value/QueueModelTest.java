@@ -227,6 +227,14 @@ class QueueModelTest {
       assertThat(queue.count(state))
           .as("seed %s: %s", seed, state)
           .isEqualTo(counts[state.ordinal()]);
+      if (thoroughly) {
+        List<QueueJob> all = new ArrayList<>();
+        List<QueueJob> page = new ArrayList<>();
+        queue.forEach(state, 0, Long.MAX_VALUE, all::add);
+        queue.forEach(state, 1, 2, page::add);
+        assertThat(all).as("seed %s: all %s", seed, state).hasSize(counts[state.ordinal()]);
+        assertThat(page).isEqualTo(all.stream().skip(1).limit(2).toList());
+      }
     }
     assertThat(queue.unfinished())
         .isEqualTo(
