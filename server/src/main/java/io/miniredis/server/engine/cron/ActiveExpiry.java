@@ -33,6 +33,7 @@ public final class ActiveExpiry {
   private int expiringShard; // next shard to expire keys in
   private boolean lags;
   private long lastSliceEndNanos;
+  private long deletingNanos; // of the current slice, without the waits for locks
 
   public ActiveExpiry(
       Shards shards,
@@ -98,6 +99,7 @@ public final class ActiveExpiry {
     long slice = expirySliceNanos(begin);
     long end = begin + slice;
     lags = false;
+    deletingNanos = 0;
     for (int i = 0; i < shards.count() && !lags && expires(); i++) {
       expiringShard = (expiringShard + 1) & (shards.count() - 1);
       while (!lags && expireSome(expiringShard, now)) {
@@ -111,7 +113,7 @@ public final class ActiveExpiry {
     lastSliceEndNanos = clock.nanos();
     stats.expiryNanos.add(lastSliceEndNanos - begin);
     stats.expiryTimeCaps.add(lags && slice == MAX_SLICE_NANOS ? 1 : 0);
-    slowCommandRecorder.took("expire-cycle", lastSliceEndNanos - begin);
+    slowCommandRecorder.took("expire-cycle", deletingNanos);
   }
 
   /**
@@ -134,7 +136,11 @@ public final class ActiveExpiry {
       // A pause may have begun during the last step, or while this thread waited for the lock.
       for (int d = 0; d < shard.used() && expires(); d++) {
         DatabaseShard k = shard.databaseIfAny(d);
-        more |= k != null && k.nextExpiry() <= now && k.expireDue(now, EXPIRED_PER_STEP);
+        if (k != null && k.nextExpiry() <= now) {
+          long begin = clock.nanos();
+          more |= k.expireDue(now, EXPIRED_PER_STEP);
+          deletingNanos += clock.nanos() - begin;
+        }
       }
     } finally {
       serveAndUnlock.accept(1L << index);
@@ -154,7 +160,9 @@ public final class ActiveExpiry {
     }
     try {
       if (expiresLocalWrites()) {
+        long begin = clock.nanos();
         localWrites.expireFirst(shards, now);
+        deletingNanos += clock.nanos() - begin;
       }
     } finally {
       serveAndUnlock.accept(shard);
