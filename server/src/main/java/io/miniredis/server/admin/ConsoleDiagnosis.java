@@ -28,6 +28,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class ConsoleDiagnosis {
   private static final int ALMOST_FULL_PERCENT = 95;
+
+  /** A writer's own session and buffers count, so its write fails a little below the limit. */
+  private static final long REQUEST_BYTES = 32 << 10;
+
   private static final long BACKUP_GRACE_SECONDS = 600; // as in the alert rule
 
   private final ServerParts server;
@@ -110,10 +114,11 @@ final class ConsoleDiagnosis {
             + (byMaxmemory ? "maxmemory" : memory.setting())
             + ", or choose a maxmemory-policy that evicts keys. Queues are never evicted.";
     long excess = memory.excess();
-    if (limit + excess <= limit / 100 * ALMOST_FULL_PERCENT || canEvict()) {
+    boolean isFull = excess > -REQUEST_BYTES;
+    if ((!isFull && limit + excess <= limit / 100 * ALMOST_FULL_PERCENT) || canEvict()) {
       return;
     }
-    if (excess > 0) {
+    if (isFull) {
       critical("memory", "Memory is full", "Writes get OOM errors. " + advice);
     } else {
       warning("memory", "Memory is almost full", "Large writes may get OOM errors. " + advice);
