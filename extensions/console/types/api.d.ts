@@ -5,7 +5,7 @@ interface Calls {
   run: { parameters: { commands: readonly Command[] }; reply: unknown[] };
   may: { parameters: { commands: readonly Command[]; onAnyKey?: boolean }; reply: boolean[] };
   change: {
-    parameters: { key: Bytes; read: Command; expected: Scalar | null; commands: Command[] };
+    parameters: { key: Bytes; reads: Command[]; expected: unknown[]; commands: Command[] };
     reply: { conflict: true } | { conflict: false; replies: unknown[] };
   };
   overview: { parameters: OnNode; reply: OverviewReply };
@@ -41,10 +41,12 @@ interface Streams {
   };
   'change-jobs': { parameters: JobFilter & Confirmed; event: BulkProgress };
   monitor: { parameters: { text?: Bytes }; event: Batch<MonitorEntry> };
-  subscribe: { parameters: { pattern?: Bytes }; event: Batch<ChannelMessage> };
+  subscribe: { parameters: { pattern: Bytes } | { channel: Bytes }; event: Batch<ChannelMessage> };
   terminal: {
     parameters: {};
-    event: { id: number; reply?: undefined } | { id?: undefined; reply: TypedReply };
+    event:
+      | { id: number; node: string; reply?: undefined }
+      | { id?: undefined; node?: undefined; reply: TypedReply };
   };
 }
 
@@ -149,11 +151,11 @@ interface BulkProgress extends Walk {
   stopped: boolean;
 }
 
-type Batch<Entry> = { entries: Entry[]; skipped: number };
+type Batch<Entry> = { entries: Entry[]; skipped: number; coversShardChannel?: boolean };
 type ObservedCommand = { client: Bytes; database: number; command: Bytes[] };
 type MonitorEntry = ObservedCommand & { time: number };
 type JournalEntry = ObservedCommand & { reply: Bytes };
-type ChannelMessage = { channel: Bytes; message: Bytes };
+type ChannelMessage = { channel: Bytes; message: Stored };
 
 /** A reply with RESP's types, in the form of RespValue.typed(). */
 type TypedReply =
@@ -188,7 +190,7 @@ type ClientFields = Record<
   | 'tot-mem'
   | 'omem',
   Bytes
->;
+> & { rate?: string };
 
 /** The fields of INFO that Overview.java passes on. */
 type ServerInfo = Record<

@@ -50,7 +50,7 @@ interface Replies
   HGET: Stored | null;
   HSCAN: [cursor: string, fieldsAndValues: Stored[]];
   'JSON.GET': Stored | null;
-  LINDEX: Stored | null;
+  LPOS: number[];
   LRANGE: Stored[];
   'MEMORY USAGE': number | null;
   PTTL: number;
@@ -76,10 +76,7 @@ interface Replies
 }
 
 /** A command that reads one value, so that an edit can detect a conflict. */
-type ReadCommand = readonly [
-  'EXISTS' | 'GET' | 'HGET' | 'JSON.GET' | 'LINDEX' | 'SISMEMBER' | 'ZSCORE',
-  ...(Bytes | number)[],
-];
+type ReadCommand = readonly ['GET' | 'HGET' | 'JSON.GET' | 'ZSCORE', ...(Bytes | number)[]];
 
 type StreamEntry = [id: string, fieldsAndValues: Stored[]];
 

@@ -34,7 +34,8 @@ interface CreateElement {
 }
 
 /** The result of `useLoad`. It has neither data nor an error until the first reply. */
-type Load<T> = { data?: T; error?: Error; reload: () => void };
+type Load<T> = LoadState<T> & { reload: () => void };
+type LoadState<T> = { data?: T; error?: Error; loadedAt?: number; isStale?: boolean };
 type LoadedProps<T> = { from: Load<T>; children: (data: T) => Child };
 
 type Column<Row> = { title: Child; cell: (row: Row) => Child; class?: string };
@@ -58,7 +59,13 @@ type Params = Partial<Record<string, Bytes>>;
 type LinkParams = Record<string, Bytes | number | null | undefined>;
 
 /** The props of the view of a key's value. `bytes` is its memory usage, or 0 if that is unknown. */
-type ValueViewProps = { name: Bytes; bytes: number; onChange: () => void };
+type ValueViewProps = {
+  name: Bytes;
+  type: string;
+  bytes: number;
+  open: OpenDialog;
+  onChange: () => void;
+};
 
 /** Opens a component as a dialog, and passes it `onClose`. */
 type OpenDialog = <Props extends { onClose: () => void }>(

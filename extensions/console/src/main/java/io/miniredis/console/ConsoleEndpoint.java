@@ -63,7 +63,9 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
         exchange.refuse(refusal);
       } catch (RuntimeException e) {
         LOG.error("A console request failed", e);
-        exchange.refuse(new Refusal(500, "The request failed. See the server log for the cause."));
+        exchange.refuse(
+            new Refusal(500, "The request failed. See the server log for the cause.")
+                .withUnknownOutcome());
       }
     } catch (IOException e) {
       LOG.debug("A console request ended early", e);

@@ -9,10 +9,13 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Authenticates the requests below {@code api/}, and passes each to its handler. */
 public final class Api {
   private static final String TOKEN_HEADER = "X-Console-Token";
+  private static final String REQUEST_HEADER = "X-Console-Request";
+  private static final long STALL_MILLIS = 3000;
   private static final int MAX_SIGN_IN_BYTES = 8 << 10;
   private static final int MAX_REQUEST_BYTES = 8 << 20;
 
@@ -23,6 +26,7 @@ public final class Api {
   private final ConsoleServer server;
   private final SignIns signIns;
   private final RequestLimits limits = new RequestLimits();
+  private final RecentRequests recent = new RecentRequests();
   private final SignInThrottle throttle;
   private final Terminals terminals;
   private final DeploymentHealth health;
@@ -68,11 +72,42 @@ public final class Api {
       return;
     }
     String token = Objects.toString(exchange.header(TOKEN_HEADER), "");
+    if (name.equals("ping")) {
+      exchange.reply(Map.of("isStalled", isStalled(exchange, token)));
+      return;
+    }
     Credentials credentials = credentials(token);
     exchange.authenticated();
+    refuseCopy(exchange.header(REQUEST_HEADER));
     exchange.checkWhileStreaming(() -> credentials(token));
     try (RequestLimits.Permit permit = limits.admit(credentials.user(), exchange.hasLargeBody())) {
       handleSignedIn(name, exchange, token, credentials);
+    }
+  }
+
+  /**
+   * Whether this node lets a new connection wait. A refusal is a sign of life too, which the other
+   * requests report. A stranger learns only that HTTP works.
+   */
+  private boolean isStalled(Exchange exchange, String token) throws IOException {
+    try {
+      Credentials credentials = credentials(token);
+      exchange.authenticated();
+      try (RequestLimits.Permit permit = limits.admit(credentials.user(), false)) {
+        return !UserClient.isGreeted(server, exchange, credentials, STALL_MILLIS);
+      }
+    } catch (Refusal refusal) {
+      return false;
+    }
+  }
+
+  private void refuseCopy(@Nullable String id) {
+    try {
+      if (id != null && !recent.add(Long.parseLong(id))) {
+        throw new Refusal(503, "The connection was lost before the reply.").withUnknownOutcome();
+      }
+    } catch (NumberFormatException e) {
+      throw new Refusal(400, "The header " + REQUEST_HEADER + " must be a 64-bit integer.");
     }
   }
 
@@ -107,7 +142,12 @@ public final class Api {
         RoutingClient.open(server, exchange, credentials, parameters.number("database"))) {
       var request =
           new UserRequest(exchange, parameters, client, server.permissions(credentials.user()));
-      handler.handle(request);
+      try {
+        handler.handle(request);
+      } catch (Refusal refusal) {
+        // A lost connection, a timeout or a lack of memory can come after a command has run.
+        throw refusal.status() >= 500 ? refusal.withUnknownOutcome() : refusal;
+      }
     }
   }
 

@@ -12,10 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Streams the reply of {@code command} uncut, in little memory. An event has the {@code rest} of
  * the last scalar, and the {@code next} scalars.
+ *
+ * <p>A scan names only its key, and is followed to its end. It is refused with the status 409
+ * unless WATCH confirms that the key was unchanged meanwhile.
  */
 final class Download implements RespReader.Scalars {
   private static final Set<String> COMMANDS =
-      Set.of("GET", "JSON.GET", "DUMP", "LRANGE", "HSCAN", "SSCAN", "ZSCAN", "Q.JOB");
+      Set.of("GET", "JSON.GET", "DUMP", "LRANGE", "HGETALL", "SMEMBERS", "ZRANGE", "Q.JOB");
+  private static final Set<String> SCANS = Set.of("HSCAN", "SSCAN", "ZSCAN");
+  private static final String STEP = "1000";
   private static final int EVENT_BYTES = 32 << 10;
   private static final int BYTES_PER_SCALAR = 64;
 
@@ -38,16 +43,64 @@ final class Download implements RespReader.Scalars {
    */
   static void reply(UserRequest request) throws IOException {
     List<String> command = request.parameters().command("command");
-    if (!COMMANDS.contains(command.get(0))) {
+    boolean isScan = SCANS.contains(command.get(0)) && command.size() == 2;
+    if (!isScan && !COMMANDS.contains(command.get(0))) {
       throw new Refusal(400, "Only the value of a key can be downloaded.");
     }
     request.exchange().memory().newShare().resize(4L * EVENT_BYTES);
     Download download =
         new Download(
             request.exchange(), command.get(0).equals("Q.JOB") ? SCALARS_OF_JOB : Long.MAX_VALUE);
-    request.client().clientFor(command).stream(command, download);
+    download.flush(); // begins the stream, which has no time limit
+    if (isScan) {
+      download.scan(request, command.get(0), command.get(1));
+    } else {
+      request.client().clientFor(command).stream(command, download);
+    }
     download.flush();
     request.exchange().emit(Map.of("complete", true));
+  }
+
+  private void scan(UserRequest request, String command, String key) throws IOException {
+    List<List<String>> transaction = List.of(List.of("MULTI"), List.of("EXEC"));
+    List<String> watch = List.of("WATCH", key);
+    if (!request.permissions().mayRun(watch)
+        || !transaction.stream().allMatch(request.permissions()::mayRun)) {
+      throw new Refusal(409, "This user may not watch the key.");
+    }
+    UserClient client = request.client().clientFor(watch);
+    client.call(watch).orRefuse();
+    String cursor = "0";
+    do {
+      Step step = new Step();
+      client.stream(List.of(command, key, cursor, "COUNT", STEP), step);
+      cursor = step.cursor;
+    } while (!cursor.equals("0"));
+    if (client.pipeline(transaction).get(1).orRefuse().isNil()) {
+      throw new Refusal(409, "The key has changed during the download.");
+    }
+  }
+
+  /** Keeps the first scalar of a scan's reply, and passes on the others. */
+  private final class Step implements RespReader.Scalars {
+    private String cursor = "";
+    private int scalars;
+
+    @Override
+    public void next(@Nullable String start) throws IOException {
+      if (++scalars > 1) {
+        Download.this.next(start);
+      }
+    }
+
+    @Override
+    public void append(String piece) throws IOException {
+      if (scalars > 1) {
+        Download.this.append(piece);
+      } else {
+        cursor += piece;
+      }
+    }
   }
 
   @Override

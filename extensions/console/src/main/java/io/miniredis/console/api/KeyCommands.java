@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that a view sends for the key that it shows. */
@@ -18,6 +17,8 @@ final class KeyCommands {
    */
   private static final List<List<String>> WITHOUT_KEYS =
       List.of(List.of("FT.SEARCH"), List.of("COMMAND", "DOCS"), List.of("CONFIG", "SET"));
+
+  private static final int MAX_ATTEMPTS = 100;
 
   private KeyCommands() {}
 
@@ -46,33 +47,44 @@ final class KeyCommands {
   }
 
   /**
-   * Runs {@code commands} in a transaction, but only while the command {@code read} still replies
-   * {@code expected}. So an edit never overwrites a change that its author has not seen.
+   * Runs {@code commands} in a transaction, but only while the commands {@code reads} still reply
+   * {@code expected}. So an edit never overwrites a change that its author has not seen. A write to
+   * another part of the key aborts the transaction too, so it is tried again.
    */
   static void change(UserRequest request) throws IOException {
     Parameters parameters = request.parameters();
-    List<String> read = parameters.command("read");
+    List<List<String>> reads = parameters.commands("reads");
     List<List<String>> commands = parameters.commands("commands");
-    check(request, read);
+    reads.forEach(command -> check(request, command));
     commands.forEach(command -> check(request, command));
+    List<List<String>> withExec = new ArrayList<>(commands);
+    withExec.add(List.of("EXEC"));
     RoutingClient client = request.client();
-    client.require("WATCH", parameters.text("key"));
-    Object current = LinkedKeys.hide(request.permissions(), read, client.call(read));
-    if (!Objects.equals(current, parameters.any("expected"))) {
-      request.exchange().reply(Map.of("conflict", true));
-      return;
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      client.require("WATCH", parameters.text("key"));
+      List<RespValue> current = client.pipeline(reads);
+      current.stream()
+          .filter(reply -> !reply.text().contains("WRONGTYPE"))
+          .forEach(RespValue::orRefuse);
+      if (!plain(request, reads, current).equals(parameters.any("expected"))) {
+        request.exchange().reply(Map.of("conflict", true));
+        return;
+      }
+      client.require("MULTI");
+      List<RespValue> replies = client.pipeline(withExec);
+      replies.forEach(RespValue::orRefuse);
+      RespValue results = replies.get(commands.size());
+      if (!results.isNil()) {
+        request
+            .exchange()
+            .reply(
+                Map.of("conflict", false, "replies", plain(request, commands, results.elements())));
+        return;
+      }
     }
-    client.require("MULTI");
-    client.pipeline(commands).forEach(RespValue::orRefuse);
-    RespValue replies = client.require("EXEC");
-    request
-        .exchange()
-        .reply(
-            Map.of(
-                "conflict",
-                replies.isNil(),
-                "replies",
-                plain(request, commands, replies.elements())));
+    throw new Refusal(
+        409,
+        "Nothing was changed: other clients write to this key without a pause. Try again, or use the command line.");
   }
 
   /** KEYS, DBSIZE and many others ignore key patterns. The server refuses a forbidden command. */

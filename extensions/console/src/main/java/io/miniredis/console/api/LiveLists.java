@@ -1,5 +1,6 @@
 package io.miniredis.console.api;
 
+import io.miniredis.console.http.Refusal;
 import io.miniredis.console.http.RequestMemory;
 import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleServer;
@@ -15,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The lists that follow the server's traffic, with only the entries that the user may observe. */
 final class LiveLists {
   private static final int MAX_ENTRIES = 200;
+  private static final int MAX_BATCH_BYTES = 2 << 20;
   private static final int MAX_WORDS = 32;
   private static final int MAX_WORD_BYTES = 512;
   private static final int OBJECT_BYTES = 48;
@@ -30,15 +31,23 @@ final class LiveLists {
   private static final Pattern NOTIFICATION =
       Pattern.compile("__key(space|event)@\\d+__:(.*)", Pattern.DOTALL);
 
+  private interface Filter {
+    /** Null for a message that is not shown. */
+    @Nullable Object toEntry(RespValue message) throws IOException;
+  }
+
   private LiveLists() {}
 
   /** Streams the commands of MONITOR that contain {@code text}. */
   static void monitor(UserRequest request) throws IOException {
     request.requirePermission("MONITOR");
-    request.client().require("MONITOR");
+    UserClient client = request.client().clientFor(List.of("MONITOR"));
+    client.require("MONITOR");
     String text = request.parameters().text("text");
+    request.exchange().emit(Map.of("entries", List.of(), "skipped", 0));
     follow(
         request,
+        client,
         line -> {
           MonitorEntry entry = MonitorEntry.parse(line.text());
           boolean isCut =
@@ -62,23 +71,53 @@ final class LiveLists {
         });
   }
 
-  /** Streams the messages of the channels that match {@code pattern}. */
+  /**
+   * Streams the messages of the channels that match {@code pattern}, or those of one {@code
+   * channel}. The first event says whether it also {@code coversShardChannel} of that name.
+   */
   static void subscribe(UserRequest request) throws IOException {
-    String pattern = request.parameters().text("pattern");
-    boolean isGlob = pattern.chars().anyMatch(c -> "*?[".indexOf(c) >= 0);
-    request
-        .client()
-        .require(isGlob ? "PSUBSCRIBE" : "SUBSCRIBE", pattern); // ACL treats them differently
+    boolean isPattern = request.parameters().has("pattern");
+    String name = request.parameters().text(isPattern ? "pattern" : "channel");
+    List<String> subscribe = List.of(isPattern ? "PSUBSCRIBE" : "SUBSCRIBE", name);
+    List<String> toShard = List.of("SSUBSCRIBE", name);
+    // PUBLISH reaches every node, SPUBLISH only the name's shard, and a notification no other node.
+    boolean coversShardChannel =
+        !isPattern
+            && !NOTIFICATION.matcher(name).matches()
+            && request.permissions().mayRun(toShard);
+    UserClient client =
+        request.client().clientFor(coversShardChannel ? List.of("TYPE", name) : subscribe);
+    client.call(subscribe).orRefuse();
+    if (coversShardChannel) {
+      client.send(List.of(toShard)); // messages may come before its reply
+    } else {
+      confirm(request, false);
+    }
     follow(
         request,
+        client,
         push -> {
           List<String> words = push.texts();
+          if (push.isError() || words.get(0).equals("ssubscribe")) {
+            confirm(request, !push.isError());
+            return null;
+          }
+          if (words.get(0).equals("sunsubscribe")) {
+            throw new Refusal(503, "The channel has moved to another shard.");
+          }
           String channel = words.get(words.size() - 2);
-          String message = words.get(words.size() - 1);
-          return mayObserve(request.permissions(), channel, message)
-              ? Map.of("channel", shortened(channel), "message", shortened(message))
+          RespValue message = push.get(words.size() - 1);
+          return mayObserve(request.permissions(), channel, message.text())
+              ? Map.of(
+                  "channel", shortened(channel), "message", Objects.requireNonNull(message.plain()))
               : null;
         });
+  }
+
+  private static void confirm(UserRequest request, boolean coversShardChannel) throws IOException {
+    request
+        .exchange()
+        .emit(Map.of("entries", List.of(), "skipped", 0, "coversShardChannel", coversShardChannel));
   }
 
   /** The server's own channels, such as those of keyspace notifications, name keys. */
@@ -93,9 +132,8 @@ final class LiveLists {
   }
 
   /** Sends the newest entries in batches, with the number of those that were skipped. */
-  private static void follow(UserRequest request, Function<RespValue, @Nullable Object> toEntry)
+  private static void follow(UserRequest request, UserClient client, Filter filter)
       throws IOException {
-    request.exchange().emit(Map.of("entries", List.of(), "skipped", 0));
     RequestMemory.Share memory = request.exchange().memory().newShare();
     Ticker ticker = request.exchange().ticker();
     while (true) {
@@ -105,12 +143,12 @@ final class LiveLists {
       long skipped = 0;
       long end = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(BATCH_MILLIS);
       while (ticker.nanos() - end < 0) {
-        RespValue message = request.client().poll(BATCH_MILLIS);
-        Object entry = message == null ? null : toEntry.apply(message);
+        RespValue message = client.poll(BATCH_MILLIS);
+        Object entry = message == null ? null : filter.toEntry(message);
         if (entry != null) {
           entries.add(entry);
           bytes += heapOf(entry);
-          if (entries.size() > MAX_ENTRIES) {
+          while (entries.size() > MAX_ENTRIES || bytes > MAX_BATCH_BYTES) {
             bytes -= heapOf(entries.remove());
             skipped++;
           }

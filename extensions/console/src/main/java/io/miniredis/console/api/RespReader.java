@@ -2,6 +2,7 @@ package io.miniredis.console.api;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.miniredis.console.http.Exchange;
 import io.miniredis.console.http.Refusal;
 import io.miniredis.console.http.RequestMemory;
 import io.miniredis.server.net.ConsoleConnection;
@@ -26,9 +27,11 @@ final class RespReader {
   private static final int LINE_STEP = 4096;
   private static final int MAX_DEPTH = 200;
   private static final long TIMEOUT_MILLIS = 15_000;
+  private static final long HEARTBEAT_MILLIS = 1100;
   private static final RespValue NIL = new RespValue('_', "", List.of(), 0);
 
   private final ConsoleConnection connection;
+  private final Exchange exchange;
   private final RequestMemory memory;
   private final RequestMemory.Share share;
   private long earlierBytes; // the heap of the previous read
@@ -38,9 +41,10 @@ final class RespReader {
   private long budget;
   private boolean lost;
 
-  RespReader(ConsoleConnection connection, RequestMemory memory) {
+  RespReader(ConsoleConnection connection, Exchange exchange) {
     this.connection = connection;
-    this.memory = memory;
+    this.exchange = exchange;
+    this.memory = exchange.memory();
     this.share = memory.newShare();
   }
 
@@ -215,8 +219,13 @@ final class RespReader {
     return (char) (chunk[at++] & 0xff);
   }
 
+  /** A stream, such as a download or a bulk action, waits for as long as its browser does. */
   private void fill() throws IOException {
-    if (!await(TIMEOUT_MILLIS)) {
+    if (exchange.isStreaming()) {
+      while (!await(HEARTBEAT_MILLIS)) {
+        exchange.keepAlive();
+      }
+    } else if (!await(TIMEOUT_MILLIS)) {
       lost = true;
       throw new Refusal(504, "The server did not reply in time.");
     }

@@ -27,12 +27,15 @@ final class Terminals {
     this.throttle = throttle;
   }
 
-  /** Streams the terminal's {@code id}, and then each {@code reply}, until either side closes. */
+  /**
+   * Streams the terminal's {@code id} and {@code node}, and then each {@code reply}, until either
+   * side closes.
+   */
   void serve(Exchange exchange, String token, UserClient client) throws IOException {
     Address address = new Address(token, lastId.incrementAndGet());
     open.put(address, client);
     try {
-      exchange.emit(Map.of("id", address.id));
+      exchange.emit(Map.of("id", address.id, "node", client.node()));
       while (true) {
         RespValue reply = client.poll(POLL_MILLIS);
         if (reply == null) {

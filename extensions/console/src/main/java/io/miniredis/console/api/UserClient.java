@@ -20,12 +20,16 @@ final class UserClient implements AutoCloseable {
   /** A user's name and password; no password for a default user that needs none. */
   record Credentials(String user, @Nullable String password) {}
 
+  private final String node;
   private final ConsoleConnection connection;
   private final RespReader replies;
 
-  private UserClient(ConsoleConnection connection, Exchange exchange) {
-    this.connection = connection;
-    this.replies = new RespReader(connection, exchange.memory());
+  private UserClient(
+      ConsoleServer server, String node, InetSocketAddress browser, Exchange exchange)
+      throws InterruptedIOException {
+    this.node = node;
+    this.connection = connect(server, node, browser);
+    this.replies = new RespReader(connection, exchange);
   }
 
   /**
@@ -47,12 +51,26 @@ final class UserClient implements AutoCloseable {
   static UserClient ofView(
       ConsoleServer server, String node, Exchange exchange, Credentials credentials)
       throws IOException {
-    List<String> hello = new ArrayList<>(List.of("HELLO", "3"));
-    if (credentials.password() != null) {
-      hello.addAll(List.of("AUTH", credentials.user(), credentials.password()));
+    return new UserClient(server, node, ViewAddress.of(exchange.peer()), exchange)
+        .authenticate(hello(credentials));
+  }
+
+  /** Whether this node begins to answer a view's new connection in time. */
+  static boolean isGreeted(
+      ConsoleServer server, Exchange exchange, Credentials credentials, long millis)
+      throws IOException {
+    try (UserClient client =
+        new UserClient(server, server.nodes().self(), ViewAddress.of(exchange.peer()), exchange)) {
+      client.send(List.of(hello(credentials)));
+      return client.replies.await(millis);
     }
-    return new UserClient(connect(server, node, ViewAddress.of(exchange.peer())), exchange)
-        .authenticate(hello);
+  }
+
+  private static List<String> hello(Credentials credentials) {
+    String password = credentials.password();
+    return password == null
+        ? List.of("HELLO", "3")
+        : List.of("HELLO", "3", "AUTH", credentials.user(), password);
   }
 
   /**
@@ -68,7 +86,7 @@ final class UserClient implements AutoCloseable {
     String user = credentials.user();
     String password = credentials.password();
     boolean isDefault = user.equals("default");
-    UserClient client = new UserClient(connect(server, node, exchange.peer()), exchange);
+    UserClient client = new UserClient(server, node, exchange.peer(), exchange);
     if (password == null || (isDefault && server.permissions(user).accepts(null))) {
       return client;
     }
@@ -99,6 +117,10 @@ final class UserClient implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  String node() {
+    return node;
   }
 
   RespValue call(List<String> command) throws IOException {

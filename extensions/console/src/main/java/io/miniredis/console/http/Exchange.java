@@ -156,7 +156,14 @@ public final class Exchange {
 
   /** Sends a refusal, as the last event if the response has begun. */
   public void refuse(Refusal refusal) throws IOException {
-    var event = Map.of("refusal", String.valueOf(refusal.getMessage()), "status", refusal.status());
+    var event =
+        Map.of(
+            "refusal",
+            String.valueOf(refusal.getMessage()),
+            "status",
+            refusal.status(),
+            "mayHaveRun",
+            refusal.mayHaveRun());
     if (stream != null) {
       write(event, "\n");
     } else {
@@ -191,6 +198,11 @@ public final class Exchange {
   /** Sends one event of a stream. */
   public void emit(Object event) throws IOException {
     writeLine(event);
+  }
+
+  /** Whether the response has begun. */
+  public boolean isStreaming() {
+    return stream != null;
   }
 
   /** The time of timeouts and periodic reports. */

@@ -4,9 +4,11 @@ import { useEffect, useRef } from 'preact/hooks';
 import { Banners } from './banners.js';
 import { session, signOut, start } from './core/api.js';
 import { show } from './core/bytes.js';
+import { connection, keepProbing } from './core/connection.js';
 import { h, tags } from './core/dom.js';
+import { moment } from './core/format.js';
 import { health } from './core/health.js';
-import { href, route } from './core/router.js';
+import { currentDatabase, href, route } from './core/router.js';
 import { useStore } from './core/store.js';
 import { Keys } from './keys/keys.js';
 import { Live } from './live/live.js';
@@ -20,65 +22,87 @@ import { IconButton } from './ui/parts.js';
 
 /** @import { IconName } from './ui/icons.js' */
 
-const { a, button, div, header, img, main, nav, span } = tags;
+const { a, button, div, header, img, main, nav, span, strong } = tags;
 
 /**
- * A view is created anew for each database, unless it has the picker, which would lose its focus
- * and the letters typed so far. Such a view resets its other parts itself.
+ * A view is created anew for each database, unless it changes the database itself: its picker would
+ * lose the focus, and its connection would close. Such a view resets its other parts itself.
+ *
+ * `covers` names the databases of a view that is not about the one in the URL.
  *
  * @type {{
  *   name: IconName,
  *   title: string,
  *   component: Component<{ params: Params }>,
- *   hasPicker?: boolean,
+ *   selectsDatabase?: boolean,
+ *   covers?: string,
  * }[]}
  */
 const VIEWS = [
-  { name: 'overview', title: 'Overview', component: Overview },
-  { name: 'keys', title: 'Keys', component: Keys, hasPicker: true },
-  { name: 'queues', title: 'Queues', component: Queues, hasPicker: true },
-  { name: 'search', title: 'Search', component: Search },
-  { name: 'terminal', title: 'Commands', component: Terminal },
-  { name: 'live', title: 'Live', component: Live },
+  { name: 'overview', title: 'Overview', component: Overview, covers: 'all databases' },
+  { name: 'keys', title: 'Keys', component: Keys, selectsDatabase: true },
+  { name: 'queues', title: 'Queues', component: Queues, selectsDatabase: true },
+  { name: 'search', title: 'Search', component: Search, covers: 'db0' },
+  { name: 'terminal', title: 'Commands', component: Terminal, selectsDatabase: true },
+  { name: 'live', title: 'Live', component: Live, covers: 'all databases' },
 ];
 
+/** After a sign-in has ended, the frame waits unseen, so the same user finds an open edit again. */
 function App() {
-  const { token, user, started, offline } = useStore(session);
+  const { token, user, started } = useStore(session);
+  const isUp = useStore(connection).state === 'up';
+  useEffect(() => {
+    if (isUp) start();
+  }, [isUp]);
   return [
-    div(
-      { role: 'status' },
-      offline && div({ class: 'offline' }, 'The server is not responding. Retrying…'),
-    ),
-    token ? h(Frame, { key: user, user }) : started && h(SignIn),
+    h(Outage),
+    !token && started && h(SignIn, { user }),
+    user && h(Frame, { key: user, user, hidden: !token }),
   ];
 }
 
-/** @param {{ user: Bytes }} props */
-function Frame({ user }) {
+function Outage() {
+  const { state, upAt } = useStore(connection);
+  return div(
+    { role: 'status' },
+    state !== 'up' &&
+      div(
+        { class: 'offline' },
+        strong('The server is not responding.'),
+        upAt > 0 && ` This page shows its state at ${moment(upAt)}.`,
+        ' Retrying…',
+      ),
+  );
+}
+
+/** @param {{ user: Bytes, hidden: boolean }} props */
+function Frame({ user, hidden }) {
   const { view, params } = useStore(route);
-  const { name, title, component, hasPicker } =
+  const { name, title, component, selectsDatabase, covers } =
     VIEWS.find((each) => each.name === view) ?? VIEWS[0];
   /** @type {preact.RefObject<HTMLElement>} */
   const content = useRef(null);
   const focusContent = () => content.current?.focus({ preventScroll: true });
 
+  const database = `db${currentDatabase()}`;
   const { self, problems } = useStore(health);
   const mark = problems.some((problem) => problem.critical) ? '⚠ ' : '';
 
   useEffect(() => {
-    document.title = `${mark}${title} · ${self || location.host} · Mini-Redis`;
-  }, [title, self, mark]);
+    document.title = `${mark}${title} · ${self || location.host} · ${covers ?? database} · Mini-Redis`;
+  }, [title, self, mark, database]);
 
   useEffect(() => {
     if (document.activeElement?.closest('nav.views')) focusContent();
   }, [name]);
 
   return div(
-    { class: 'frame' },
+    { class: 'frame', hidden },
     header(
       { class: 'sidebar' },
       button({ class: 'skip', onClick: focusContent }, 'Skip to content'),
       div({ class: 'brand' }, img({ src: 'static/logo.svg', alt: '' }), 'Mini-Redis'),
+      h(Database, { database, covers }),
       h(Navigation, { current: name, db: params.db }),
       h(Scope, { view: name }),
       h(Account, { user }),
@@ -86,10 +110,21 @@ function Frame({ user }) {
     main(
       { ref: content, tabIndex: -1 },
       h(Banners),
-      h(component, { key: hasPicker ? undefined : params.db, params }),
+      h(component, { key: selectsDatabase ? undefined : params.db, params }),
     ),
   );
 }
+
+/** @param {{ database: string, covers?: string }} props */
+const Database = ({ database, covers = database }) =>
+  div(
+    { class: 'current-database' },
+    span({ class: 'caption' }, 'Showing'),
+    strong(covers),
+    covers !== database &&
+      database !== 'db0' &&
+      span({ class: 'caption' }, `${database} stays selected`),
+  );
 
 /** @param {{ current: string, db?: string }} props */
 function Navigation({ current, db }) {
@@ -140,4 +175,4 @@ function switchTheme() {
 
 document.documentElement.dataset.theme = localStorage.theme ?? '';
 render(h(App), document.body);
-start();
+keepProbing(() => session.value.token);

@@ -1,9 +1,10 @@
 // What is wrong with the deployment and what to do, above every view.
 import { useEffect, useState } from 'preact/hooks';
-import { call, statusOf } from './core/api.js';
+import { call } from './core/api.js';
+import { connection } from './core/connection.js';
 import { h, tags } from './core/dom.js';
 import { health, useHealthPolling } from './core/health.js';
-import { useAction, usePermissions } from './core/hooks.js';
+import { leftAction, useAction, usePermissions } from './core/hooks.js';
 import { useStore } from './core/store.js';
 import { icon } from './ui/icons.js';
 import { IconButton, Problem } from './ui/parts.js';
@@ -15,7 +16,9 @@ const idOf = ({ kind, title, nodes }) => `${kind} ${title} ${nodes}`;
 
 /** A warning can be dismissed until it ends, or until the page is loaded again. */
 export function Banners() {
-  const { error, reload } = useHealthPolling();
+  const { error, isStale, reload } = useHealthPolling();
+  const isUp = useStore(connection).state === 'up';
+  const left = useStore(leftAction).error;
   const { self, problems, isMember } = useStore(health);
   const [dismissed, setDismissed] = useState(/** @type {string[]} */ ([]));
   const ids = problems.map(idOf);
@@ -34,9 +37,26 @@ export function Banners() {
     });
   return section(
     { class: 'banners', 'aria-label': 'Problems', 'aria-live': 'polite' },
-    error &&
-      statusOf(error) !== 0 &&
-      h(Problem, { error: new Error(`The state of the server is unknown: ${error.message}`) }),
+    isStale &&
+      isUp &&
+      h(Problem, {
+        error: new Error(
+          `The state of the server is unknown: ${error?.message ?? 'Its report is overdue.'}`,
+        ),
+      }),
+    left &&
+      h(Banner, {
+        problem: {
+          kind: 'action',
+          critical: false,
+          title: 'Your last change got no reply',
+          advice: left.message,
+          nodes: [],
+        },
+        namesNodes: false,
+        onKilled: reload,
+        onDismiss: () => leftAction.update({ error: undefined }),
+      }),
     problems.filter((each) => each.critical || !dismissed.includes(idOf(each))).map(banner),
   );
 }

@@ -45,6 +45,23 @@ class BannersTest extends BrowserTestBase {
   }
 
   @Test
+  void aBackupThatFailsHasABannerUntilOneSucceeds() throws IOException {
+    server.close();
+    server = withSnapshotsOnly().start();
+    open("keys");
+    browser.sees("No keys yet");
+    Files.createFile(dir.resolve("backups"));
+
+    given("CONFIG SET backup-interval 3600");
+    server.clock().advance(Duration.ofMinutes(61));
+    browser.seesOnReturn("The last backup failed", "backup-dir");
+
+    Files.delete(dir.resolve("backups"));
+    server.execute("BACKUP", "CREATE");
+    browser.seesNo("The last backup failed");
+  }
+
+  @Test
   void aBannerLeavesTheCommandLineInTheWindow() {
     server.close();
     server = withSnapshotsOnly().start();

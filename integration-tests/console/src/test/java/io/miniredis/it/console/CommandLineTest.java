@@ -93,6 +93,7 @@ class CommandLineTest extends BrowserTestBase {
     browser.until("the command blocks again", () -> server.blockedClients() == 1);
     browser.click("Stop waiting");
     browser.until("the connection has ended", () -> server.blockedClients() == 0);
+    browser.sees("Outcome unknown");
   }
 
   @Test
@@ -104,11 +105,57 @@ class CommandLineTest extends BrowserTestBase {
     browser.sees("out of range");
 
     browser.click("New connection");
-    browser.sees("A new connection to db5 was opened");
+    browser.sees("Opening a new connection to db5");
     awaitConnection();
     browser.type("Command", "GET place", Keys.ENTER);
 
     browser.sees("\"five\"");
+  }
+
+  @Test
+  void thePromptAndTheAddressKeepTheDatabase() {
+    String node = "127.0.0.1:" + server.port();
+    open("terminal");
+    awaitConnection();
+    browser.press("MULTI", Keys.ENTER, "SELECT 2", Keys.ENTER);
+    browser.sees(node + "(TX)> SELECT 2 QUEUED");
+    browser.press("DISCARD", Keys.ENTER, "MULTI", Keys.ENTER, "SELECT 3", Keys.ENTER);
+    browser.press("EXEC", Keys.ENTER, "SET a 1", Keys.ENTER);
+    browser.sees(node + "[3]> SET a 1 OK", "Showing db3");
+    browser.photograph("prompt");
+
+    browser.click("Queues");
+    browser.sees("db3 · 1 key");
+    browser.click("Commands");
+    browser.reload();
+    awaitConnection();
+    browser.press("HELLO 3", Keys.ENTER, "SUBSCRIBE c", Keys.ENTER, "SELECT 4", Keys.ENTER);
+    browser.sees(node + "[4](subscribed mode)>");
+    assertThat(browser.url()).endsWith("#/terminal?db=4");
+
+    open("terminal?db=3");
+    browser.sees("Opening a new connection to db3");
+    awaitConnection();
+    browser.type("Command", "GET a", Keys.ENTER);
+    browser.sees(node + "[3]> GET a \"1\"");
+    open("queues?queue=jobs&db=7");
+    browser.sees("Showing db7");
+  }
+
+  @Test
+  void aChannelIsLiteralAndItsMessagesAreWhole() {
+    open("live?source=subscribe&q=room%5B1%5D");
+    browser.sees("listening");
+
+    given("PUBLISH room1 other", "SPUBLISH room[1] sharded");
+    given("PUBLISH room[1] " + "m".repeat(2000) + "end");
+
+    browser.sees("room[1] sharded", "mmm…");
+    assertThat(browser.text()).doesNotContain("other");
+    browser.photograph("subscription");
+    browser.click("m".repeat(300) + "…");
+    browser.sees("m".repeat(2000) + "end");
+    browser.photograph("message");
   }
 
   @Test
@@ -165,20 +212,29 @@ class CommandLineTest extends BrowserTestBase {
       browser.sees("listening");
       client.call("SET", "k", "<b>two words");
       browser.sees("SET k \"<b>two words\"");
+      browser.click("Pause");
+      browser.sees("not recorded during the pause");
+      browser.click("Resume");
+      browser.sees("Nothing was received from");
 
       browser.click("Subscription");
+      browser.click("Pattern");
+      browser.until("it is chosen", () -> browser.url().contains("glob"));
       browser.type("Channel or pattern", "news.*", Keys.ENTER);
       browser.sees("listening");
       client.call("PUBLISH", "news.eu", "hello");
       browser.sees("news.eu hello");
       browser.click("Pause");
       browser.sees("paused", "news.eu hello");
+      client.call("PUBLISH", "news.eu", "meanwhile");
+      browser.sees("1 message arrived during the pause");
       browser.click("Resume");
+      browser.sees("news.eu meanwhile");
 
       browser.click("Journal");
       client.call("INCR", "visits");
       browser.sees("INCR visits 1");
     }
-    assertThat(server.journal().entries()).as("none of the console's own commands").hasSize(3);
+    assertThat(server.journal().entries()).as("none of the console's own commands").hasSize(4);
   }
 }

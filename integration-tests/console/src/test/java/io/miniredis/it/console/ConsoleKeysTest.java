@@ -292,23 +292,6 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
-  void aChangeDuringAnEditIsNotOverwrittenUnseen() {
-    given("SET k first EX 1000");
-    open("keys?key=k");
-    browser.click("Edit the value");
-    browser.type("Value", "mine");
-    given("SET k theirs KEEPTTL");
-
-    browser.click("Save");
-    browser.sees("The key has changed", "Current value: theirs");
-    assertThat(reply("GET k")).isEqualTo("theirs");
-
-    browser.confirm("Save");
-    assertThat(reply("GET k")).isEqualTo("mine");
-    assertThat(server.execute("TTL", "k").number()).isPositive();
-  }
-
-  @Test
   void valuesAreDecodedWherePossible() throws IOException {
     ByteArrayOutputStream serialized = new ByteArrayOutputStream();
     try (ObjectOutputStream out = new ObjectOutputStream(serialized)) {

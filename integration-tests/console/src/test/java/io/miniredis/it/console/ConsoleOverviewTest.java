@@ -6,8 +6,10 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The requests that answer "Why is it slow?". */
@@ -54,6 +56,49 @@ class ConsoleOverviewTest {
 
     assertThat(log.split("\\[\"GET\",\"k\"]")).hasSize(201);
     assertThat(log).contains("\"shop\"", ":" + shop.localPort()).doesNotContain("HELLO");
+  }
+
+  @Test
+  @Tag("slow")
+  void theBusiestClientIsTheOneThatSendsMostNow() {
+    try (TestClient batch = new TestClient(server.port())) {
+      batch.call("CLIENT", "SETNAME", "batch");
+      batch.pipeline(Collections.nCopies(20_000, "PING").toArray(String[]::new));
+
+      var ranking = CompletableFuture.supplyAsync(() -> page.post("clients", "{'order':'rate'}"));
+      Await.until("it is measured", () -> shop.send("PING").contains("PONG") && ranking.isDone());
+
+      assertThat(ranking.join().body())
+          .containsSubsequence("shop", "batch")
+          .contains("\"rate\":\"0\"");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theProbeFindsAServerThatAnswersHttpButRunsNoCommand() {
+    assertThat(page.post("ping", "").body()).contains("false");
+
+    shop.call("CLIENT", "PAUSE", "600000", "ALL");
+
+    assertThat(page.post("ping", "").body()).isEqualTo("{\"isStalled\":true}");
+  }
+
+  @Test
+  void memoryIsFullOnceTheSmallestPutIsRefused() {
+    server.execute("CONFIG", "SET", "maxmemory", "2mb");
+    String[] puts =
+        Collections.nCopies(500, "Q.PUT jobs " + "x".repeat(100)).toArray(String[]::new);
+    try (TestClient producer = new TestClient(server.port())) {
+      Await.until("a batch is refused", () -> producer.pipeline(puts).get(0).startsWith("-OOM"));
+    }
+    Await.until(
+        "its buffers are free",
+        () -> server.execute("INFO", "clients").text().contains("connected_clients:1\r"));
+
+    assertThat(page.post("health", "{}").body()).contains("Memory is full");
+    server.execute("CONFIG", "SET", "maxmemory", "4mb");
+    assertThat(page.post("health", "{}").body()).doesNotContain("Memory is");
   }
 
   @Test

@@ -107,7 +107,7 @@ class ConsoleSecurityTest {
         .isEqualTo(400);
 
     try (Stream<String> terminal = stream("terminal", "{}")) {
-      String id = terminal.iterator().next().replaceAll("\\D", "");
+      String id = terminal.iterator().next().replaceAll(".*\"id\":(\\d+).*", "$1");
       assertThat(statusesOf("sign-in", "{'user':'default','password':'guess'}"))
           .startsWith(401)
           .contains(429);
@@ -191,7 +191,7 @@ class ConsoleSecurityTest {
     assertThat(
             post(
                     "change",
-                    "{'key':'cart:1','read':['GET','cart:1'],'expected':'x','commands':[['DEL','cart:1']]}")
+                    "{'key':'cart:1','reads':[['GET','cart:1']],'expected':['x'],'commands':[['DEL','cart:1']]}")
                 .statusCode())
         .isEqualTo(403);
     assertThat(server.execute("DBSIZE").number()).isEqualTo(6);
@@ -217,11 +217,11 @@ class ConsoleSecurityTest {
 
     assertThat(post("run", "{'commands':[" + words + "]}").statusCode()).isEqualTo(403);
     assertThat(
-            post("change", "{'key':'cart:1','read':['GET','cart:1'],'commands':[" + words + "]}")
+            post("change", "{'key':'cart:1','reads':[['GET','cart:1']],'commands':[" + words + "]}")
                 .statusCode())
         .isEqualTo(403);
     assertThat(
-            post("change", "{'key':'cart:1','read':" + words + ",'commands':[['GET','cart:1']]}")
+            post("change", "{'key':'cart:1','reads':[" + words + "],'commands':[['GET','cart:1']]}")
                 .statusCode())
         .isEqualTo(403);
   }
@@ -328,6 +328,14 @@ class ConsoleSecurityTest {
   void aViewNeedsThePermissionOfItsCommand(String name) throws Exception {
     signIn("+get ~*");
     assertThat(post(name, "{}").statusCode()).isEqualTo(403);
+  }
+
+  @Test
+  void theProbeNeedsNoTokenAndNoPermission() throws Exception {
+    assertThat(post("ping", "").body()).isEqualTo("{\"isStalled\":false}");
+    signIn("-@all");
+    assertThat(post("ping", "").body()).isEqualTo("{\"isStalled\":false}");
+    assertThat(server.execute("ACL", "LOG").list()).isEmpty();
   }
 
   @Test

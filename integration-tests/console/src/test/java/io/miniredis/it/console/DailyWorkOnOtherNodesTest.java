@@ -76,6 +76,13 @@ class DailyWorkOnOtherNodesTest extends BrowserTestBase {
     browser.sees("2 keys {a}1 {b}1");
     browser.confirm("Delete 2 keys");
     browser.sees("No keys here");
+
+    assertThat(deployment.apply("HSET {a}h f v").number()).isOne();
+    browser.open(node.consoleUri() + "#/keys?key={a}h");
+    browser.click("Add");
+    browser.type("Field", "g");
+    browser.confirm("Add");
+    assertThat(browser.download("Download")).contains("[\"f\",\"v\"]", "[\"g\",\"\"]");
     browser.leave();
   }
 }

@@ -30,8 +30,22 @@ class DeploymentTest extends BrowserTestBase {
       browser.click("Show all");
       browser.sees("GET a shop 127.0.0.1:" + client.localPort());
       browser.click("Clients");
-      browser.sees("1 client on", "shop 127.0.0.1:" + client.localPort());
+      browser.sees("1 client on", "shop 127.0.0.1:" + client.localPort(), "Commands/s");
+      browser.photograph("clients-by-rate");
     }
+  }
+
+  @Test
+  void aSearchRunsAgainAndShowsEveryField() {
+    given("FT.CREATE docs SCHEMA a TEXT", "HSET one a tea b 2 c 3 d 4 e 5 f 6 g 7 h eighth");
+    open("search?index=docs&q=tea&db=2");
+    browser.sees("1 document", "eighth", "Showing db0");
+    browser.photograph("search-fields");
+
+    given("HSET two a tea");
+    browser.type("Query", "tea", Keys.ENTER);
+
+    browser.sees("2 documents");
   }
 
   @Test

@@ -106,6 +106,11 @@ class WholeDeploymentTest extends BrowserTestBase {
       browser.sees("far tea", "near tea");
       open(replica, "terminal");
       browser.sees("This shard only " + address(near));
+      open(replica, "live?source=subscribe&q=a");
+      browser.sees("listening");
+      far.execute("SPUBLISH", "a", "far-shard");
+      near.execute("PUBLISH", "a", "any-node");
+      browser.sees("far-shard", "any-node");
       open(replica, "queues");
       browser.sees("2 queues", "far-jobs", "near-jobs");
       open(replica, "keys?prefix=old:");

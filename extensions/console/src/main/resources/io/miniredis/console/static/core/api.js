@@ -1,19 +1,17 @@
 // The requests to the server, and the session that they belong to.
 import { show } from './bytes.js';
+import { connection, isGatewayError, reloadViews, watchRequest } from './connection.js';
 import { currentDatabase } from './router.js';
 import { createStore } from './store.js';
 import { hearTabs, tellTabs } from './tabs.js';
 
-const RECONNECT_MILLIS = 1000;
 const OTHER_TABS_MILLIS = 100;
 
-/** `recoveries` counts the ends of outages; views load again when it changes. */
+/** `user` outlasts a token that has ended, so that the views can wait for a new sign-in. */
 export const session = createStore({
   token: sessionStorage.getItem('token') ?? '',
   user: sessionStorage.getItem('user') ?? '',
   started: false,
-  offline: false,
-  recoveries: 0,
 });
 
 /** @type {{ user: Bytes, password: Bytes } | null} */
@@ -36,6 +34,33 @@ export class Refusal extends Error {
   }
 }
 
+/** A request that may have run, though it got no reply. The console never repeats it. */
+export class OutcomeUnknown extends Refusal {
+  /** @param {Refusal} reason */
+  constructor(reason) {
+    super('', reason.status);
+    this.reason = reason;
+    this.message = `Outcome unknown. ${reason.message} The change may have been made, so check before you try again.`;
+  }
+}
+
+/**
+ * The error for a request that only reads, whose outcome does not matter.
+ *
+ * @template E
+ * @param {E} error
+ */
+export const ofRead = (error) => (error instanceof OutcomeUnknown ? error.reason : error);
+
+const noReply = () => new OutcomeUnknown(new Refusal('The server did not reply.', 0));
+
+/** @param {{ refusal: Bytes, status: number, mayHaveRun?: boolean }} reply */
+function toError({ refusal, status, mayHaveRun }) {
+  const [reason, ofLostShard] = refusal.split(/( The command may have run\.)$/); // see RoutingClient
+  const error = new Refusal(reason, status);
+  return mayHaveRun || ofLostShard ? new OutcomeUnknown(error) : error;
+}
+
 /**
  * The status of a refusal; NaN for any other error.
  *
@@ -54,43 +79,15 @@ function explained(message) {
 }
 
 /**
- * Turns a failure of the network into a refusal, and begins to wait for the server.
- *
- * @param {unknown} error
- */
-function unreachable(error) {
-  if (error instanceof Refusal || (error instanceof Error && error.name === 'AbortError'))
-    return error;
-  if (!session.value.offline) {
-    session.update({ offline: true });
-    setTimeout(reconnect, RECONNECT_MILLIS);
-  }
-  return new Refusal('The server is not responding.', 0);
-}
-
-async function reconnect() {
-  try {
-    await (session.value.token ? call('may', { commands: [['PING']] }) : start());
-  } catch (error) {
-    if (statusOf(error) === 0) {
-      setTimeout(reconnect, RECONNECT_MILLIS);
-      return;
-    }
-  }
-  session.update({ offline: false, recoveries: session.value.recoveries + 1 });
-}
-
-/**
- * The error in a response. Any but the console's own comes from a proxy, whose 502 to 504 mean that
- * the server is away.
+ * The error in a response. Any but the console's own comes from a proxy.
  *
  * @param {Response} response
  */
 async function refusalIn(response) {
   const { status } = response;
-  const refusal = (await response.json().catch(() => null))?.refusal;
-  if (typeof refusal === 'string') return new Refusal(refusal, status);
-  if (status >= 502 && status <= 504) return new Error('The proxy cannot reach the server.');
+  const reply = await response.json().catch(() => null);
+  if (typeof reply?.refusal === 'string') return toError(reply);
+  if (isGatewayError(status)) return noReply();
   const advice =
     status === 413
       ? 'The request is too large for it. Raise its limit: client_max_body_size in nginx.'
@@ -99,44 +96,83 @@ async function refusalIn(response) {
 }
 
 /**
- * @param {string} name
- * @param {object} parameters
- * @param {AbortSignal} [signal]
- */
-async function post(name, parameters, signal) {
-  try {
-    const headers = { 'Content-Type': 'application/json', 'X-Console-Token': session.value.token };
-    const response = await fetch(`api/${name}`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(parameters),
-      signal,
-    });
-    if (response.ok) return response;
-    throw await refusalIn(response);
-  } catch (error) {
-    throw unreachable(error);
-  }
-}
-
-/**
- * Posts, by default for the database in the URL. A request whose token has ended did not run, so it
- * is repeated.
+ * Sends a request once, and returns the text of its response.
+ *
+ * A browser resends a request by itself if a reused connection closes before the response. The
+ * server recognizes that by the request's id.
  *
  * @param {string} name
  * @param {object} parameters
  * @param {AbortSignal} [signal]
+ * @param {(line: string) => void} [onLine] takes the lines of a stream
  */
-async function request(name, parameters, signal) {
-  const complete = { database: currentDatabase(), ...parameters };
-  const { token } = session.value;
+async function post(name, parameters, signal, onLine) {
+  if (!onLine && connection.value.state === 'away')
+    throw new Refusal('The server is not responding, so nothing was sent.', 0);
+  const watch = watchRequest(Boolean(onLine));
+  /** @type {() => never} */
+  const fail = () => {
+    throw signal?.aborted ? signal.reason : noReply();
+  };
   try {
-    return await post(name, complete, signal);
+    const response = await fetch(`api/${name}`, {
+      method: 'POST',
+      headers: {
+        'Content-Type': 'application/json',
+        'X-Console-Token': session.value.token,
+        'X-Console-Request': crypto.getRandomValues(new BigInt64Array(1)).join(),
+      },
+      body: JSON.stringify(parameters),
+      signal: AbortSignal.any(signal ? [signal, watch.signal] : [watch.signal]),
+    }).catch(fail);
+    if (!response.ok) throw await refusalIn(response);
+    const reader = (response.body ?? fail()).pipeThrough(new TextDecoderStream()).getReader();
+    let text = '';
+    for (;;) {
+      watch.heard();
+      const { value, done } = await reader.read().catch(fail);
+      if (done) return text;
+      text += value;
+      if (onLine && value.includes('\n')) {
+        const lines = text.split('\n');
+        text = lines.pop() ?? '';
+        lines.filter(Boolean).forEach(onLine);
+      }
+    }
+  } finally {
+    watch.end();
+  }
+}
+
+/** @param {string} text */
+function parseReply(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw noReply(); // it has ended early
+  }
+}
+
+/**
+ * Posts, by default for the database in the URL. If the token has ended, it gets a new one, but
+ * does not repeat the request: the refusal may be that of a copy which the browser has resent to
+ * another node.
+ *
+ * @param {string} name
+ * @param {InDatabase} parameters
+ * @param {AbortSignal} [signal]
+ * @param {(line: string) => void} [onLine]
+ */
+async function request(name, parameters, signal, onLine) {
+  const { token } = session.value;
+  if (!token) throw new Refusal('Sign in first.', 401);
+  try {
+    const database = parameters.database ?? currentDatabase();
+    return await post(name, { ...parameters, database }, signal, onLine);
   } catch (error) {
     if (statusOf(error) !== 401) throw error;
     if (session.value.token === token) await (renewal ??= renew().finally(() => (renewal = null)));
-    if (!session.value.token) throw error;
-    return post(name, complete, signal);
+    throw new Refusal('Your sign-in had ended. Check the current state, then try again.', 401);
   }
 }
 
@@ -144,7 +180,9 @@ async function request(name, parameters, signal) {
 async function postSignIn(parameters) {
   const key = `device ${location.pathname} ${parameters.user}`; // see SignInThrottle
   const device = localStorage.getItem(key);
-  const reply = await (await post('sign-in', { ...parameters, device })).json();
+  const reply = await post('sign-in', { ...parameters, device })
+    .then(parseReply)
+    .catch((error) => Promise.reject(ofRead(error)));
   if (reply.device) localStorage.setItem(key, reply.device);
   return reply;
 }
@@ -161,10 +199,11 @@ async function renew() {
 }
 
 /** @param {SignInReply} reply */
-function remember({ token = '', user = '' }) {
+function remember({ token = '', user = session.value.user }) {
   if (!token) credentials = null;
   Object.assign(sessionStorage, { token, user });
   session.update({ token, user, started: true });
+  if (token) reloadViews();
   tellTabs(token ? { type: 'offer', token, user } : { type: 'ask' });
 }
 
@@ -172,7 +211,7 @@ function remember({ token = '', user = '' }) {
 hearTabs((message) => {
   const { token, user } = session.value;
   if (message.type === 'ask' && token) tellTabs({ type: 'offer', token, user });
-  if (message.type === 'sign-out' && token && message.user === user) leave();
+  if (message.type === 'sign-out' && message.user === user) leave();
   if (
     message.type === 'offer' &&
     !token &&
@@ -210,9 +249,10 @@ export function signOut() {
 }
 
 function leave() {
-  post('sign-out', {}).catch(() => {}); // the token of a server that is down has ended anyway
+  // As a stream, it waits for a server that hangs. The token of one that is down has ended anyway.
+  post('sign-out', {}, undefined, () => {}).catch(() => {});
   sessionStorage.signedOut = 'yes';
-  remember({});
+  remember({ user: '' });
 }
 
 /**
@@ -223,7 +263,7 @@ function leave() {
  * @returns {Promise<Calls[Name]['reply']>}
  */
 export async function call(name, parameters, signal) {
-  return (await request(name, parameters, signal)).json();
+  return parseReply(await request(name, parameters, signal));
 }
 
 /**
@@ -238,23 +278,16 @@ export async function call(name, parameters, signal) {
  * @returns {Promise<Streams[Name]['event']>}
  */
 export async function stream(name, parameters, signal, onEvent) {
-  const { body } = await request(name, parameters, signal);
-  if (!body) throw new Refusal('The server has closed the connection.', 503);
-  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
-  for (;;) {
-    const { value, done } = await reader
-      .read()
-      .catch((error) => Promise.reject(unreachable(error)));
-    if (done) throw new Refusal('The server has closed the connection.', 503);
-    const lines = (rest + value).split('\n');
-    rest = lines.pop() ?? '';
-    for (const event of lines.filter(Boolean).map((line) => JSON.parse(line))) {
-      if (event.refusal) throw new Refusal(event.refusal, event.status);
-      onEvent(event);
-      if (event.complete) return event;
-    }
-  }
+  /** @type {Streams[Name]['event'] | undefined} */
+  let last;
+  await request(name, parameters, signal, (line) => {
+    const event = parseReply(line);
+    if (event.refusal) throw toError(event);
+    if (event.complete) last = event;
+    onEvent(event);
+  }).catch((error) => last ?? Promise.reject(error));
+  if (last) return last;
+  throw new OutcomeUnknown(new Refusal('The server has closed the connection.', 503));
 }
 
 /**
@@ -289,7 +322,7 @@ export const isError = (reply) => reply instanceof Object && '$error' in reply;
  */
 export function orThrow(reply) {
   if (!isError(reply)) return reply;
-  throw new Refusal(reply.$error, reply.$error.startsWith('NOPERM') ? 403 : 422);
+  throw toError({ refusal: reply.$error, status: reply.$error.startsWith('NOPERM') ? 403 : 422 });
 }
 
 /**

@@ -1,11 +1,12 @@
 // Whole values, which the replies of views would cut, and their way into a file.
-import { stream } from './api.js';
+import { ofRead, stream } from './api.js';
 import { show, toArray } from './bytes.js';
 
 const KEEP_FILE_MILLIS = 60_000;
 
 /**
- * Runs a command, and returns every scalar of its reply, uncut and without the nesting.
+ * Runs a command, and returns every scalar of its reply, uncut and without the nesting. A scan
+ * takes only its key, and runs to its end.
  *
  * @param {number} database
  * @param {Command} command
@@ -18,7 +19,7 @@ export async function runWhole(database, ...command) {
   await stream('download', { database, command }, signal, ({ rest, next = [] }) => {
     if (rest) scalars[scalars.length - 1] += rest;
     for (const scalar of next) scalars.push(scalar);
-  });
+  }).catch((error) => Promise.reject(ofRead(error)));
   return scalars;
 }
 

@@ -19,14 +19,16 @@ const UNKNOWN = {
 
 export const health = createStore(UNKNOWN);
 
-/** Keeps `health` current, and returns a function that updates it at once. */
+/** Keeps `health` current, and returns the state of that load. */
 export function useHealthPolling() {
-  const { data, error, reload } = useLoad((signal) => call('health', {}, signal), [], POLL_MILLIS);
+  const { data, error, isStale, reload } = useLoad(
+    (signal) => call('health', {}, signal),
+    [],
+    POLL_MILLIS,
+  );
   useEffect(() => {
-    health.update((!error && data) || UNKNOWN); // an old state must not look like the current one
-    const timer = error && setTimeout(reload, POLL_MILLIS);
-    return () => clearTimeout(timer);
-  }, [data, error]);
+    health.update((!isStale && data) || UNKNOWN); // an old state must not look like the current one
+  }, [data, isStale]);
   useEffect(() => {
     addEventListener('focus', reload);
     return () => {
@@ -34,5 +36,5 @@ export function useHealthPolling() {
       health.update(UNKNOWN);
     };
   }, []);
-  return { error, reload };
+  return { error, isStale, reload };
 }

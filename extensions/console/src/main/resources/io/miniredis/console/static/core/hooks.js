@@ -1,9 +1,11 @@
 // Connects components with requests.
-import { useEffect, useState } from 'preact/hooks';
-import { call, session, statusOf } from './api.js';
-import { useStore } from './store.js';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { call, ofRead, OutcomeUnknown, statusOf } from './api.js';
+import { viewReloads } from './connection.js';
+import { createStore } from './store.js';
 
 const RETRY_MILLIS = 3000;
+const OVERDUE_MILLIS = 5000;
 
 /** @param {unknown} thrown */
 const toError = (thrown) => (thrown instanceof Error ? thrown : new Error(String(thrown)));
@@ -14,64 +16,81 @@ const toError = (thrown) => (thrown instanceof Error ? thrown : new Error(String
  * @param {Error} error
  */
 const isTemporary = (error) =>
-  statusOf(error) >= 503 || /^(LOADING|BUSY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN)/.test(error.message);
+  [0, 401].includes(statusOf(error)) ||
+  statusOf(error) >= 503 ||
+  /^(LOADING|BUSY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|OOM|ERR max number)/.test(error.message);
 
 /**
- * Loads data, and loads it again when `inputs` change, after an outage, and on `reload()`.
+ * Loads data, and loads it again when `inputs` change, after an outage, and on `reload()`. If that
+ * fails, or a repetition is overdue, the old data stays, and is marked as stale.
  *
  * @template T
  * @param {(signal: AbortSignal, showPartial: (data: T) => void) => T | Promise<T>} load
  * @param {unknown[]} inputs
  * @param {number | ((tookMillis: number) => number)} everyMillis repeats the load after this pause,
- *   while the page is visible
+ *   while the page is visible, and whatever error it has ended with
  * @returns {Load<T>}
  */
 export function useLoad(load, inputs, everyMillis = 0) {
-  const { recoveries } = useStore(session);
   const [reloads, setReloads] = useState(0);
-  const [state, setState] = useState(
-    /** @type {{ subject?: string, data?: T, error?: Error }} */ ({}),
-  );
+  const [state, setState] = useState(/** @type {LoadState<T> & { subject?: string }} */ ({}));
   const subject = JSON.stringify(inputs);
 
   useEffect(() => {
     const abort = new AbortController();
-    /** @param {{ data?: T, error?: Error }} changes */
+    const { signal } = abort;
+    /** @param {LoadState<T>} changes */
     const update = (changes) =>
-      abort.signal.aborted ||
-      setState((old) => ({
-        subject,
-        data: old.subject === subject ? old.data : undefined,
-        ...changes,
-      }));
+      signal.aborted ||
+      setState((old) => ({ ...(old.subject === subject && old), subject, ...changes }));
+    /** @param {T} data */
+    const show = (data) => update({ data, loadedAt: Date.now(), error: undefined, isStale: false });
     let timer = 0;
+    let isRunning = false;
+    let isWantedAgain = false;
     /** @param {number} millis 0 for never */
     const later = (millis) => {
-      if (millis && !abort.signal.aborted)
+      clearTimeout(timer);
+      if (millis && !signal.aborted)
         timer = setTimeout(() => (document.hidden ? later(millis) : attempt()), millis);
     };
-    async function attempt() {
+    async function attempt(isSecond = false) {
+      clearTimeout(timer);
+      if (everyMillis) timer = setTimeout(() => update({ isStale: true }), OVERDUE_MILLIS);
+      isRunning = true;
+      isWantedAgain = false;
       const begin = performance.now();
       try {
-        update({ data: await load(abort.signal, (data) => update({ data })) });
+        show(await load(signal, show));
         later(
           typeof everyMillis === 'number' ? everyMillis : everyMillis(performance.now() - begin),
         );
       } catch (thrown) {
-        const error = toError(thrown);
-        update({ error });
-        if (isTemporary(error)) later(RETRY_MILLIS);
+        // The cause has ended meanwhile, as when the sign-in was renewed.
+        if (isWantedAgain && !isSecond && !signal.aborted) return attempt(true);
+        const error = toError(ofRead(thrown));
+        update({ error, isStale: true });
+        later(everyMillis || isTemporary(error) ? RETRY_MILLIS : 0);
       }
+      isRunning = false;
     }
+    const again = () => (isRunning ? (isWantedAgain = true) : attempt());
+    viewReloads.listeners.add(again);
+    if (everyMillis)
+      addEventListener('visibilitychange', () => document.hidden || again(), { signal });
     attempt();
     return () => {
       abort.abort();
+      viewReloads.listeners.delete(again);
       clearTimeout(timer);
     };
-  }, [subject, reloads, recoveries]);
+  }, [subject, reloads]);
 
   return { ...(state.subject === subject && state), reload: () => setReloads((n) => n + 1) };
 }
+
+/** The unknown outcome of an action whose dialog or view the user has left. The frame shows it. */
+export const leftAction = createStore({ error: /** @type {Error | undefined} */ (undefined) });
 
 /**
  * Wraps an action of the user: `run` starts it, and `busy` and `error` follow it.
@@ -81,15 +100,22 @@ export function useLoad(load, inputs, everyMillis = 0) {
  */
 export function useAction(action) {
   const [state, setState] = useState(/** @type {{ busy?: boolean, error?: Error }} */ ({}));
+  const isRunning = useRef(false); // a second click can come before the next rendering
+  const isShown = useRef(true);
+  useEffect(() => () => void (isShown.current = false), []);
   /** @param {Args} args */
   async function run(...args) {
-    if (state.busy) return;
+    if (isRunning.current) return;
+    isRunning.current = true;
     setState({ busy: true });
     try {
       await action(...args);
       setState({});
     } catch (error) {
+      if (!isShown.current && error instanceof OutcomeUnknown) leftAction.update({ error });
       setState({ error: toError(error) });
+    } finally {
+      isRunning.current = false;
     }
   }
   return { ...state, run, clear: () => setState({}) };

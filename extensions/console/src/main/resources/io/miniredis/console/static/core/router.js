@@ -65,6 +65,16 @@ export const hrefInDatabase = (view, params) =>
  */
 export const hrefWith = (changes) => href(route.value.view, { ...route.value.params, ...changes });
 
+/**
+ * Changes the URL at once, and adds no entry to the browser's history.
+ *
+ * @param {LinkParams} changes
+ */
+export function replace(changes) {
+  history.replaceState(null, '', hrefWith(changes));
+  route.update(parse());
+}
+
 /** @param {LinkParams} changes */
 export function go(changes) {
   location.hash = hrefWith(changes);

@@ -1,16 +1,20 @@
 // Hashes, lists, sets and sorted sets, as tables in pages.
 import { useState } from 'preact/hooks';
 import { run } from '../core/api.js';
-import { isCut, show, toPattern } from '../core/bytes.js';
+import { isCut, show, startOf, toPattern } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { plural } from '../core/format.js';
-import { useLoad, usePermissions } from '../core/hooks.js';
-import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
+import { usePermissions } from '../core/hooks.js';
+import { FormDialog } from '../ui/dialog.js';
+import { expandable, Inspect } from '../ui/inspect.js';
 import { Empty, IconButton, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, Table } from '../ui/table.js';
 import { TextSearchBox } from '../ui/text-search.js';
-import { Value } from '../ui/value.js';
-import { BytesField, changeIfUnchanged, EditDialog, readBytes } from './edit.js';
+import { BytesField, changeElement, EditDialog, readBytes } from './edit.js';
+import { byName, changeIf, inList, inSet } from './locate.js';
+import { useValueLoad } from './value-load.js';
+
+/** @import { Check, Locate } from './locate.js' */
 
 const { button, div, p, span } = tags;
 
@@ -32,8 +36,8 @@ const REMOVED = `removed-${crypto.getRandomValues(new Uint32Array(4)).join('')}`
  * @property {boolean} [searchable]
  * @property {boolean} [addsWithoutId]
  * @property {(key: Bytes, position: Position, pattern: Bytes) => Promise<Page>} page
- * @property {(key: Bytes, id: Id) => ReadCommand} read
- * @property {number} [expected] the reply to `read` for an unchanged row, if not its value
+ * @property {(key: Bytes, id: Id, seen: Page & { length: number }) => Locate} locate
+ * @property {(key: Bytes, id: Id, value: Bytes) => Promise<Check[]>} [validate]
  * @property {(key: Bytes, id: Id, value: Bytes) => Command[]} write
  * @property {(key: Bytes, id: Id) => Command[]} remove
  * @property {(key: Bytes, id: Bytes, value: Bytes) => Command} add
@@ -93,7 +97,7 @@ export const HASH = {
   length: 'HLEN',
   searchable: true,
   page: (key, position, pattern) => scanPage('HSCAN', key, position, pattern, pairs),
-  read: (key, id) => ['HGET', key, id],
+  locate: (key, id) => byName('field', ['HGET', key, id]),
   write: (key, id, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, id, value]],
   remove: (key, id) => [['HDEL', key, id]],
   add: (key, id, value) => ['HSETNX', key, id, value],
@@ -111,13 +115,18 @@ export const LIST = {
       const elements = await run('LRANGE', key, from, to);
       return elements.map((value, i) => ({ id: from + i, value }));
     }),
-  read: (key, id) => ['LINDEX', key, id],
+  locate: (key, id, { length, rows }) =>
+    inList(key, Number(id), {
+      length,
+      first: Number(rows[0].id),
+      values: rows.map(({ value }) => value),
+    }),
   write: (key, id, value) => [['LSET', key, id, value]],
   remove: (key, id) => [
     ['LSET', key, id, REMOVED],
     ['LREM', key, 1, REMOVED],
   ], // no command removes by index
-  add: (key, _, value) => ['RPUSH', key, value],
+  add: (key, _, value) => ['RPUSHX', key, value],
 };
 
 /** @type {Kind} */
@@ -129,8 +138,13 @@ export const SET = {
   addsWithoutId: true,
   page: (key, position, pattern) =>
     scanPage('SSCAN', key, position, pattern, (items) => items.map((id) => ({ id, value: id }))),
-  read: (key, id) => ['SISMEMBER', key, id],
-  expected: 1,
+  locate: (key, id) => inSet(key, String(id)),
+  async validate(key, id, value) {
+    if (value === id) return [];
+    const command = /** @type {const} */ (['SISMEMBER', key, value]);
+    if (await run(...command)) throw new Error('Nothing was saved: this member already exists.');
+    return [[command, 0]];
+  },
   write: (key, id, value) =>
     value === id
       ? [['SADD', key, value]]
@@ -153,7 +167,7 @@ export const SORTED_SET = {
       const members = await run('ZRANGE', key, from, to, 'WITHSCORES');
       return members.map(([id, value]) => ({ id, value }));
     }),
-  read: (key, id) => ['ZSCORE', key, id],
+  locate: (key, id) => byName('member', ['ZSCORE', key, id]),
   write: (key, id, score) => [['ZADD', key, score, id]],
   remove: (key, id) => [['ZREM', key, id]],
   add: (key, id, score) => ['ZADD', key, 'NX', score, id],
@@ -163,16 +177,15 @@ export const SORTED_SET = {
 export const collection = (kind) => (props) => h(Collection, { ...props, kind });
 
 /** @param {ValueViewProps & { kind: Kind }} props */
-function Collection({ kind, name, onChange }) {
+function Collection({ kind, name, type, open, onChange }) {
   const [search, setSearch] = useState(/** @type {TextSearch} */ ({}));
   const [positions, setPositions] = useState(/** @type {Position[]} */ ([0]));
-  const [dialog, open] = useDialog();
   const may = usePermissions({
     edit: kind.write(name, 0, '0')[0],
     remove: kind.remove(name, 0)[0],
     add: kind.add(name, '0', '0'),
   });
-  const page = useLoad(async () => {
+  const page = useValueLoad(async () => {
     const [length, content] = await Promise.all([
       run(kind.length, name),
       kind.page(name, positions[positions.length - 1], toPattern(search)),
@@ -180,7 +193,7 @@ function Collection({ kind, name, onChange }) {
     return { length, ...content };
   }, [name, positions, search]);
 
-  const onDone = () => {
+  const reload = () => {
     page.reload();
     onChange();
   };
@@ -189,25 +202,26 @@ function Collection({ kind, name, onChange }) {
     setSearch({ q: q ?? undefined, glob: glob ?? undefined });
     setPositions([0]);
   };
-  /** @type {(id: Id, value: Stored) => Guard} */
-  const guard = (id, value) => ({
+  /** @param {Id} id */
+  const target = (id) => ({
     name,
-    read: kind.read(name, id),
-    expected: kind.expected ?? value,
-    onDone,
+    locate: kind.locate(name, id, page.data ?? { length: 0, rows: [], next: null }),
+    onChange: reload,
   });
   /** @type {(id: Id, bytes: Bytes) => void} */
   const edit = (id, bytes) =>
     open(EditDialog, {
-      ...guard(id, bytes),
+      ...target(id),
       title: `Edit the ${kind.noun}`,
       label: kind.valueTitle,
+      subject: kind.idTitle && [`${kind.idTitle} `, mono(id)],
       bytes,
       rows: kind === SORTED_SET ? 1 : 6,
       write: (value) => kind.write(name, id, value),
+      validate: async (value) => (await kind.validate?.(name, id, value)) ?? [],
     });
   /** @type {(id: Id, value: Stored) => void} */
-  const remove = (id, value) => open(Remove, { ...guard(id, value), kind, id, value });
+  const remove = (id, value) => open(Remove, { ...target(id), kind, id, value });
   /** @param {Row} row */
   function controls({ id, value }) {
     if (isCut(id)) return null;
@@ -234,7 +248,7 @@ function Collection({ kind, name, onChange }) {
   /** @type {TableProps<Row>['columns']} */
   const columns = [
     kind.idTitle !== undefined &&
-      column(kind.idTitle, ({ id }) => mono(id, 120), kind === LIST ? '' : 'name'),
+      column(kind.idTitle, ({ id }) => expandable(id, 120, open), kind === LIST ? '' : 'name'),
     column(kind.valueTitle, valueCell, 'wide'),
     (may.edit || may.remove) && column('Actions', controls, 'controls'),
   ];
@@ -250,19 +264,18 @@ function Collection({ kind, name, onChange }) {
           onSearch,
         }),
       span({ class: 'muted grow' }, plural(length, kind.noun)),
-      may.add && smallButton('Add', () => open(Add, { kind, name, onDone })),
+      may.add && smallButton('Add', () => open(Add, { kind, name, type, onChange: reload })),
     );
 
-  return [
-    h(Loaded, { from: page }, ({ length, rows, next }) => [
-      toolbar(length),
-      rows.length === 0
-        ? h(NothingFound, { isLastPage: next === null })
-        : h(Table, { label: `The ${kind.noun}s`, rows, columns }),
-      h(Pager, { positions, next, onTurn: setPositions }),
-    ]),
-    dialog,
-  ];
+  /** @param {Row} row */
+  const keyOf = ({ id }) => startOf(id);
+  return h(Loaded, { from: page }, ({ length, rows, next }) => [
+    toolbar(length),
+    rows.length === 0
+      ? h(NothingFound, { isLastPage: next === null })
+      : h(Table, { label: `The ${kind.noun}s`, rows, columns, keyOf }),
+    h(Pager, { positions, next, onTurn: setPositions }),
+  ]);
 }
 
 /** @param {{ isLastPage: boolean }} props */
@@ -283,19 +296,14 @@ const Pager = ({ positions, next, onTurn }) =>
     next !== null && smallButton('Next page', () => onTurn([...positions, next])),
   );
 
-/** @param {{ value: Stored, onClose: () => void }} props */
-export const Inspect = ({ value, onClose }) =>
-  h(Dialog, { title: 'Value', wide: true, onClose }, h(Value, { bytes: value }));
+/** @typedef {{ kind: Kind, name: Bytes, onChange: () => void, onClose: () => void }} DialogProps */
 
-/** @typedef {{ name: Bytes, read: ReadCommand, expected: Scalar, onDone: () => void }} Guard */
-
-/** @param {Guard & { kind: Kind, id: Id, value: Stored, onClose: () => void }} props */
-function Remove({ kind, name, id, value, read, expected, onDone, onClose }) {
+/** @param {DialogProps & { id: Id, value: Stored, locate: Locate }} props */
+function Remove({ kind, name, id, value, locate, onChange, onClose }) {
   async function action() {
-    const removed = await changeIfUnchanged(name, read, expected, kind.remove(name, id));
-    onDone();
-    if (!removed)
-      throw new Error('The key has changed since you opened it, so nothing was removed.');
+    const change = { name, locate, expected: value, commands: kind.remove(name, id) };
+    if ((await changeElement(change).finally(onChange)) !== null)
+      throw new Error(`Nothing was removed: the ${kind.noun} has changed since you opened it.`);
   }
   return h(
     FormDialog,
@@ -304,15 +312,23 @@ function Remove({ kind, name, id, value, read, expected, onDone, onClose }) {
   );
 }
 
-/** @param {{ kind: Kind, name: Bytes, onDone: () => void, onClose: () => void }} props */
-function Add({ kind, name, onDone, onClose }) {
+/**
+ * Adds only to a key that exists, since a new one would lack the expiry. Only a list has a command
+ * for that, and needs no transaction.
+ *
+ * @param {DialogProps & { type: string }} props
+ */
+function Add({ kind, name, type, onChange, onClose }) {
   /** @param {Fields} fields */
   async function action(fields) {
-    const added = await run(
-      ...kind.add(name, readBytes({ id: '', ...fields }, 'id'), readBytes(fields, 'value')),
-    );
-    if (added === 0) throw new Error(`This ${kind.noun} already exists.`);
-    onDone();
+    const add = kind.add(name, readBytes({ id: '', ...fields }, 'id'), readBytes(fields, 'value'));
+    const replies = await (
+      kind === LIST
+        ? run(...add).then((length) => (length ? [length] : null))
+        : changeIf(name, [[['TYPE', name], type]], [add])
+    ).finally(onChange);
+    if (!replies) throw new Error('Nothing was added: the key was deleted, or has expired.');
+    if (replies[0] === 0) throw new Error(`This ${kind.noun} already exists.`);
   }
   return h(
     FormDialog,

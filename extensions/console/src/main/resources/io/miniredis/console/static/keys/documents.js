@@ -4,12 +4,13 @@ import { run, runAll } from '../core/api.js';
 import { isCut, startOf, toBytes, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { size } from '../core/format.js';
-import { useLoad, usePermissions } from '../core/hooks.js';
+import { usePermissions } from '../core/hooks.js';
 import { formatJson } from '../decode/json.js';
-import { useDialog } from '../ui/dialog.js';
 import { Empty, Loaded, SearchBox } from '../ui/parts.js';
 import { Value } from '../ui/value.js';
 import { EditDialog } from './edit.js';
+import { byName } from './locate.js';
+import { useValueLoad } from './value-load.js';
 
 const { button, div } = tags;
 
@@ -24,44 +25,40 @@ const MAX_DOCUMENT_BYTES = 8 << 20;
  *   draft?: (bytes: Bytes) => Bytes,
  *   read: ReadCommand,
  *   write: (bytes: Bytes) => Command[],
+ *   open: OpenDialog,
  *   onChange: () => void,
  * }} props
  */
-function Editable({ name, value, canEdit, draft = (bytes) => bytes, read, write, onChange }) {
+function Editable({ name, value, canEdit, draft = (bytes) => bytes, read, write, open, onChange }) {
   const may = usePermissions({ edit: write('')[0] });
-  const [dialog, open] = useDialog();
-  const onDone = () => {
-    value.reload();
-    onChange();
-  };
   /** @param {Bytes} bytes */
   const edit = (bytes) =>
     open(EditDialog, {
       name,
       title: 'Edit the value',
-      bytes: draft(bytes),
-      expected: bytes,
-      read,
+      bytes,
+      draft: draft(bytes),
+      locate: byName('key', read),
       write,
-      onDone,
+      onChange: () => {
+        value.reload();
+        onChange();
+      },
     });
-  return [
-    h(Loaded, { from: value }, (bytes) => {
-      if (bytes === null) return null;
-      const isEditable = may.edit && canEdit && !isCut(bytes);
-      return [
-        h(Value, { bytes }),
-        isEditable &&
-          div({ class: 'actions' }, button({ onClick: () => edit(bytes) }, 'Edit the value')),
-      ];
-    }),
-    dialog,
-  ];
+  return h(Loaded, { from: value }, (bytes) => {
+    if (bytes === null) return null;
+    const isEditable = may.edit && canEdit && !isCut(bytes);
+    return [
+      h(Value, { bytes }),
+      isEditable &&
+        div({ class: 'actions' }, button({ onClick: () => edit(bytes) }, 'Edit the value')),
+    ];
+  });
 }
 
 /** @param {ValueViewProps} props */
-export function StringValue({ name, onChange }) {
-  const value = useLoad(async () => {
+export function StringValue({ name, open, onChange }) {
+  const value = useValueLoad(async () => {
     const [length, start] = await runAll(
       ['STRLEN', name],
       ['GETRANGE', name, 0, MAX_STRING_BYTES - 1],
@@ -71,6 +68,7 @@ export function StringValue({ name, onChange }) {
   return h(Editable, {
     name,
     value,
+    open,
     onChange,
     canEdit: true,
     read: ['GET', name],
@@ -79,13 +77,13 @@ export function StringValue({ name, onChange }) {
 }
 
 /** @param {ValueViewProps} props */
-export function JsonDocument({ name, bytes, onChange }) {
+export function JsonDocument({ name, bytes, open, onChange }) {
   const [path, setPath] = useState(/** @type {Bytes | null} */ (null));
   // The server would have to print all of it.
   const isTooLarge = !path && bytes > MAX_DOCUMENT_BYTES;
   /** @type {['JSON.GET', ...Bytes[]]} */
   const read = path ? ['JSON.GET', name, path] : ['JSON.GET', name];
-  const value = useLoad(() => (isTooLarge ? null : run(...read)), [read]);
+  const value = useValueLoad(() => (isTooLarge ? null : run(...read)), [read, isTooLarge]);
   /** @param {Bytes} json */
   const draft = (json) => toBytes(formatJson(toText(json) ?? '') ?? '') || json;
   return [
@@ -100,6 +98,7 @@ export function JsonDocument({ name, bytes, onChange }) {
     h(Editable, {
       name,
       value,
+      open,
       onChange,
       draft,
       read,

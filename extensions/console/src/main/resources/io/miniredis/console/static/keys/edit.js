@@ -1,11 +1,14 @@
 // Edits that lose no update: the server writes only if the value is still the one that the user
 // saw.
 import { useState } from 'preact/hooks';
-import { call, orThrow, run } from '../core/api.js';
 import { escape, toBytes, toPlainText, unescape } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
+import { currentDatabase } from '../core/router.js';
 import { FormDialog } from '../ui/dialog.js';
-import { mono } from '../ui/parts.js';
+import { Difference } from '../ui/difference.js';
+import { changeIf, isSame } from './locate.js';
+
+/** @import { Check, Locate } from './locate.js' */
 
 const { input, label, p, span, textarea } = tags;
 
@@ -58,63 +61,89 @@ export const readBytes = (fields, name, original = '') =>
   (toPlainText(original) === null || fields[`${name}-binary`] ? unescape : toBytes)(fields[name]);
 
 /**
- * Runs `commands` if `read` still replies `expected`, and returns whether it did.
+ * Changes an element if it still has the `expected` value. Otherwise it returns the current one.
  *
- * @param {Bytes} key
- * @param {ReadCommand} read
- * @param {Scalar | null} expected
- * @param {Command[]} commands
+ * @param {{ name: Bytes, locate: Locate, expected: Stored, commands: Command[], checks?: Check[] }} change
+ * @returns {Promise<Stored | null>}
  */
-export async function changeIfUnchanged(key, read, expected, commands) {
-  const result = await call('change', { key, read, expected, commands });
-  if (!result.conflict) result.replies.forEach(orThrow);
-  return !result.conflict;
+export async function changeElement({ name, locate, expected, commands, checks = [] }) {
+  const database = currentDatabase();
+  const found = await locate();
+  if (!isSame(found.value, expected)) return found.value;
+  if (await changeIf(name, [...found.checks, ...checks], commands, database)) return null;
+  throw new Error('Nothing was changed: another client has just written to the key. Try again.');
 }
 
 /**
- * Edits one value. After a conflict it shows the other version, which a second "Save" then
- * replaces.
+ * Edits one value. After a conflict it shows what has changed, and saves only once the user has
+ * agreed to overwrite that version.
  *
  * @param {{
  *   name: Bytes,
  *   title: string,
+ *   subject?: Child,
  *   label?: string,
  *   bytes: Bytes,
+ *   draft?: Bytes,
  *   rows?: number,
- *   read: ReadCommand,
- *   expected: Scalar,
+ *   locate: Locate,
  *   write: (bytes: Bytes) => Command[],
- *   onDone: () => void,
+ *   validate?: (bytes: Bytes) => Promise<Check[]>,
+ *   onChange: () => void,
  *   onClose: () => void,
- * }} props `read` is the command that replied `expected`
+ * }} props `draft` is `bytes` as the field shows them. `validate` throws for a value that cannot be
+ *   saved, and returns the checks that keep it valid.
  */
 export function EditDialog({
   name,
   title,
+  subject,
   label: text = 'Value',
   bytes,
+  draft = bytes,
   rows = 10,
-  read,
-  expected,
+  locate,
   write,
-  onDone,
+  validate,
+  onChange,
   onClose,
 }) {
-  const [other, setOther] = useState(/** @type {{ value: Scalar | null } | null} */ (null));
+  const [other, setOther] = useState(/** @type {Stored | null} */ (null));
+  const [overwrites, setOverwrites] = useState(false);
   /** @param {Fields} fields */
-  async function action(fields) {
-    const commands = write(readBytes(fields, 'value', bytes));
-    if (await changeIfUnchanged(name, read, other ? other.value : expected, commands))
-      return onDone();
-    setOther({ value: await run(...read) });
-    throw new Error(
-      'The key has changed since you opened it, so nothing was saved. Save again to overwrite that change.',
-    );
+  async function save(fields) {
+    const value = readBytes(fields, 'value', draft);
+    const expected = other ?? bytes;
+    const checks = await validate?.(value);
+    const current = await changeElement({ name, locate, expected, commands: write(value), checks });
+    if (current === null) return;
+    setOther(current);
+    setOverwrites(false);
+    throw new Error('Nothing was saved: the value has changed since you opened it.');
   }
   return h(
     FormDialog,
-    { title, verb: 'Save', action, onClose },
-    h(BytesField, { label: text, name: 'value', bytes, rows }),
-    other && p('Current value: ', other.value === null ? 'nothing' : mono(other.value, 2000)),
+    {
+      title,
+      verb: other === null ? 'Save' : 'Overwrite',
+      danger: other !== null,
+      ready: other === null || overwrites,
+      action: (fields) => save(fields).finally(onChange),
+      onClose,
+    },
+    subject && p({ class: 'muted' }, subject),
+    h(BytesField, { label: text, name: 'value', bytes: draft, rows }),
+    other !== null && [
+      h(Difference, { before: bytes, after: other }),
+      label(
+        { class: 'choice' },
+        span('Replace the current value with mine'),
+        input({
+          type: 'checkbox',
+          checked: overwrites,
+          onChange: () => setOverwrites(!overwrites),
+        }),
+      ),
+    ],
   );
 }

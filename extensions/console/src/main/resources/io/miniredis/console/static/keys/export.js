@@ -1,22 +1,22 @@
 // A key's way into a file, or into another key.
-import { isError, orThrow, runIn, tryAllIn } from '../core/api.js';
+import { isError, orThrow, runIn, statusOf, tryAllIn } from '../core/api.js';
 import { toBytes, toText } from '../core/bytes.js';
 import { runWhole, saveFile } from '../core/download.js';
 import { currentDatabase } from '../core/router.js';
 
-const STEP = 1000;
 const GONE = 'The key no longer exists.';
 
+/** @typedef {{ scan: string, atOnce: (key: Bytes) => Command, width: number }} Scanned */
+
 /**
- * Collections are read in steps, so that a large one does not stall the server. Their file is a JSON
- * array, with `width` scalars in each element.
+ * The file of such a collection is a JSON array, with `width` scalars in each element.
  *
- * @type {Record<string, { scan: string, width: number } | undefined>}
+ * @type {Record<string, Scanned | undefined>}
  */
 const SCANNED = {
-  hash: { scan: 'HSCAN', width: 2 },
-  set: { scan: 'SSCAN', width: 1 },
-  zset: { scan: 'ZSCAN', width: 2 },
+  hash: { scan: 'HSCAN', atOnce: (key) => ['HGETALL', key], width: 2 },
+  set: { scan: 'SSCAN', atOnce: (key) => ['SMEMBERS', key], width: 1 },
+  zset: { scan: 'ZSCAN', atOnce: (key) => ['ZRANGE', key, 0, -1, 'WITHSCORES'], width: 2 },
 };
 
 /**
@@ -26,19 +26,19 @@ const SCANNED = {
  */
 const toJson = (bytes) => toText(bytes ?? '') ?? { base64: btoa(bytes ?? '') };
 
-/** @type {(database: number, key: Bytes, kind: { scan: string, width: number }) => Promise<unknown[]>} */
-async function scanned(database, key, { scan, width }) {
+/**
+ * Reads a collection in steps, so that a large one does not stall the server. If the server cannot
+ * confirm that it was unchanged meanwhile, one command reads it again.
+ *
+ * @type {(database: number, key: Bytes, kind: Scanned) => Promise<unknown[]>}
+ */
+async function scanned(database, key, { scan, atOnce, width }) {
+  const items = await runWhole(database, scan, key).catch((error) =>
+    statusOf(error) === 409 ? runWhole(database, ...atOnce(key)) : Promise.reject(error),
+  );
   const elements = new Map(); // a scan may repeat one
-  let cursor = '0';
-  do {
-    const [next, ...items] = await runWhole(database, scan, key, cursor, 'COUNT', STEP);
-    for (let i = 0; i < items.length; i += width)
-      elements.set(
-        items[i],
-        width === 1 ? toJson(items[i]) : items.slice(i, i + width).map(toJson),
-      );
-    cursor = next ?? '0';
-  } while (cursor !== '0');
+  for (let i = 0; i < items.length; i += width)
+    elements.set(items[i], width === 1 ? toJson(items[i]) : items.slice(i, i + width).map(toJson));
   return [...elements.values()];
 }
 

@@ -1,6 +1,6 @@
 // One key: its facts, the actions for every type, and the view of its value.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { isError, orThrow, run, tryAll } from '../core/api.js';
+import { isError, orThrow, run, runAll, tryAll } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { duration, size } from '../core/format.js';
@@ -13,6 +13,8 @@ import { copy, download, readCommand } from './export.js';
 import { TYPES, typeBadge } from './types.js';
 
 const { a, button, div, h2, p, span } = tags;
+
+const POLL_MILLIS = 2000;
 
 /**
  * @typedef {object} KeyFacts
@@ -38,7 +40,12 @@ async function describe(name) {
 /** @param {{ name: Bytes, onTreeChange: () => void }} props */
 export function Key({ name, onTreeChange }) {
   const [version, setVersion] = useState(0);
-  const facts = useLoad(() => describe(name), [name]);
+  const facts = useLoad(() => describe(name), [name], POLL_MILLIS);
+  const knownType = useRef(facts.data?.type);
+  useEffect(() => {
+    if (knownType.current) onTreeChange(); // the tree lists the key as it was
+    knownType.current = facts.data?.type;
+  }, [facts.data?.type]);
   const may = usePermissions({
     rename: ['RENAMENX', name, name],
     expire: ['EXPIRE', name, 1],
@@ -47,7 +54,7 @@ export function Key({ name, onTreeChange }) {
   });
   const mayCopy = usePermissions({ copy: ['COPY', name, name] }, { onAnyKey: true }).copy;
   const save = useAction(download);
-  const [dialog, open] = useDialog();
+  const [dialog, open] = useDialog(); // also for the view, so that an edit outlasts its key
   /** @type {preact.RefObject<HTMLHeadingElement>} */
   const heading = useRef(null);
   useEffect(() => heading.current?.focus(), []);
@@ -93,7 +100,7 @@ export function Key({ name, onTreeChange }) {
         actions(type, ttl),
       ),
       h(Problem, { error: save.error }),
-      h(view, { key: version, name, bytes, onChange: facts.reload }),
+      h(view, { key: `${type} ${version}`, name, type, bytes, open, onChange: facts.reload }),
     ];
   }
 
@@ -174,8 +181,14 @@ function Copy({ name, onDone, onClose }) {
 /** @param {{ name: Bytes, ttl: number, onDone: () => void, onClose: () => void }} props */
 function Expire({ name, ttl, onDone, onClose }) {
   /** @param {Fields} fields */
-  const action = ({ seconds }) =>
-    (seconds ? run('EXPIRE', name, seconds) : run('PERSIST', name)).then(onDone);
+  async function action({ seconds }) {
+    const command = /** @type {Command} */ (
+      seconds ? ['EXPIRE', name, seconds] : ['PERSIST', name]
+    );
+    const [changed, type] = await runAll(command, ['TYPE', name]).finally(onDone);
+    if (!changed && type === 'none')
+      throw new Error('Nothing was changed: the key was deleted, or has expired.');
+  }
   return h(
     FormDialog,
     { title: 'Set the expiry', verb: 'Save', action, onClose },

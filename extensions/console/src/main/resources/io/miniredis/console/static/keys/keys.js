@@ -13,7 +13,7 @@ const { div } = tags;
 export function Keys({ params }) {
   const [changes, setChanges] = useState(0);
   const name = params.key;
-  const onTreeChange = () => setChanges(changes + 1);
+  const onTreeChange = () => setChanges((count) => count + 1);
   return [
     h(
       PageHead,

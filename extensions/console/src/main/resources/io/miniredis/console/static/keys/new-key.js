@@ -5,7 +5,8 @@ import { usePermissions } from '../core/hooks.js';
 import { go } from '../core/router.js';
 import { FormDialog, useDialog } from '../ui/dialog.js';
 import { Field } from '../ui/parts.js';
-import { BytesField, changeIfUnchanged, readBytes } from './edit.js';
+import { BytesField, readBytes } from './edit.js';
+import { changeIf } from './locate.js';
 
 const { button, label, option, select, span } = tags;
 
@@ -60,7 +61,7 @@ function NewKey({ prefix, types, onDone, onClose }) {
       type.create(key, readBytes(fields, 'value'), type.id ? readBytes(fields, 'part') : ''),
     ];
     if (fields.seconds) commands.push(['EXPIRE', key, Number(fields.seconds)]);
-    if (!(await changeIfUnchanged(key, ['EXISTS', key], 0, commands)))
+    if (!(await changeIf(key, [[['EXISTS', key], 0]], commands)))
       throw new Error('A key with this name exists. Choose another name.');
     go({ key });
     onDone();

@@ -3,11 +3,12 @@ import { run, runAll } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { count, dateTime, duration, precise } from '../core/format.js';
-import { useLoad } from '../core/hooks.js';
 import { hrefInDatabase } from '../core/router.js';
 import { Chart } from '../ui/chart.js';
-import { Empty, Facts, Loaded, mono } from '../ui/parts.js';
+import { expandable } from '../ui/inspect.js';
+import { Empty, Facts, Loaded } from '../ui/parts.js';
 import { column, Table } from '../ui/table.js';
+import { useValueLoad } from './value-load.js';
 
 const { a } = tags;
 
@@ -37,7 +38,7 @@ async function loadSeries(name) {
 
 /** @param {ValueViewProps} props */
 export function TimeSeries({ name }) {
-  const series = useLoad(() => loadSeries(name), [name]);
+  const series = useValueLoad(() => loadSeries(name), [name]);
   return h(Loaded, { from: series }, ({ info, bucket, times, values }) => [
     h(Chart, {
       title: bucket ? `Mean value of ${duration(bucket)}` : 'Value',
@@ -79,8 +80,8 @@ export const QueueLink = ({ name }) =>
  * @returns {Component<ValueViewProps>}
  */
 export const described = (infoCommand, elementsCommand) =>
-  function Described({ name }) {
-    const replies = useLoad(
+  function Described({ name, open }) {
+    const replies = useValueLoad(
       () => runAll([infoCommand, name], ...(elementsCommand ? [elementsCommand(name)] : [])),
       [name],
     );
@@ -88,15 +89,15 @@ export const described = (infoCommand, elementsCommand) =>
       const facts = Object.entries(info).map(([fact, value]) => [fact, show(value ?? '–')]);
       return [
         h(Facts, { facts: Object.fromEntries(facts) }),
-        elements && h(FirstElements, { elements }),
+        elements && h(FirstElements, { elements, open }),
       ];
     });
   };
 
-/** @param {{ elements: (Stored | null)[] }} props */
-const FirstElements = ({ elements }) =>
+/** @param {{ elements: (Stored | null)[], open: OpenDialog }} props */
+const FirstElements = ({ elements, open }) =>
   h(Table, {
     label: 'First elements',
     rows: elements.filter((element) => element !== null),
-    columns: [column('First elements', (element) => mono(element))],
+    columns: [column('First elements', (element) => expandable(element, 300, open))],
   });

@@ -20,8 +20,8 @@ import { column, minor, numberColumn, Table } from '../ui/table.js';
 
 const { div } = tags;
 
-const POLL_MILLIS = 3000;
-const ORDERS = { 'tot-cmds': 'Busiest', 'tot-mem': 'Largest', idle: 'Idlest', id: 'Newest' };
+const POLL_MILLIS = 2000;
+const ORDERS = { rate: 'Busiest', 'tot-mem': 'Largest', idle: 'Idlest', id: 'Newest' };
 const FLAGS = {
   b: 'blocked',
   P: 'subscribed',
@@ -62,15 +62,18 @@ const age = (seconds) => (seconds === '0' ? '0 s' : duration(Number(seconds) * 1
 const COLUMNS = [
   column('Client', clientCell, 'wide'),
   minor(column('Last command', commandCell, 'unbroken')),
-  numberColumn('Commands', (client) => count(Number(client['tot-cmds']))),
+  minor(numberColumn('Total commands', (client) => count(Number(client['tot-cmds'])))),
   numberColumn('Memory', (client) => size(Number(client['tot-mem']))),
   minor(numberColumn('Output buffer', (client) => size(Number(client.omem)))),
   minor(numberColumn('Idle', (client) => age(client.idle))),
   minor(numberColumn('Age', (client) => age(client.age))),
 ];
 
+/** @type {Column<ClientFields>} */
+const RATE = numberColumn('Commands/s', (client) => count(Number(client.rate)));
+
 /** @param {PartProps} props */
-export function Clients({ params: { node, q, order = 'tot-cmds' }, children }) {
+export function Clients({ params: { node, q, order = 'rate' }, children }) {
   const list = useLoad(
     (signal) => call('clients', { database: 0, node, text: q, order }, signal),
     [node, q, order],
@@ -117,5 +120,9 @@ const Rows = ({ clients, total, isCut }) => [
     ),
   clients.length === 0
     ? h(Empty, { title: 'No clients' }, "The console's own requests are left out.")
-    : h(Table, { label: 'Clients', rows: clients, columns: COLUMNS }),
+    : h(Table, {
+        label: 'Clients',
+        rows: clients,
+        columns: clients[0].rate ? COLUMNS.toSpliced(2, 0, RATE) : COLUMNS,
+      }),
 ];

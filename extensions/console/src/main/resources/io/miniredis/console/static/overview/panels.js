@@ -5,7 +5,7 @@ import { Badge, Card, Empty, Facts, mono } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
 import { commandStats, fieldsLike, parts } from './samples.js';
 
-const { div } = tags;
+const { div, span } = tags;
 
 /** @type {[event: RegExp, cause: string][]} */
 const CAUSES = [
@@ -13,7 +13,7 @@ const CAUSES = [
   [/command/, 'One slow command'],
   [/^event-loop/, 'Many commands in one iteration of an event loop'],
   [/^aof/, 'The disk of the append-only file'],
-  [/^expire/, 'Many keys expired at once'],
+  [/^expire/, 'The deletion of expired keys'],
   [/^eviction/, 'Eviction at the memory limit'],
   [/^fork/, 'The start of a snapshot'],
 ];
@@ -38,7 +38,7 @@ export function BusiestCommands({ info }) {
   ];
   return h(
     Card,
-    { title: 'Busiest commands' },
+    { title: 'Busiest commands', actions: span({ class: 'muted' }, 'by total time') },
     rows.length === 0
       ? h(Empty, { title: 'No commands yet' }, 'Connect a client, or try the command line.')
       : h(Table, { label: 'Busiest commands', rows, columns }),

@@ -1,10 +1,13 @@
 // The search indexes with their progress, and a query box.
-import { call, run } from '../core/api.js';
+import { call, runIn } from '../core/api.js';
 import { isCut, show, toBytes, toText } from '../core/bytes.js';
+import { reloadViews } from '../core/connection.js';
 import { h, onSubmit, tags } from '../core/dom.js';
 import { count, percent, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, href, hrefWith } from '../core/router.js';
+import { useDialog } from '../ui/dialog.js';
+import { expandable } from '../ui/inspect.js';
 import { Badge, Card, Empty, Field, Loaded, mono, Notice, PageHead } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 
@@ -12,7 +15,6 @@ const { a, button, div, form, p, progress, span } = tags;
 
 const POLL_MILLIS = 2000;
 const PAGE = 20;
-const MAX_COLUMNS = 6;
 
 /** @param {IndexInfo} info */
 function state({ indexing, percent_indexed: share, hash_indexing_failures: failures }) {
@@ -94,8 +96,11 @@ export function Search({ params: { index, q, start } }) {
 /** @param {{ index: Bytes, query?: Bytes }} props */
 function QueryForm({ index, query = '' }) {
   /** @param {Fields} fields */
-  const submit = (fields) =>
-    go({ index: toBytes(fields.index), q: toBytes(fields.query) || '*', start: null });
+  function submit(fields) {
+    const search = { index: toBytes(fields.index), q: toBytes(fields.query) || '*', start: null };
+    if (hrefWith(search) === hrefWith({})) reloadViews();
+    else go(search);
+  }
   return form(
     { class: 'query', onSubmit: onSubmit(submit) },
     h(Field, { label: 'Index', name: 'index', required: true, defaultValue: toText(index) ?? '' }),
@@ -113,33 +118,39 @@ function QueryForm({ index, query = '' }) {
 /** @param {{ index: Bytes, query: Bytes, start: number }} props */
 function Results({ index, query, start }) {
   const reply = useLoad(
-    () => run('FT.SEARCH', index, query, 'LIMIT', start, PAGE, 'DIALECT', 2),
+    () => runIn(0, 'FT.SEARCH', index, query, 'LIMIT', start, PAGE, 'DIALECT', 2),
     [index, query, start],
   );
-  return h(Loaded, { from: reply }, ({ total_results: total, results, warning = [] }) => {
+  const [dialog, open] = useDialog();
+  const content = h(Loaded, { from: reply }, ({ total_results: total, results, warning = [] }) => {
     const isPartial = warning.length > 0;
     if (total === 0 && !isPartial)
       return h(Empty, { title: 'No documents match' }, 'The query * finds all documents.');
     return [
       isPartial && h(Notice, null, `This result is incomplete: ${warning.join('; ')}.`),
       p({ class: 'muted', role: 'status' }, plural(total, 'document')),
-      h(Table, { label: 'Results', rows: results, columns: resultColumns(results) }),
+      h(Table, { label: 'Results', rows: results, columns: resultColumns(results, open) }),
       h(Pager, { start, total }),
     ];
   });
+  return [content, dialog];
 }
 
 /** @param {SearchResult} result */
 const keyLink = ({ id }) =>
   isCut(id) ? mono(id) : a({ href: href('keys', { key: id }) }, mono(id));
 
-/** @type {(results: SearchResult[]) => Column<SearchResult>[]} */
-function resultColumns(results) {
+/** @type {(results: SearchResult[], open: OpenDialog) => Column<SearchResult>[]} */
+function resultColumns(results, open) {
   const fields = new Set(results.flatMap((result) => Object.keys(result.extra_attributes ?? {})));
   /** @type {(field: Bytes) => Column<SearchResult>} */
   const fieldColumn = (field) =>
-    column(show(field), (result) => show(result.extra_attributes?.[field] ?? '', 160), 'name');
-  return [column('Key', keyLink, 'name'), ...[...fields].slice(0, MAX_COLUMNS).map(fieldColumn)];
+    column(
+      show(field),
+      (result) => expandable(result.extra_attributes?.[field] ?? '', 160, open),
+      'name',
+    );
+  return [column('Key', keyLink, 'name'), ...[...fields].map(fieldColumn)];
 }
 
 /** @param {{ start: number, total: number }} props */

@@ -15,8 +15,8 @@ async function loadCatalogue() {
   return isAllowed ? toCatalogue(await run('COMMAND', 'DOCS')) : [];
 }
 
-/** @param {{ onEnter: (line: string) => void }} props */
-export function Prompt({ onEnter }) {
+/** @param {{ prompt: string, onEnter: (line: string) => void }} props */
+export function Prompt({ prompt, onEnter }) {
   const { data: catalogue = [] } = useLoad(loadCatalogue, []);
   const [{ line, isOpen, active, back }, setState] = useState({
     line: '',
@@ -71,6 +71,7 @@ export function Prompt({ onEnter }) {
     h(Suggestions, { suggestions, active, onChoose: setLine }),
     div(
       { class: 'prompt-line' },
+      span({ id: 'prompt', class: 'mono cli-prompt' }, prompt),
       input({
         ref: field,
         name: 'line',
@@ -85,7 +86,7 @@ export function Prompt({ onEnter }) {
         'aria-label': 'Command',
         'aria-autocomplete': 'list',
         'aria-controls': 'suggestions',
-        'aria-describedby': 'usage',
+        'aria-describedby': 'prompt usage',
         'aria-expanded': suggestions.length > 0,
         'aria-activedescendant': suggestions.length ? `suggestion-${active}` : undefined,
       }),

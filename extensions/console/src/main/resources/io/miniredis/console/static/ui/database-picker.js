@@ -19,8 +19,12 @@ const TYPING_MILLIS = 1000;
 export function DatabasePicker({ changes }) {
   const current = currentDatabase();
   const typed = useRef({ digits: '', time: 0 });
-  const { data } = useLoad(() => call('databases', { database: 0 }), [changes], POLL_MILLIS);
-  const keys = data?.keys ?? {};
+  const { data, isStale } = useLoad(
+    () => call('databases', { database: 0 }),
+    [changes],
+    POLL_MILLIS,
+  );
+  const keys = (!isStale && data?.keys) || {};
   const first = Array(Math.min(data?.count ?? 1, MAX_EMPTY)).keys();
   const numbers = [...new Set([...first, ...Object.keys(keys).map(Number), current])];
   /** @param {number} db */

@@ -1,6 +1,8 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { session } from '../core/api.js';
 import { h, onSubmit, tags } from '../core/dom.js';
 import { useAction } from '../core/hooks.js';
+import { useStore } from '../core/store.js';
 import { IconButton, Problem } from './parts.js';
 
 const { button, dialog, div, form, h2 } = tags;
@@ -23,20 +25,23 @@ export function useDialog() {
 }
 
 /**
- * A modal dialog. The browser keeps the focus inside, and closes it on Escape.
+ * A modal dialog. The browser keeps the focus inside, and closes it on Escape. It gives way to a
+ * new sign-in, and keeps its input meanwhile.
  *
  * @param {{ title: string, wide?: boolean, onClose: () => void, children?: Child }} props
  */
 export function Dialog({ title, wide, onClose, children }) {
   /** @type {preact.RefObject<HTMLDialogElement>} */
   const element = useRef(null);
+  const isSignedIn = Boolean(useStore(session).token);
   useLayoutEffect(() => {
+    if (!isSignedIn) return;
     const node = element.current;
     node?.showModal();
     const field = node?.querySelector('input, textarea');
     if (field instanceof HTMLElement) field.focus();
     return () => node?.close(); // returns the focus
-  }, []);
+  }, [isSignedIn]);
   return dialog(
     { ref: element, class: wide ? 'wide' : undefined, 'aria-label': title, onCancel: onClose },
     div(
@@ -67,9 +72,14 @@ export function FormDialog({ title, verb, danger, ready = true, action, onClose,
     await action(fields);
     onClose();
   });
+  /** @type {preact.RefObject<HTMLDivElement>} */
+  const end = useRef(null);
+  useLayoutEffect(() => {
+    if (submit.error) end.current?.scrollIntoView({ block: 'nearest' }); // the error is above it
+  }, [submit.error]);
   const look = danger ? 'primary danger' : 'primary';
   const buttons = div(
-    { class: 'actions end' },
+    { ref: end, class: 'actions end' },
     button({ type: 'button', onClick: onClose }, 'Back'),
     button({ class: look, disabled: !ready, 'aria-busy': submit.busy }, verb),
   );
@@ -77,6 +87,9 @@ export function FormDialog({ title, verb, danger, ready = true, action, onClose,
   return h(
     Dialog,
     { title, onClose },
-    form({ class: 'stack', onSubmit: onSubmit(submit.run) }, ...content),
+    form(
+      { class: 'stack', onSubmit: onSubmit((fields) => ready && submit.run(fields)) },
+      ...content,
+    ),
   );
 }

@@ -1,7 +1,9 @@
 // The small parts that all views share.
 import { statusOf } from '../core/api.js';
 import { show, toBytes, toText } from '../core/bytes.js';
+import { reloadViews } from '../core/connection.js';
 import { h, onSubmit, tags } from '../core/dom.js';
+import { moment } from '../core/format.js';
 import { icon } from './icons.js';
 
 /** @import { IconName } from './icons.js' */
@@ -67,14 +69,20 @@ export const MissingShards = ({ missing = [] }) =>
   p({ class: 'notice warn', role: 'status' }, `This result is incomplete. ${missing.join(' ')}`);
 
 /**
- * Shows the error of `useLoad`, and its data through the function `children`.
+ * Shows the error of `useLoad`, and its data through the function `children`. Stale data is dimmed.
  *
  * @template T
  * @param {LoadedProps<T>} props
  */
-export function Loaded({ from: { data, error }, children }) {
+export function Loaded({ from: { data, error, isStale, loadedAt }, children }) {
   return [
-    statusOf(error) !== 0 && h(Problem, { error }),
+    (statusOf(error) !== 0 || data === undefined) && h(Problem, { error }),
+    isStale &&
+      loadedAt !== undefined &&
+      p(
+        { class: 'notice warn stale', role: 'status' },
+        `Out of date: this is from ${moment(loadedAt)}.`,
+      ),
     data !== undefined ? children(data) : !error && p({ class: 'loading' }, 'Loading…'),
   ];
 }
@@ -142,7 +150,7 @@ export const Tabs = ({ label: text, tabs, class: look = 'tabs' }) =>
   );
 
 /**
- * A search field for bytes. `onSearch` gets them, or null for none.
+ * A search field for bytes. `onSearch` gets them, or null for none. The same search again reloads.
  *
  * @param {{
  *   label: string,
@@ -153,7 +161,12 @@ export const Tabs = ({ label: text, tabs, class: look = 'tabs' }) =>
  */
 export const SearchBox = ({ label: text, placeholder = text, value = '', onSearch }) =>
   form(
-    { class: 'search-box', onSubmit: onSubmit((fields) => onSearch(toBytes(fields.text) || null)) },
+    {
+      class: 'search-box',
+      onSubmit: onSubmit(({ text }) =>
+        toBytes(text) === value ? reloadViews() : onSearch(toBytes(text) || null),
+      ),
+    },
     icon('search'),
     input({
       key: value,
