@@ -53,7 +53,7 @@ class OutagesTest extends BrowserTestBase {
       browser.sees("nothing was sent");
       given("SET fresh x");
       proxy.resume();
-      browser.sees("fresh");
+      browser.sees("db0 · 2 keys");
       browser.seesNo("Retrying");
       assertThat(server.execute("LLEN", "k").number()).isBetween(1L, 2L);
 
