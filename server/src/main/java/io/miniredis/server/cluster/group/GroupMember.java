@@ -354,6 +354,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   @Override
+  public boolean retains(int length) {
+    return length > Leadership.MAX_PAYLOAD;
+  }
+
+  @Override
   public void missed() {
     set(Flag.DIRTY, true);
     Leadership current = serving();

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Leadership implements CommitBarrier {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
-  private static final int MAX_PAYLOAD = GroupLog.MAX_ENTRY_BYTES - ReplicationEntry.HEADER_BYTES;
+  static final int MAX_PAYLOAD = GroupLog.MAX_ENTRY_BYTES - ReplicationEntry.HEADER_BYTES;
   private static final int MAX_ENTRIES_IN_FLIGHT = 8;
   // The maximum number of read-only batches that wait for Raft to confirm the leadership.
   private static final int MAX_READS_IN_FLIGHT = 8;
