@@ -1,9 +1,9 @@
 """CPU time for values of 14 KB to 4 MB, and for data that grows, beside Redis.
 
-Large values: 20 clients work on random keys, 100 MB in all, with bytes that do not compress. Varying lengths are spread
-evenly from half the size, but at least 64 KiB, to one and a half times.
+Large values: 20 clients work on random keys, 100 MB in all, with bytes that do not compress. Unless a row says
+otherwise, lengths are spread evenly from half the size, but at least 64 KiB, to one and a half times.
 An element or a job is removed right after it was added; Redis runs the list commands in the row of jobs.
-Elements of 14 and 45 KB always vary, from half the size on. Their lists and streams have a backlog of 100 MB in all.
+Elements of 14 and 45 KB vary from half the size on. Their lists and streams have a backlog of 100 MB in all.
 Growth: redis-benchmark adds to an empty server, from 50 clients with pipelines of 10.
 The servers take turns. The CPU time includes the kernel and garbage collection, but not JIT compilation.
 """
@@ -38,26 +38,34 @@ def loads(size):
     """By name: the command that creates a key or None, and the request for a key."""
     data, numbers = random_bytes(size * 3 // 2), itertools.count()
 
+    def value():
+        return data[:random.randint(max(size // 2, 65_536), len(data))]
+
     def string(key):
         return with_value(data[:size], b"SET", key)
 
     def varying(key):
-        return with_value(data[:random.randint(max(size // 2, 65_536), len(data))], b"SET", key)
+        return with_value(value(), b"SET", key)
+
+    def transaction(key):
+        return [command("MULTI"), *varying(key), command("EXEC")]
 
     def field(key):
-        return with_value(data[:size], b"HSET", key, b"field")
+        return with_value(value(), b"HSET", key, b"field")
 
     def element(key):
-        return [*with_value(data[:size], b"RPUSH", key), command("LPOP", key)]
+        return [*with_value(value(), b"RPUSH", key), command("LPOP", key)]
+
+    def entry(key):
+        return with_value(value(), b"XADD", key, b"MAXLEN", b"1", b"*", b"field")
 
     def job(key):
         name = b"job:%d" % next(numbers)
-        return [command("Q.PUT", key, bytes(data[:size]), "ID", name), command("Q.GET", key), command("Q.DONE", key, name)]
+        return [command("Q.PUT", key, bytes(value()), "ID", name), command("Q.GET", key), command("Q.DONE", key, name)]
 
-    strings = {"`SET`": (string, string), "`SET`, varying lengths": (varying, varying),
-               "`GET`": (string, lambda key: [command("GET", key)])}
-    others = {"`HSET`": (field, field), LIST: (None, element), JOB: (None, job)}
-    return strings | (others if size in (100_000, 1_000_000) else {})
+    return {"`SET`, one length": (string, string), "`GET`, one length": (string, lambda key: [command("GET", key)]),
+            "`SET`": (varying, varying), "`SET` in `MULTI`": (varying, transaction), "`HSET`": (field, field),
+            LIST: (None, element), "`XADD` with `MAXLEN`": (entry, entry), JOB: (None, job)}
 
 
 def element_loads(size):
@@ -82,9 +90,9 @@ def element_loads(size):
     def backlog(add):
         return lambda key: [piece for _ in range(BACKLOG) for piece in add(key)]
 
-    return {"`HSET`, varying lengths": (fields, field),
-            f"{LIST}, varying lengths": (backlog(element), lambda key: [*element(key), command("LPOP", key)]),
-            "`XADD` with `MAXLEN`, varying lengths": (backlog(entry), entry)}
+    return {"`HSET`": (fields, field),
+            LIST: (backlog(element), lambda key: [*element(key), command("LPOP", key)]),
+            "`XADD` with `MAXLEN`": (backlog(entry), entry)}
 
 
 def prepared(server, keys, create, request):
