@@ -40,7 +40,7 @@ final class History {
         : text;
   }
 
-  /** Truncates a job's error, which may be a long stack trace, at a UTF-8 character boundary. */
+  /** Truncates a job's error, which may be a long stack trace. */
   static Slice affordableError(Call call, Slice text) {
     if (text.length() <= MAX_ERROR_LENGTH_WHEN_NEARLY_FULL) {
       return affordable(call, text);
@@ -52,10 +52,7 @@ final class History {
     if (length >= text.length()) {
       return text;
     }
-    for (int i = 0; i < 3 && (text.array()[text.offset() + length] & 0xc0) == 0x80; i++) {
-      length--;
-    }
-    return affordable(call, new Slice().wrap(text.array(), text.offset(), length));
+    return affordable(call, ErrorText.truncate(text, length));
   }
 
   /**

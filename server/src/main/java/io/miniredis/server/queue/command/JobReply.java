@@ -5,6 +5,7 @@ import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.queue.value.DeferredGather;
 import io.miniredis.server.queue.value.FinishedJob;
+import io.miniredis.server.queue.value.GroupOrder;
 import io.miniredis.server.queue.value.JobAttempt;
 import io.miniredis.server.queue.value.JobChildren;
 import io.miniredis.server.queue.value.JobFlow;
@@ -36,6 +37,19 @@ final class JobReply {
    * the rest.
    */
   static void describe(Call call, QueueValue queue, QueueJob job) {
+    fields(call, queue, job).end();
+  }
+
+  static void describeWithDigest(Call call, QueueValue queue, QueueJob job) {
+    ReplyMap map = fields(call, queue, job);
+    map.put("digest", JobDigest.of(job));
+    map.key("retry-order").array(2);
+    call.reply().integer(GroupOrder.retryRank(queue, job));
+    call.reply().integer(GroupOrder.retryTieBreaker(job));
+    map.end();
+  }
+
+  private static ReplyMap fields(Call call, QueueValue queue, QueueJob job) {
     Slice text = call.scratch();
     ReplyMap map = new ReplyMap(call.reply());
     map.put("id", job.id(text));
@@ -84,7 +98,7 @@ final class JobReply {
       map.put("consumer", consumer.name());
     }
     history(call, map, job.putAt(), job.progress(), job.attempts());
-    map.end();
+    return map;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.miniredis.server.command.shared.ScanArguments;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.FinishedJob;
+import io.miniredis.server.queue.value.GroupOrder;
 import io.miniredis.server.queue.value.JobGroup;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobState;
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * keeps only the dead letters of that queue. COUNT (100) bounds the work of a step, in which a KiB
  * of searched text counts as one more job.
  *
- * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the first
- * line of the last error (256 bytes at most) or nil. Ranks order the jobs of one state by the time
- * when they are due, died or finished, and the ready ones of one priority in the order of the
- * queue.
+ * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the
+ * {@linkplain ErrorText summary} of the last error (256 bytes at most) or nil. Ranks order the jobs
+ * of one state by the time when they are due, died or finished, and the ready ones of one priority
+ * in the order of the queue. WITHDIGESTS adds to these what a client needs to change an unfinished
+ * job: its {@linkplain JobDigest digest}, and two numbers that give the {@linkplain
+ * GroupOrder#retryRank order of retries}.
  *
  * <p>Checked in this order: the cursor, the options in their order, the key's type.
  */
@@ -50,34 +53,32 @@ final class JobSearch {
     call.reply().bulk(ScanArguments.text(next));
     call.reply().array(step.found.size());
     for (Found job : step.found) {
-      if (step.withDetails) {
-        job.writeDetails(call);
+      if (step.withDetails && queue != null) {
+        job.writeDetails(call, queue);
       } else {
         JobReply.bulk(call.reply(), job.id);
       }
     }
   }
 
-  private record Found(Slice id, long priority, long rank, @Nullable Slice error) {
-    void writeDetails(Call call) {
-      call.reply().array(4);
+  /** A match; it has its {@code job} only if the digest is wanted. */
+  private record Found(
+      Slice id, long priority, long rank, @Nullable Slice error, @Nullable QueueJob job) {
+    void writeDetails(Call call, QueueValue queue) {
+      call.reply().array(job == null ? 4 : 7);
       JobReply.bulk(call.reply(), id);
       call.reply().integer(priority);
       call.reply().integer(rank);
       if (error == null || error.isEmpty()) {
         call.reply().nil();
-        return;
+      } else {
+        JobReply.bulk(call.reply(), ErrorText.summary(error, MAX_ERROR_BYTES));
       }
-      int max = Math.min(error.length(), MAX_ERROR_BYTES);
-      int length = 0;
-      while (length < max && !isLineBreak(error.array()[error.offset() + length])) {
-        length++;
+      if (job != null) {
+        call.reply().bulk(JobDigest.of(job));
+        call.reply().integer(GroupOrder.retryRank(queue, job));
+        call.reply().integer(GroupOrder.retryTieBreaker(job));
       }
-      JobReply.bulk(call.reply(), call.scratch().wrap(error.array(), error.offset(), length));
-    }
-
-    private static boolean isLineBreak(byte b) {
-      return b == '\n' || b == '\r';
     }
   }
 
@@ -88,6 +89,7 @@ final class JobSearch {
     private @Nullable JobState state;
     private boolean finished;
     private boolean withDetails;
+    private boolean withDigests;
     private boolean isLifo;
     private @Nullable Slice pattern;
     private @Nullable Slice group;
@@ -111,6 +113,9 @@ final class JobSearch {
           workLeft = QueueArguments.within(call, options.value(), 1, Integer.MAX_VALUE);
         } else if (options.accept("WITHDETAILS")) {
           withDetails = true;
+        } else if (options.accept("WITHDIGESTS")) {
+          withDetails = true;
+          withDigests = true;
         } else {
           throw QueueArguments.unexpected(options.word());
         }
@@ -119,14 +124,15 @@ final class JobSearch {
 
     long take(QueueValue queue, long cursor, long now) {
       isLifo = queue.options().order() == QueueOrder.LIFO;
+      boolean readsPayloads = pattern != null || withDigests; // whose size has no bound
       if (cursor == 0
           && state == JobState.DEAD
-          && pattern == null
+          && !readsPayloads
           && queue.count(state) <= workLeft) {
         queue.forEach(state, 0, workLeft, this::visit); // few dead jobs among many others
         return 0;
       }
-      if (cursor == 0 && group != null && !finished && pattern == null) {
+      if (cursor == 0 && group != null && !finished && !readsPayloads) {
         JobGroup members = queue.group(group);
         if (members == null) {
           return 0;
@@ -156,9 +162,11 @@ final class JobSearch {
               || matches(job.group(text))
               || (error != null && matches(Slice.of(error))))) {
         long rank = isLifo && job.state() == JobState.READY ? -job.rank() : job.rank();
+        Slice failure = error == null ? null : Slice.of(error);
         found.add(
             new Found(
-                job.id(new Slice()), job.priority(), rank, error == null ? null : Slice.of(error)));
+                job.id(new Slice()), job.priority(), rank, failure, withDigests ? job : null));
+        workLeft -= withDigests ? job.payload(text).length() / BYTES_PER_JOB : 0;
       }
     }
 
@@ -167,7 +175,7 @@ final class JobSearch {
       if (hasOrigin(null)
           && isInGroup(job.group())
           && (matches(job.id()) || matches(job.error()) || matches(job.group()))) {
-        found.add(new Found(job.id(), job.priority(), job.finishedAt(), job.error()));
+        found.add(new Found(job.id(), job.priority(), job.finishedAt(), job.error(), null));
       }
     }
 

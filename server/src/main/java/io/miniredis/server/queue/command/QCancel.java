@@ -13,13 +13,14 @@ import io.miniredis.server.queue.value.ResultWaiters;
 /**
  * Removes jobs in any state, and replies with their number. Their ids are free again, also in a
  * queue with DEDUP. A consumer that has leased one of them gets NOTLEASED at its next Q.EXTEND,
- * Q.DONE or Q.FAIL. Their unfinished children are cancelled too.
+ * Q.DONE or Q.FAIL. Their unfinished children are cancelled too. With IFDEQ, it removes one job,
+ * and only if that has this {@linkplain JobDigest digest}.
  *
- * <p>Checked: the key's type.
+ * <p>Checked in this order: the digest, the key's type.
  */
 final class QCancel implements Command {
   static final CommandSpec Q_CANCEL =
-      CommandSpec.queue("Q.CANCEL", -3, "key id [id ...]")
+      CommandSpec.queue("Q.CANCEL", -3, "key <id [id ...] | id IFDEQ digest>")
           .deletesFrom(1)
           .fast()
           .followsLinks()
@@ -27,10 +28,12 @@ final class QCancel implements Command {
 
   @Override
   public void execute(Call call) {
+    String digest = call.argc() == 5 && call.argIs(3, "IFDEQ") ? JobDigest.parse(call, 4) : null;
+    int end = digest == null ? call.argc() : 3;
     QueueValue queue = call.find(1, QueueValue.TYPE);
     int n = 0;
-    for (int i = 2; queue != null && i < call.argc(); i++) {
-      QueueJob job = queue.find(call.arg(i));
+    for (int i = 2; queue != null && i < end; i++) {
+      QueueJob job = JobDigest.find(call, queue, i, digest);
       if (job != null) {
         cancel(call, queue, job);
         n++;

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Makes a dead job ready again, with its deliveries counted anew, or a delayed or sleeping one
  * ready at once; with ALL, all dead jobs. A dead letter that is not leased goes back to the queue
  * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
- * job that is not retried keeps its own.
+ * job that is not retried keeps its own. With IFDEQ, the job must have that {@linkplain JobDigest
+ * digest}.
  *
  * <p>GROUP restricts ALL to one job group, in the order of the deaths, and ORIGIN to the letters of
  * one queue. WAKE retries no dead job, but ends the backoff of the group's failed ones.
@@ -55,7 +56,7 @@ final class QRetry implements Command {
       CommandSpec.queue(
               "Q.RETRY",
               -3,
-              "key <id [FROM step] [PAYLOAD payload] | ALL [GROUP name [WAKE]] [ORIGIN queue] [FROM step]>")
+              "key <id [FROM step] [PAYLOAD payload] [IFDEQ digest] | ALL [GROUP name [WAKE]] [ORIGIN queue] [FROM step]>")
           .updates(1)
           .locksAll() // letters come from any queue
           .docs(
@@ -79,7 +80,7 @@ final class QRetry implements Command {
       wake(call, queue, Objects.requireNonNull(options.group));
       return;
     }
-    QueueJob job = options.all ? null : queue.find(call.arg(2));
+    QueueJob job = options.all ? null : JobDigest.find(call, queue, 2, options.digest);
     List<QueueJob> jobs = options.all ? select(queue, options) : new ArrayList<>();
     if (job != null) {
       jobs.add(job);
@@ -139,9 +140,7 @@ final class QRetry implements Command {
 
   /** Jobs that hold their group return to its front, so they go last and in reverse. */
   private static void reverseHolders(QueueValue queue, List<QueueJob> jobs) {
-    Predicate<QueueJob> holds =
-        job ->
-            job.origin() == null && queue.holdsGroupIfDead(job) && queue.options().ordersGroups();
+    Predicate<QueueJob> holds = job -> GroupOrder.returnsToFront(queue, job);
     Deque<QueueJob> holding = new ArrayDeque<>();
     jobs.stream().filter(holds).forEach(holding::push);
     jobs.removeIf(holds);

@@ -18,6 +18,7 @@ final class QRetryOptions {
   @Nullable Slice step;
   @Nullable Slice group;
   @Nullable String origin; // one character per byte
+  @Nullable String digest;
   boolean wakes;
 
   QRetryOptions(Call call) {
@@ -26,7 +27,7 @@ final class QRetryOptions {
     while (options.hasNext()) {
       read(call, options);
     }
-    if (payload != null && all) {
+    if ((payload != null || digest != null) && all) {
       throw CommandError.SYNTAX;
     }
     if (wakes && (!all || group == null || origin != null || step != null)) {
@@ -49,6 +50,8 @@ final class QRetryOptions {
       group = QueueArguments.groupName(call, options.value());
     } else if (origin == null && options.option("ORIGIN")) {
       origin = call.arg(options.value()).toString();
+    } else if (digest == null && options.option("IFDEQ")) {
+      digest = JobDigest.parse(call, options.value());
     } else if (!wakes && options.accept("WAKE")) {
       wakes = true;
     } else {

@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Right;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.JobAttribute;
@@ -17,7 +18,7 @@ import io.miniredis.server.value.bytes.Slice;
 /**
  * Changes the payload, priority or delay of a ready or delayed job. It keeps its deliveries, errors
  * and backoff, unless RESET is given. Replies with 1, or 0 if there is no such job. DELAY 0 makes a
- * delayed job ready.
+ * delayed job ready. With IFDEQ, the job must have that {@linkplain JobDigest digest}.
  *
  * <p>Checked in this order: the options in their order, for PAYLOAD the right to put jobs (NOPERM),
  * the key's type, the job, that the queue has priorities if one is given.
@@ -26,7 +27,8 @@ final class QUpdate implements Command {
   private static final int FIRST = 3;
 
   static final CommandSpec Q_UPDATE =
-      CommandSpec.queue("Q.UPDATE", -4, "key id <[PAYLOAD p] [PRIORITY p] [DELAY ms] [RESET]>")
+      CommandSpec.queue(
+              "Q.UPDATE", -4, "key id <[PAYLOAD p] [PRIORITY p] [DELAY ms] [RESET]> [IFDEQ digest]")
           .updates(1)
           .denyOom()
           .fast()
@@ -41,6 +43,7 @@ final class QUpdate implements Command {
     int priority = 0;
     long delay = -1;
     boolean reset = false;
+    String digest = null;
     OptionReader options = call.options(FIRST);
     while (options.hasNext()) {
       if (options.option("PAYLOAD")) {
@@ -53,12 +56,17 @@ final class QUpdate implements Command {
         delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
       } else if (options.accept("RESET")) {
         reset = true;
+      } else if (options.option("IFDEQ")) {
+        digest = JobDigest.parse(call, options.value());
       } else {
         throw QueueArguments.unexpected(options.word());
       }
     }
+    if (payload == 0 && priority == 0 && delay < 0 && !reset) {
+      throw CommandError.SYNTAX;
+    }
     QueueValue queue = call.find(1, QueueValue.TYPE);
-    QueueJob job = queue == null ? null : queue.find(call.arg(2));
+    QueueJob job = queue == null ? null : JobDigest.find(call, queue, 2, digest);
     if (queue == null || job == null || !job.isWaiting()) {
       call.reply().integer(0);
       return;

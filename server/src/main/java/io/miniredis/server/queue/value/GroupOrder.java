@@ -46,6 +46,29 @@ public final class GroupOrder {
     return sorted(group, job -> job.state == JobState.DEAD || job.origin() != null, BY_DEATH);
   }
 
+  /** Whether a retry puts the job at the front of its group, which it holds. */
+  public static boolean returnsToFront(QueueValue queue, QueueJob job) {
+    return job.state == JobState.DEAD
+        && job.origin() == null
+        && queue.holdsGroupIfDead(job)
+        && queue.options().ordersGroups();
+  }
+
+  /**
+   * The sort key for a client that retries the jobs of one state one by one, and must leave each
+   * group in the order that Q.RETRY ALL GROUP would. {@link #retryTieBreaker} orders equal keys.
+   */
+  public static long retryRank(QueueValue queue, QueueJob job) {
+    if (job.origin() != null) {
+      return 2 * diedAt(job) + (job.waitsForGroup() ? 1 : 0); // as BY_DEATH
+    }
+    return returnsToFront(queue, job) ? -job.rank() : job.rank();
+  }
+
+  public static long retryTieBreaker(QueueJob job) {
+    return job.origin() == null ? job.putAt() : job.rank();
+  }
+
   private static long diedAt(QueueJob job) {
     JobOrigin origin = job.origin();
     return origin == null ? QueueJobs.diedAt(job) : job.putAt() + origin.died();

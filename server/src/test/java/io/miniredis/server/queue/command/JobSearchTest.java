@@ -72,6 +72,21 @@ class JobSearchTest extends QueueTestBase {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {1, 500})
+  void aTracebackIsSummedUpByItsExceptionEvenIfItIsTruncated(int frames) {
+    String traceback =
+        "Traceback (most recent call last):"
+            + "\n  File \"mail.py\", line 7, in send\n    smtp.send(to)".repeat(frames);
+    String error = traceback + "\nOSError: reset\n\n" + traceback + "\nKeyError:to\nDetail: x\n";
+    send("Q.PUT q a");
+    send("Q.GET q");
+    client.send("Q.FAIL", "q", "1", "DEAD", "ERROR", error);
+
+    assertThat(send("Q.PEEK q CURSOR 0 WITHDETAILS")).endsWith(" KeyError:to]]]");
+    assertThat(send("Q.JOB q 1")).hasSizeLessThan(10_000);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"x", "0 COUNT 0", "0 STATE LOST", "0 MATCH", "0 TYPE a"})
   void refusesBadArguments(String arguments) {
     assertThat(send("Q.PEEK q CURSOR " + arguments)).startsWith("-ERR");
