@@ -32,14 +32,26 @@ interface Calls {
 /** The requests that are answered with one event in each line. */
 interface Streams {
   keys: { parameters: KeyQuery; event: TreeLevel };
-  'delete-keys': { parameters: KeyFilter & Confirmed; event: BulkProgress };
+  'key-names': {
+    parameters: KeyFilter;
+    event: Partial<Walk & { names: Bytes[]; tooLong: number }>;
+  };
+  'delete-keys': { parameters: { names: Bytes[] }; event: PageReport };
   jobs: { parameters: JobFilter & JobPage; event: FoundJobs };
-  groups: { parameters: { key: Bytes; pattern: Bytes }; event: FoundGroups };
+  groups: { parameters: TextMatch & { key: Bytes }; event: FoundGroups };
   download: {
     parameters: { command: Command };
     event: Walk & { rest?: Bytes; next?: (Bytes | null)[] };
   };
-  'change-jobs': { parameters: JobFilter & Confirmed; event: BulkProgress };
+  'job-names': { parameters: JobFilter; event: Partial<Walk & { jobs: CountedJob[] }> };
+  'change-jobs': {
+    parameters: { key: Bytes; action: JobAction; jobs: Bytes[][] };
+    event: PageReport;
+  };
+  'purge-effects': {
+    parameters: { key: Bytes; group?: Bytes; state?: JobState; erase: boolean };
+    event: PurgeEffects;
+  };
   monitor: { parameters: { text?: Bytes }; event: Batch<MonitorEntry> };
   subscribe: { parameters: { pattern: Bytes } | { channel: Bytes }; event: Batch<ChannelMessage> };
   terminal: {
@@ -98,24 +110,25 @@ interface HealthProblem {
   nodes: string[];
 }
 
-type KeyFilter = { prefix: Bytes; pattern: Bytes; type?: string };
+/** A search, in the form of TextMatch.java. */
+type TextMatch = { pattern: Bytes; spellings?: Bytes[][] };
+
+type KeyFilter = TextMatch & { prefix: Bytes; type?: string };
 type KeyQuery = KeyFilter & {
   delimiter?: Bytes;
   after?: Bytes;
   flat?: boolean;
   bySize?: boolean;
-  countOnly?: true;
 };
 
 type JobAction = 'retry' | 'start' | 'cancel';
-type JobFilter = {
+type JobFilter = TextMatch & {
   key: Bytes;
-  state: JobState;
-  pattern: Bytes;
+  state?: JobState;
   error?: Bytes;
+  except?: Bytes[];
   group?: Bytes;
   origin?: Bytes;
-  action?: JobAction;
 };
 type JobPage = { skip?: number; size?: number; fromEnd?: boolean };
 type ErrorLine = { error: Bytes; count: number };
@@ -123,10 +136,24 @@ type ErrorGroup = ErrorLine & { lines: ErrorLine[] };
 type FoundGroups = Walk & { count: number; groups: JobGroupInfo[] };
 
 /** `errors` has the largest groups, and `failed` counts the jobs of all groups. */
-type FoundJobs = Walk & { count: number; ids: Bytes[]; errors: ErrorGroup[]; failed: number };
+type FoundJobs = Walk & {
+  count: number;
+  ids: Bytes[];
+  errors: ErrorGroup[];
+  failed: number;
+  withoutError: number;
+  isEstimate: boolean;
+};
 
-/** What the user has seen before a change: the count, and the names if all were listed. */
-type Confirmed = { limit: number; only?: Bytes[] };
+type CountedJob = [id: Bytes, digest: string, rank: number, tieBreaker: number];
+
+/** `origins` and `childQueues` name only the first queues that the user may read. */
+interface PurgeEffects extends Walk {
+  letters: number;
+  origins: [queue: Bytes, letters: number][];
+  children: number;
+  childQueues: Bytes[];
+}
 
 interface TreeLevel extends Walk {
   keys: number;
@@ -144,12 +171,11 @@ interface TreeNode {
   bytes: number;
 }
 
-interface BulkProgress extends Walk {
-  changed: number;
-  failed: number;
-  error: Bytes;
-  stopped: boolean;
-}
+/** What has become of the names of a bulk action. `error` is that of the last refusal. */
+type BulkCounts = Record<'changed' | 'skipped' | 'failed' | 'unknown', number> & { error: Bytes };
+
+/** The last event of BulkChange. An empty one precedes it, before anything is changed. */
+type PageReport = BulkCounts & { stopped: boolean; complete?: true };
 
 type Batch<Entry> = { entries: Entry[]; skipped: number; coversShardChannel?: boolean };
 type ObservedCommand = { client: Bytes; database: number; command: Bytes[] };

@@ -57,6 +57,8 @@ interface Replies
   'Q.INFO': QueueInfo;
   'Q.JOB': QueueJob | null;
   'Q.PEEK': QueueJob[];
+  'Q.PURGE': number;
+  'Q.RETRY': number;
   'Q.PUT': Stored | number;
   'Q.STEPS': JobStep[] | null;
   'Q.TRIGGER': Stored | number;
@@ -116,6 +118,7 @@ interface QueueInfo
   'groups-held': number;
   groupleased: number;
   groupdead: 'skip' | 'hold';
+  groupsize?: number;
   grouprate: number;
   groupwindow: number;
   maxleased: number;
@@ -171,7 +174,10 @@ interface QueueJob extends Omit<GroupWait, 'waits-for'> {
   consumer?: Stored;
   headers?: Bytes[];
   origin?: Stored;
+  'origin-id'?: Stored;
   'origin-deliveries'?: number;
+  digest?: string;
+  'retry-order'?: [rank: number, tieBreaker: number];
   progress?: number;
   'progress-message'?: Bytes;
   attempts?: JobAttempt[];

@@ -1,100 +1,110 @@
 package io.miniredis.console.api;
 
+import io.miniredis.console.http.Parameters;
+import io.miniredis.console.http.Refusal;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a command for each key or job that a scan finds, up to the {@code limit} of the request.
- * That is the count which the user has confirmed. If the user has seen all their names, the request
- * has them as {@code only}, and no other key or job is changed.
+ * Changes one page of the keys or jobs that the user has confirmed. The browser has got their names
+ * from {@link KeyScan#names} or {@link JobScan#names}, and keeps them, so nothing else is changed,
+ * and the server never holds more than a page.
+ *
+ * <p>Each name counts as {@code changed}, {@code skipped} (it is gone, or no longer the job that
+ * was counted), {@code failed} or {@code unknown}. If the node can make no changes at present, the
+ * reply is {@code stopped}: the browser must send no further page, which could overtake this one.
  */
-final class BulkChange implements CursorWalk.Visitor {
-  private final RoutingClient client;
-  private final Predicate<RespValue> isVisible;
-  private final Function<String, List<String>> command;
-  private final UnaryOperator<RespValue> nameOf;
-  private final @Nullable Set<String> only;
-  private final int limit;
-  private boolean stopped;
-  private boolean skipped;
+final class BulkChange {
   private long changed;
+  private long skipped;
   private long failed;
+  private long unknown;
+  private boolean stopped;
   private String error = "";
 
+  private BulkChange() {}
+
+  /** Deletes the keys {@code names}. */
+  static void deleteKeys(UserRequest request) throws IOException {
+    List<String> names = request.parameters().command("names");
+    new BulkChange().run(request, names.stream().map(key -> List.of("UNLINK", key)).toList());
+  }
+
   /**
-   * Creates a change.
-   *
-   * @param nameOf returns the name or id in an element of the scan
-   * @param command makes a command that replies with the number of its changes
+   * Applies the {@code action} in order to the {@code jobs}, each of which is an id and a digest.
    */
-  BulkChange(
-      UserRequest request,
-      Predicate<RespValue> isVisible,
-      UnaryOperator<RespValue> nameOf,
-      Function<String, List<String>> command) {
-    this.client = request.client();
-    this.limit =
-        request.parameters().has("limit")
-            ? request.parameters().number("limit")
-            : Integer.MAX_VALUE;
-    this.only =
-        request.parameters().has("only") ? Set.copyOf(request.parameters().command("only")) : null;
-    this.isVisible = isVisible;
-    this.nameOf = nameOf;
-    this.command = command;
+  static void changeJobs(UserRequest request) throws IOException {
+    Parameters parameters = request.parameters();
+    String key = parameters.text("key");
+    Function<List<String>, List<String>> command =
+        switch (parameters.text("action")) {
+          case "retry" -> job -> List.of("Q.RETRY", key, job.get(0), "IFDEQ", job.get(1));
+          case "start" ->
+              job -> List.of("Q.UPDATE", key, job.get(0), "DELAY", "0", "IFDEQ", job.get(1));
+          case "cancel" -> job -> List.of("Q.CANCEL", key, job.get(0), "IFDEQ", job.get(1));
+          default -> throw new Refusal(400, "The action must be retry, start or cancel.");
+        };
+    List<List<String>> jobs = parameters.commands("jobs");
+    if (jobs.stream().anyMatch(job -> job.size() != 2)) {
+      throw new Refusal(400, "Each job must be an id and a digest.");
+    }
+    requireDigests(request);
+    new BulkChange().run(request, jobs.stream().map(command).toList());
   }
 
-  @Override
-  public void visit(List<RespValue> found) throws IOException {
-    List<List<String>> commands = new ArrayList<>();
-    for (RespValue name : found.stream().filter(isVisible).map(nameOf).toList()) {
-      if (only != null && !only.contains(name.text())) {
-        skipped = true;
-      } else if (changed + failed + commands.size() >= limit) {
-        stopped = true;
-      } else if (name.omitted() == 0) {
-        commands.add(command.apply(name.text()));
-      } else {
-        fail("A name is too long for the console.");
-      }
+  /**
+   * Refuses the request if the leader of the queue does not know digests. Its Q.CANCEL would take
+   * the condition for further ids, and cancel the job in any case.
+   */
+  static void requireDigests(UserRequest request) throws IOException {
+    String key = request.parameters().text("key");
+    RespValue reply = request.client().call(List.of("Q.JOB", key, "0", "WITHDIGEST"));
+    if (reply.isError() && reply.text().startsWith("ERR wrong number of arguments")) {
+      throw new Refusal(
+          422,
+          "The leader runs an older release, which cannot check a job before it changes it."
+              + " Finish the upgrade, or use the console of the leader.");
     }
-    for (RespValue reply : client.pipeline(commands.subList(0, Math.min(1, commands.size())))) {
-      count(reply); // alone, since a replica closes the connection after its refusal
-    }
-    for (RespValue reply : client.pipeline(commands.stream().skip(1).toList())) {
-      count(reply);
-    }
+    reply.orRefuse();
   }
 
-  @Override
-  public boolean hasStopped() {
-    return stopped;
+  private void run(UserRequest request, List<List<String>> commands) throws IOException {
+    // Browsers repeat a request whose connection ends before the first byte of the response.
+    request.exchange().emit(Map.of());
+    // The first goes alone, since a replica closes the connection after its refusal.
+    RespValue first = request.client().call(commands.get(0));
+    count(first);
+    if (!first.text().startsWith("READONLY")) {
+      request.client().pipeline(commands.subList(1, commands.size())).forEach(this::count);
+    }
+    request
+        .exchange()
+        .emit(
+            Map.of(
+                "changed", changed,
+                "skipped", skipped,
+                "failed", failed,
+                "unknown", unknown,
+                "stopped", stopped,
+                "error", error,
+                "complete", true));
   }
 
   private void count(RespValue reply) {
-    if (reply.text().startsWith("READONLY")) {
-      reply.orRefuse();
-    } else if (reply.isError()) {
-      fail(reply.text());
+    if (!reply.isError()) {
+      changed += reply.number();
+      skipped += 1 - reply.number();
+      return;
     }
-    changed += reply.number();
-  }
-
-  private void fail(String message) {
-    failed++;
-    error = message;
-  }
-
-  @Override
-  public Map<String, Object> report() {
-    return Map.of(
-        "changed", changed, "failed", failed, "error", error, "stopped", stopped || skipped);
+    error = reply.text();
+    if (error.endsWith("the outcome is unknown") || error.endsWith("The command may have run.")) {
+      unknown++;
+    } else {
+      failed++;
+    }
+    // These errors concern one key or job, and all others the node.
+    stopped |= unknown > 0 || !(error.startsWith("ERR") || error.startsWith("NOPERM"));
   }
 }

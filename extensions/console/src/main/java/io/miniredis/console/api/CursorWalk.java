@@ -21,18 +21,15 @@ final class CursorWalk {
   interface Visitor {
     void visit(List<RespValue> found) throws IOException;
 
-    /** Whether the walk ends before its cursor does. */
-    default boolean hasStopped() {
-      return false;
-    }
-
     /** The heap that it keeps between the steps. */
     default long heapBytes() {
       return 0;
     }
 
     /** The result so far. */
-    Map<String, Object> report() throws IOException;
+    default Map<String, Object> report() throws IOException {
+      return Map.of();
+    }
   }
 
   private CursorWalk() {}
@@ -61,7 +58,7 @@ final class CursorWalk {
         request.exchange().emit(report(request, visitor));
         lastReport = ticker.nanos();
       }
-    } while (!cursor.equals("0") && !visitor.hasStopped());
+    } while (!cursor.equals("0"));
     Map<String, Object> result = report(request, visitor);
     result.put("complete", true);
     request.exchange().emit(result);

@@ -8,9 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Counts failed jobs by the class of their exception, and within that by the first line of their
- * error. An error that names no class is a group of its own. Lines that differ only in ids or mail
- * addresses count as one. Short numbers are not IDs, since they distinguish status 404 from 500.
+ * Counts failed jobs by the class of their exception, and within that by the line of their error
+ * that the server sends. An error that names no class is a group of its own. Lines count as one if
+ * they differ only in mail, IP or memory addresses, UUIDs, or numbers of six or more digits.
+ * Shorter numbers stay, since they are the status codes, error codes and ports that tell errors
+ * apart.
  */
 final class ErrorGroups {
   private static final int MAX_LISTED = 20;
@@ -20,7 +22,9 @@ final class ErrorGroups {
       Pattern.compile(
           "(?<![\\w.+-])[\\w.+-]++@[\\w-]++\\.[\\w.-]*\\w"
               + "|\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"
-              + "|\\b(?=[a-f]*\\d)[\\da-f]{8,}\\b|\\d{4,}");
+              + "|(?<![\\w.])\\d{1,3}(?:\\.\\d{1,3}){3}(?!\\.?\\d)"
+              + "|0x\\p{XDigit}{9,}" // a shorter one may be an error code
+              + "|(?<!0x|\\d)\\d{6,}");
 
   /** A qualified class name, or a simple one as Python and JavaScript print them. */
   private static final Pattern EXCEPTION_CLASS =
@@ -57,6 +61,11 @@ final class ErrorGroups {
   /** The number of jobs with an error. */
   long total() {
     return classes.total;
+  }
+
+  /** Whether there were too many names to count each, so that some counts may be too low. */
+  boolean isEstimate() {
+    return classes.isEstimate || lines.isEstimate;
   }
 
   long heapBytes() {
@@ -105,9 +114,11 @@ final class ErrorGroups {
     private final Map<String, Long> byName = new HashMap<>();
     private long total;
     private long totalAtPruning;
+    private boolean isEstimate;
 
     void add(String name) {
       total++;
+      isEstimate |= byName.size() >= MAX_NAMES;
       if (byName.size() >= MAX_NAMES && total - totalAtPruning >= MAX_NAMES) {
         byName.values().removeIf(count -> count == 1);
         totalAtPruning = total;

@@ -19,6 +19,8 @@ final class GroupScan implements CursorWalk.Visitor {
   private static final int MAX_LISTED = 50;
   private static final int BYTES_PER_GROUP = 2048; // without its name
   private static final List<String> RISING_URGENCY = List.of("retry", "pause", "dead");
+  private static final List<String> STATES =
+      List.of("ready", "delayed", "leased", "suspended", "dead");
 
   private record Group(String name, int urgency, long jobs, RespValue reply) {}
 
@@ -28,13 +30,17 @@ final class GroupScan implements CursorWalk.Visitor {
               .thenComparingLong(Group::jobs)
               .reversed()
               .thenComparing(Group::name));
+  private final TextMatch text;
   private long count;
 
-  private GroupScan() {}
+  private GroupScan(Parameters parameters) {
+    text = new TextMatch(parameters);
+  }
 
   /** Streams the number of the groups, and the maps of the first ones. */
   static void find(UserRequest request) throws IOException {
-    CursorWalk.run(request, cursor -> step(request.parameters(), cursor), new GroupScan());
+    CursorWalk.run(
+        request, cursor -> step(request.parameters(), cursor), new GroupScan(request.parameters()));
   }
 
   private static List<String> step(Parameters parameters, String cursor) {
@@ -50,8 +56,11 @@ final class GroupScan implements CursorWalk.Visitor {
   @Override
   public void visit(List<RespValue> groups) {
     for (RespValue reply : groups) {
-      count++;
-      kept.add(parse(reply));
+      Group group = parse(reply);
+      if (text.isIn(group.name)) {
+        count++;
+        kept.add(group);
+      }
       if (kept.size() > MAX_LISTED) {
         kept.pollLast();
       }
@@ -59,19 +68,11 @@ final class GroupScan implements CursorWalk.Visitor {
   }
 
   private static Group parse(RespValue reply) {
-    String name = "";
-    int urgency = -1;
-    long jobs = 0;
-    for (int i = 0; i + 1 < reply.elements().size(); i += 2) {
-      RespValue value = reply.get(i + 1);
-      switch (reply.get(i).text()) {
-        case "name" -> name = value.text();
-        case "waits-for" -> urgency = RISING_URGENCY.indexOf(value.text());
-        case "ready", "delayed", "leased", "suspended", "dead" -> jobs += value.number();
-        default -> {}
-      }
-    }
-    return new Group(name, urgency, jobs, reply);
+    return new Group(
+        reply.field("name").text(),
+        RISING_URGENCY.indexOf(reply.field("waits-for").text()),
+        STATES.stream().mapToLong(state -> reply.field(state).number()).sum(),
+        reply);
   }
 
   @Override

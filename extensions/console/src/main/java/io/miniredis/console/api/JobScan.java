@@ -10,19 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
- * Scans the jobs of the queue {@code key} that have the {@code state}, match {@code pattern}, and
- * belong to the {@linkplain ErrorGroups group} {@code error}. {@code group} and {@code origin}
- * select a job group, and the dead letters of one queue.
+ * Scans the jobs that a {@link JobFilter} selects.
  *
  * <p>A scan has no order, and sorting a large queue would stall the server. So the order is made
  * here: of all jobs, only those up to the end of the requested page are kept.
  */
 final class JobScan implements CursorWalk.Visitor {
-  private static final String JOBS_PER_STEP = "250";
-  private static final String JOBS_PER_SEARCH_STEP = "100"; // each may have a KiB of text
   private static final int MAX_LISTED = 100;
   private static final int BYTES_PER_JOB = 128; // without its id
 
@@ -35,7 +30,7 @@ final class JobScan implements CursorWalk.Visitor {
           .thenComparingInt(job -> job.id.length())
           .thenComparing(Job::id);
 
-  private final Parameters parameters;
+  private final JobFilter filter;
   private final boolean byPriority;
   private final boolean fromEnd;
   private final int skip;
@@ -44,11 +39,13 @@ final class JobScan implements CursorWalk.Visitor {
   private final ErrorGroups errors = new ErrorGroups();
   private long keptBytes;
   private long count;
+  private long withoutError;
 
-  private JobScan(Parameters parameters) {
+  private JobScan(UserRequest request) {
+    Parameters parameters = request.parameters();
     String state = parameters.text("state");
     boolean newestFirst = state.equals("dead") || state.equals("finished");
-    this.parameters = parameters;
+    this.filter = new JobFilter(request);
     this.byPriority = state.equals("ready");
     this.fromEnd = parameters.isTrue("fromEnd");
     this.skip = parameters.number("skip");
@@ -65,69 +62,46 @@ final class JobScan implements CursorWalk.Visitor {
    * the first {@code skip}, or with {@code fromEnd} before the last {@code skip}.
    */
   static void find(UserRequest request) throws IOException {
-    CursorWalk.run(request, steps(request.parameters()), new JobScan(request.parameters()));
+    JobScan scan = new JobScan(request);
+    CursorWalk.run(request, scan.filter.steps("WITHDETAILS"), scan);
   }
 
-  /** Applies the {@code action} to the jobs, and streams their number. */
-  static void change(UserRequest request) throws IOException {
-    Parameters parameters = request.parameters();
-    String key = parameters.text("key");
-    Function<String, List<String>> command =
-        switch (parameters.text("action")) {
-          case "retry" -> id -> List.of("Q.RETRY", key, id);
-          case "start" -> id -> List.of("Q.UPDATE", key, id, "DELAY", "0");
-          case "cancel" -> id -> List.of("Q.CANCEL", key, id);
-          default -> throw new Refusal(400, "The action must be retry, start or cancel.");
-        };
+  /**
+   * Streams the {@code jobs} for a {@link BulkChange}. Each is an id, a digest, and two numbers
+   * that give the order of the changes.
+   */
+  static void names(UserRequest request) throws IOException {
+    BulkChange.requireDigests(request);
+    JobFilter filter = new JobFilter(request);
     CursorWalk.run(
         request,
-        steps(parameters),
-        new BulkChange(
-            request, job -> isInGroup(parameters, errorOf(job)), job -> job.get(0), command));
+        filter.steps("WITHDIGESTS"),
+        found -> {
+          List<?> jobs =
+              filter.withText(found).stream()
+                  .filter(job -> filter.acceptsError(JobFilter.errorOf(job)))
+                  .map(JobScan::target)
+                  .toList();
+          if (!jobs.isEmpty()) {
+            request.exchange().emit(Map.of("jobs", jobs));
+          }
+        });
   }
 
-  private static Function<String, List<String>> steps(Parameters parameters) {
-    String count = parameters.text("pattern").isEmpty() ? JOBS_PER_STEP : JOBS_PER_SEARCH_STEP;
-    return cursor -> {
-      List<String> command =
-          new ArrayList<>(
-              List.of(
-                  "Q.PEEK",
-                  parameters.text("key"),
-                  "CURSOR",
-                  cursor,
-                  "COUNT",
-                  count,
-                  "WITHDETAILS"));
-      if (!parameters.text("state").isEmpty()) {
-        command.addAll(List.of("STATE", parameters.text("state")));
-      }
-      if (!parameters.text("pattern").isEmpty()) {
-        command.addAll(List.of("MATCH", parameters.text("pattern")));
-      }
-      for (String filter : List.of("group", "origin")) {
-        if (parameters.has(filter)) {
-          command.addAll(List.of(filter, parameters.text(filter)));
-        }
-      }
-      return command;
-    };
-  }
-
-  private static String errorOf(RespValue job) {
-    return ErrorGroups.nameOf(job.get(3).text());
-  }
-
-  private static boolean isInGroup(Parameters parameters, String error) {
-    return !parameters.has("error") || ErrorGroups.isIn(parameters.text("error"), error);
+  private static List<Object> target(RespValue job) {
+    if (job.elements().size() < 7) {
+      throw new Refusal(400, "A finished job cannot be changed.");
+    }
+    return List.of(job.get(0).text(), job.get(4).text(), job.get(5).number(), job.get(6).number());
   }
 
   @Override
-  public void visit(List<RespValue> jobs) {
-    for (RespValue job : jobs) {
-      String error = errorOf(job);
+  public void visit(List<RespValue> jobs) throws IOException {
+    for (RespValue job : filter.withText(jobs)) {
+      String error = JobFilter.errorOf(job);
       errors.add(error);
-      if (isInGroup(parameters, error)) {
+      withoutError += error.isEmpty() ? 1 : 0;
+      if (filter.acceptsError(error)) {
         count++;
         keep(new Job(job.get(0).text(), byPriority ? job.get(1).number() : 0, job.get(2).number()));
       }
@@ -156,6 +130,18 @@ final class JobScan implements CursorWalk.Visitor {
     if (fromEnd) {
       Collections.reverse(ids);
     }
-    return Map.of("count", count, "ids", ids, "errors", errors.largest(), "failed", errors.total());
+    return Map.of(
+        "count",
+        count,
+        "ids",
+        ids,
+        "errors",
+        errors.largest(),
+        "failed",
+        errors.total(),
+        "withoutError",
+        withoutError,
+        "isEstimate",
+        errors.isEstimate());
   }
 }

@@ -19,12 +19,12 @@ final class KeyScan implements CursorWalk.Visitor {
 
   private final UserRequest request;
   private final TreeLevel level;
-  private final boolean measures;
+  private final Predicate<RespValue> isVisible;
 
   private KeyScan(UserRequest request) {
     Parameters parameters = request.parameters();
     this.request = request;
-    this.measures = !parameters.isTrue("countOnly");
+    this.isVisible = isVisible(request);
     this.level =
         new TreeLevel(
             parameters.text("prefix"),
@@ -40,12 +40,23 @@ final class KeyScan implements CursorWalk.Visitor {
     CursorWalk.run(request, steps(request), new KeyScan(request));
   }
 
-  /** Deletes the keys, and streams their number. */
-  static void delete(UserRequest request) throws IOException {
+  /**
+   * Streams the {@code names} of the keys for a {@link BulkChange}, and the number of those that
+   * are {@code tooLong} to be read whole.
+   */
+  static void names(UserRequest request) throws IOException {
+    Predicate<RespValue> isVisible = isVisible(request);
     CursorWalk.run(
         request,
         steps(request),
-        new BulkChange(request, isVisible(request), key -> key, key -> List.of("UNLINK", key)));
+        found -> {
+          List<RespValue> keys = found.stream().filter(isVisible).toList();
+          List<String> names =
+              keys.stream().filter(key -> key.omitted() == 0).map(RespValue::text).toList();
+          if (!keys.isEmpty()) {
+            request.exchange().emit(Map.of("names", names, "tooLong", keys.size() - names.size()));
+          }
+        });
   }
 
   private static Function<String, List<String>> steps(UserRequest request) {
@@ -65,8 +76,10 @@ final class KeyScan implements CursorWalk.Visitor {
   /** A pattern cannot be checked against the mere beginning of a name. */
   private static Predicate<RespValue> isVisible(UserRequest request) {
     String prefix = request.parameters().text("prefix");
+    TextMatch text = new TextMatch(request.parameters());
     return key ->
         key.text().startsWith(prefix)
+            && text.isIn(key.text())
             && (key.omitted() == 0
                 ? request.permissions().mayRead(key.text())
                 : request.permissions().mayReadAllKeys());
@@ -74,11 +87,10 @@ final class KeyScan implements CursorWalk.Visitor {
 
   @Override
   public void visit(List<RespValue> found) throws IOException {
-    List<RespValue> keys = found.stream().filter(isVisible(request)).toList();
+    List<RespValue> keys = found.stream().filter(isVisible).toList();
     List<List<String>> commands =
         keys.stream().map(key -> List.of("MEMORY", "USAGE", key.text())).toList();
-    boolean withSizes =
-        measures && !keys.isEmpty() && request.permissions().mayRun(commands.get(0));
+    boolean withSizes = !keys.isEmpty() && request.permissions().mayRun(commands.get(0));
     List<RespValue> sizes = withSizes ? request.client().pipeline(commands) : List.of();
     for (int i = 0; i < keys.size(); i++) {
       RespValue key = keys.get(i);

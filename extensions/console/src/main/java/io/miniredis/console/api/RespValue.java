@@ -37,6 +37,16 @@ record RespValue(char type, String text, List<RespValue> elements, long omitted)
     return elements.get(index);
   }
 
+  /** The value of a map's field; nil if there is none. */
+  RespValue field(String name) {
+    for (int i = 0; i + 1 < elements.size(); i += 2) {
+      if (get(i).text.equals(name)) {
+        return get(i + 1);
+      }
+    }
+    return new RespValue('_', "", List.of(), 0);
+  }
+
   /** The value of an integer; 0 for any other type. */
   long number() {
     return type == ':' ? Long.parseLong(text) : 0;

@@ -13,9 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ErrorGroupsTest {
   @ParameterizedTest
   @CsvSource({
-    "order 70012 is locked, order # is locked",
+    "order 700123 is locked, order # is locked",
     "no user 3f2b8c1e-aaaa-4bcd-9e0f-0123456789ab, no user #",
-    "blob 9fceb02d0ae5 is gone, blob # is gone",
+    "blob 9fceb02d0ae5 is gone, blob 9fceb02d0ae5 is gone",
+    "MySQL error 1213, MySQL error 1213",
+    "10.0.0.17:54321 refused, #:54321 refused",
+    "<Mail at 0x7f3a2c1b9d60> failed with 0x80070005, <Mail at #> failed with 0x80070005",
     "mailbox user7@example.org is full., mailbox # is full.",
     "HTTP 503 from Base64Decoder, HTTP 503 from Base64Decoder"
   })
@@ -49,6 +52,7 @@ class ErrorGroupsTest {
     IntStream.range(0, 20).forEach(i -> groups.add("IOException: reset"));
 
     assertThat(groups.largest()).map(group -> group.get("count")).containsExactly(26L, 20L);
+    assertThat(groups.isEstimate()).isFalse();
     assertThat(groups.largest().get(1))
         .containsEntry("lines", List.of(Map.of("error", "IOException: reset", "count", 20L)));
   }
@@ -60,6 +64,7 @@ class ErrorGroupsTest {
 
     assertThat(groups.largest().get(0)).containsEntry("error", "full");
     assertThat(groups.total()).isEqualTo(20_000);
+    assertThat(groups.isEstimate()).isTrue();
     assertThat(groups.heapBytes()).isLessThan(1 << 20);
   }
 }

@@ -84,8 +84,10 @@ class ConsoleAccessTest {
     assertThat(page.post("queues", "{}").body()).contains("cart:jobs");
     assertThat(page.post("slow-log", "{}").statusCode()).isEqualTo(403);
     assertThat(page.post("kill-script", "{'node':'a:1'}").statusCode()).isEqualTo(403);
-    page.post("delete-keys", "{}");
-    page.post("change-jobs", "{'key':'cart:jobs','action':'cancel'}");
+    String digest = page.digestOf("cart:jobs");
+    page.post("delete-keys", "{'names':['cart:1']}");
+    page.post(
+        "change-jobs", "{'key':'cart:jobs','action':'cancel','jobs':[['1','" + digest + "']]}");
     assertThat(server.execute("DBSIZE").number()).isEqualTo(2);
     assertThat(server.execute("Q.LEN", "cart:jobs").number()).isEqualTo(1);
   }

@@ -201,19 +201,16 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
-  void keysBeyondTheShownCountNeedAnotherConfirmation() {
+  void keysThatWereNotCountedAreSpared() {
     given("SET a:1 x");
     open("keys?prefix=a:");
     browser.click("Delete the branch");
     browser.sees("Delete 1 key");
     given("MSET a:2 x a:3 x");
 
-    browser.click("Delete 1 key");
-    browser.sees("Other keys match now");
+    browser.confirm("Delete 1 key");
+    browser.sees("Deleted 1 key.");
     assertThat(server.execute("KEYS", "*").texts()).containsExactlyInAnyOrder("a:2", "a:3");
-
-    browser.confirm("Delete 2 keys");
-    browser.sees("No keys here");
   }
 
   @Test

@@ -58,6 +58,7 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.tick("Select 1");
     browser.tick("Select 2");
     browser.click("Cancel selected");
+    browser.sees("Cancel 2 jobs");
     given("Q.GET mail");
     browser.click("Cancel 2 jobs");
     browser.sees("1 of 2 done");
@@ -69,9 +70,9 @@ class ConsoleQueuesTest extends BrowserTestBase {
   @Test
   void failuresAreGroupedByErrorWithTheNewestFirstAndAreSelected() {
     given("Q.MPUT mail VALUES 4 anna ben chloe david", "Q.GET mail COUNT 4");
-    fail("2", "Mailbox 70012 is full");
+    fail("2", "Mailbox 700012 is full");
     fail("4", "HTTP 503");
-    fail("1", "Mailbox 70013 is full\n\tat shop.Mailer.send(Mailer.java:7)");
+    fail("1", "Mailbox 700013 is full\n\tat shop.Mailer.send(Mailer.java:7)");
     fail("3", "HTTP 404");
     open("queues?queue=mail&state=dead");
     browser.sees("Mailbox # is full 2 HTTP 404 1 HTTP 503 1");
@@ -85,6 +86,7 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.tick("Select 3");
     browser.tick("Select 4");
     browser.click("Retry selected");
+    browser.sees("Retry 2 jobs");
     given("Q.CANCEL mail 4");
     browser.click("Retry 2 jobs");
     browser.sees("1 of 2 done");
@@ -138,7 +140,7 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.click("Dead");
     browser.sees("3 dead jobs are in the dead-letter queue letters");
     browser.click("letters");
-    browser.sees("shop.BounceException 2 lease expired 1 3 jobs");
+    browser.sees("shop.BounceException 2 no user anna 1 no user ben 1 lease expired 1 3 jobs");
     browser.click("shop.BounceException");
     browser.sees("All errors");
     browser.click("Retry all");
@@ -304,9 +306,66 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.click("Start now");
     browser.sees("State ready");
     browser.click("Cancel the job");
+    browser.sees("It cannot be undone", "Cancel 1 job");
+    browser.photograph("cancel-job");
+    assertThat(server.execute("Q.LEN", "mail").number()).isOne();
+    browser.click("Cancel 1 job");
 
     browser.sees("State cancelled");
     assertThat(server.execute("Q.LEN", "mail").number()).isZero();
+  }
+
+  @Test
+  void aSearchIgnoresATrailingBlankAndCoversTheOtherTabs() {
+    given(
+        "Q.CREATE mail DEADLETTER letters",
+        "Q.MPUT mail VALUES 3 voilà-1 voilà-2 other",
+        "Q.GET mail",
+        "Q.FAIL mail 1 DEAD",
+        "Q.MPUT mail DELAY 3600000 VALUES 3 voilà-4 voilà-5 voilé");
+    open("queues?queue=mail");
+    browser.type("Search jobs", "voilà ", Keys.ENTER);
+    browser.sees("1 job ", "voilà-2", "Matches on other tabs: Delayed (2), Dead letters (1)");
+    browser.photograph("other-tabs");
+
+    browser.click("Delayed (2)");
+    browser.sees("2 jobs", "voilà-5", "Matches on other tabs: Ready (1)");
+  }
+
+  @Test
+  void anEditedDeadLetterLeadsToItsJob() {
+    given("Q.CREATE mail DEADLETTER letters", "Q.PUT mail anna", "Q.GET mail");
+    fail("1", "timeout");
+    open("queues?queue=letters&job=1");
+    browser.click("Edit and retry");
+    browser.type("Payload", "ben");
+    browser.click("Save and retry");
+    browser.sees("The job was retried It has gone back to mail as job 1.");
+    browser.photograph("sent-back");
+
+    browser.click("job 1");
+    browser.sees("State ready", "ben");
+  }
+
+  @Test
+  void longIdsLeaveRoomForThePayloadAndALongMessageIsReadInFull() {
+    String id = "3f2b8c1e-aaaa-4bcd-9e0f-0123456789ab";
+    String options = " ID " + id + " GROUP tenant-" + id;
+    given(
+        "Q.PUT mail " + "payload-".repeat(20) + options,
+        "Q.GET mail LEASE 600000 CONSUMER worker-" + id,
+        "Q.PROGRESS mail " + id + " 40 MESSAGE " + "page-".repeat(90) + "end");
+    open("queues?queue=mail&state=leased");
+    browser.sees("payload-");
+    browser.photograph("long-ids");
+    assertThat((Long) browser.script("return document.querySelector('a.content').offsetWidth"))
+        .isGreaterThan(300);
+
+    browser.click(id);
+    browser.sees("State leased");
+    browser.script("document.querySelector('dialog summary').click()");
+    browser.sees("page-end");
+    browser.photograph("long-message");
   }
 
   @Test

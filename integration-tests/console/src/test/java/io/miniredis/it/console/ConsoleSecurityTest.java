@@ -183,11 +183,10 @@ class ConsoleSecurityTest {
     assertThat(post("jobs", "{'key':'secret:jobs'}").statusCode()).isEqualTo(403);
     assertThat(post("run", "{'commands':[['GET','secret:1']]}").body()).contains("NOPERM");
 
-    assertThat(post("delete-keys", "{}").body())
-        .contains("\"changed\":0", "\"failed\":3")
-        .doesNotContain("secret");
-    assertThat(post("change-jobs", "{'key':'cart:jobs','action':'cancel'}").body())
-        .contains("\"changed\":0", "NOPERM");
+    assertThat(post("key-names", "{}").body()).contains("cart:1").doesNotContain("secret");
+    assertThat(post("delete-keys", "{'names':['cart:1','secret:1']}").body())
+        .contains("\"changed\":0", "\"failed\":2");
+    assertThat(changeTheJobOf("cart:jobs", "cancel")).contains("\"changed\":0", "NOPERM");
     assertThat(
             post(
                     "change",
@@ -254,9 +253,18 @@ class ConsoleSecurityTest {
                 .body())
         .contains("letter\"", "totalSamples")
         .doesNotContain("secret", "$error");
-    assertThat(post("change-jobs", "{'key':'cart:dead','action':'retry'}").body())
-        .contains("NOPERM")
+    assertThat(post("purge-effects", "{'key':'cart:dead'}").body())
+        .contains("\"letters\":1")
         .doesNotContain("secret");
+    assertThat(changeTheJobOf("cart:dead", "retry")).contains("NOPERM").doesNotContain("secret");
+  }
+
+  private String changeTheJobOf(String queue, String action) throws Exception {
+    String jobs = post("job-names", "{'key':'" + queue + "'}").body();
+    String job = jobs.replaceAll("(?s).*\\[\\[(\"[^\"]+\",\"\\w{16}\").*", "$1");
+    return post(
+            "change-jobs", "{'key':'%s','action':'%s','jobs':[[%s]]}".formatted(queue, action, job))
+        .body();
   }
 
   @Test
@@ -311,20 +319,19 @@ class ConsoleSecurityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"delete-keys, , DBSIZE, 2", "change-jobs, cancel, Q.LEN jobs, 1"})
-  void aBulkChangeStopsAtTheConfirmedCount(String name, String action, String count, int left)
+  @CsvSource({"delete-keys, , DBSIZE, 4", "change-jobs, cancel, Q.LEN jobs, 3"})
+  void aBulkChangeWithoutNamesChangesNothing(String name, String action, String count, int left)
       throws Exception {
     given("MSET a x b x c x");
     given("Q.MPUT jobs VALUES 3 a b c");
     signIn("+@all ~*");
 
-    assertThat(post(name, "{'key':'jobs','limit':2,'action':'" + action + "'}").body())
-        .contains("\"changed\":2", "\"stopped\":true");
+    assertThat(post(name, "{'key':'jobs','action':'" + action + "'}").statusCode()).isEqualTo(400);
     assertThat(server.execute(count.split(" ")).number()).isEqualTo(left);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"journal", "monitor", "keys", "queues", "delete-keys"})
+  @ValueSource(strings = {"journal", "monitor", "keys", "queues", "key-names"})
   void aViewNeedsThePermissionOfItsCommand(String name) throws Exception {
     signIn("+get ~*");
     assertThat(post(name, "{}").statusCode()).isEqualTo(403);

@@ -30,6 +30,12 @@ final class ConsoleSession {
     return reply.body().replaceAll(".*\"" + name + "\":\"([^\"]+)\".*", "$1");
   }
 
+  /** The digest of the only job of a queue. */
+  String digestOf(String queue) {
+    String jobs = post("job-names", "{'key':'" + queue + "'}").body();
+    return jobs.replaceAll("(?s).*\"(\\p{XDigit}{16})\".*", "$1");
+  }
+
   HttpResponse<String> post(String name, String json, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(uri + "api/" + name))

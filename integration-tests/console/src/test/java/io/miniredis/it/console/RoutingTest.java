@@ -53,7 +53,8 @@ class RoutingTest {
     assertThat(post("queues", "{}")).contains("cart:jobs:{a}").doesNotContain("secret");
     assertThat(post("run", "{'commands':[['GET','cart:{a}'],['GET','secret:{a}']]}"))
         .startsWith("[\"1\",{\"$error\":\"NOPERM");
-    assertThat(post("delete-keys", "{}")).contains("\"changed\":0", "NOPERM User clerk");
+    assertThat(post("delete-keys", "{'names':['cart:{a}']}"))
+        .contains("\"changed\":0", "NOPERM User clerk");
     assertThat(post("kill-script", "{'node':'127.0.0.1:" + far.port() + "'}")).contains("NOPERM");
     assertThat(far.execute("ACL", "LOG").toString()).contains("clerk", "secret:{a}");
     assertThat(post("health", "{}")).contains("\"members\":[]", "\"problems\":[]");
@@ -88,7 +89,7 @@ class RoutingTest {
     cluster.execute("SET", "a", "1");
     cluster.partition(far);
 
-    for (String request : new String[] {"keys", "delete-keys", "queues"}) {
+    for (String request : new String[] {"keys", "key-names", "queues"}) {
       assertThat(post(request, "{}")).contains("\"missing\":[\"Shard with slots 8192-16383");
     }
     assertThat(post("run", "{'commands':[['DEL','a']]}")).contains("CLUSTERDOWN Shard with slots");

@@ -140,7 +140,7 @@ class WholeDeploymentTest extends BrowserTestBase {
       browser.sees("Delete 100 keys");
       far.takeDown();
       browser.click("Delete 100 keys");
-      browser.sees("48 done, but not on every shard.");
+      browser.sees("48 of 100 done", "Shard with slots 8192-16383");
       browser.click("Back");
       browser.seesOnReturn(
           "The shard with slots 8192-16383 has no majority",

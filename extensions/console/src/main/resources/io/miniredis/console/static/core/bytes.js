@@ -98,32 +98,41 @@ export function show(value, limit = 300) {
 export const toLiteral = (bytes) => bytes.replace(/[\\*?[\]]/g, '\\$&');
 
 /**
- * The glob pattern for a character in either case. Redis matches bytes, so each has its own class.
+ * The bytes of a character in each of its cases that has their length.
  *
  * @param {string} char
- * @param {boolean} isStrict
  */
-function inAnyCase(char, isStrict) {
-  const bytes = toBytes(char);
-  const forms = [bytes, toBytes(char.toLowerCase()), toBytes(char.toUpperCase())].filter(
-    (form) => form.length === bytes.length && [...(toText(form) ?? '')].length === 1,
-  );
-  const classes = [...bytes].map((_, i) => [...new Set(forms.map((form) => form[i]))].join(''));
-  if (isStrict && classes.filter((each) => each.length > 1).length > 1) return toLiteral(bytes);
-  return classes.map((each) => (each.length > 1 ? `[${each}]` : toLiteral(each))).join('');
+function spellingsOf(char) {
+  const upper = char.toUpperCase();
+  const atEndOfWord = `A${upper}`.toLowerCase().slice(1); // Greek has a final sigma
+  const forms = [char, upper, char.toLowerCase(), upper.toLowerCase(), atEndOfWord]
+    .filter((form) => [...form].length === 1)
+    .map(toBytes);
+  return [...new Set(forms.filter((form) => form.length === forms[0].length))];
 }
 
 /**
- * The glob pattern for a search. Text is literal, and is found anywhere and in any case.
+ * What the server needs for a search. Text is literal, and is found anywhere and in any case.
  *
- * If the cases of a letter differ in several bytes, their classes match other letters too. A change
- * must not hit those, so in its `strict` pattern such a letter matches only itself.
+ * A glob pattern matches bytes, so each byte of a character has its own class. If the cases of a
+ * letter differ in several bytes, those classes match other letters too, and `spellings` excludes
+ * these.
  *
  * @param {TextSearch} search
+ * @returns {TextMatch}
  */
-export function toPattern({ q = '', glob }, { strict = false } = {}) {
-  if (!q || glob) return q;
+export function toMatch({ q = '', glob }) {
+  if (!q || glob) return { pattern: q };
   const text = toText(q);
-  if (text === null) return `*${toLiteral(q)}*`;
-  return `*${[...text].map((char) => inAnyCase(char, strict)).join('')}*`;
+  if (text === null) return { pattern: `*${toLiteral(q)}*` };
+  const spellings = [...text].map(spellingsOf);
+  const letters = spellings.map((forms) =>
+    [...forms[0]].map((_, i) => [...new Set(forms.map((form) => form[i]))].join('')),
+  );
+  const parts = letters.flat().map((each) => (each.length > 1 ? `[${each}]` : toLiteral(each)));
+  const isExact = letters.every((classes) => classes.filter((each) => each.length > 1).length < 2);
+  return { pattern: `*${parts.join('')}*`, spellings: isExact ? undefined : spellings };
 }
+
+/** @param {TextSearch} search */
+export const toPattern = (search) => toMatch(search).pattern;

@@ -1,12 +1,13 @@
 // One level of the tree, or the flat result of a search. The server counts it, and streams its
 // progress.
 import { call, run, stream } from '../core/api.js';
-import { show, toBytes, toLiteral, toPattern, toText } from '../core/bytes.js';
+import { show, toBytes, toLiteral, toMatch, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { plural, size } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
-import { BulkDialog } from '../ui/bulk-dialog.js';
+import { keyDeletion } from '../ui/bulk-change.js';
+import { BulkDialog, useOutcome } from '../ui/bulk-dialog.js';
 import { useDialog } from '../ui/dialog.js';
 import { icon } from '../ui/icons.js';
 import {
@@ -47,7 +48,7 @@ export function Tree({
   changes,
 }) {
   const search = { q, glob };
-  const filter = { prefix, pattern: toPattern(search), type };
+  const filter = { prefix, ...toMatch(search), type };
   const query = {
     ...filter,
     after,
@@ -67,10 +68,32 @@ export function Tree({
     level.reload();
     exact.reload();
   };
+  const [dialog, open] = useDialog();
+  const [outcome, report] = useOutcome(filter);
+  const title = isFiltered ? 'Delete the matching keys' : 'Delete the branch';
+  const onDelete = () =>
+    open(BulkDialog, {
+      title,
+      description:
+        'This deletes the keys below, and none that is added later. It cannot be undone.',
+      facts: {
+        Branch: prefix ? mono(prefix) : null,
+        Type: type && typeBadge(type),
+        ...(q ? searchFacts(search) : { Pattern: mono(`${toLiteral(prefix)}*`) }),
+      },
+      verb: 'Delete',
+      done: 'Deleted',
+      danger: true,
+      action: keyDeletion(filter),
+      onDone: (result) => {
+        report(result);
+        reload();
+      },
+    });
 
   /** @param {TreeLevel} data */
   const content = (data) => [
-    h(Summary, { ...data, filter, search, isFiltered, onDeleted: reload }),
+    h(Summary, { ...data, prefix, isFiltered, title, onDelete }),
     h(MissingShards, { missing: data.missing }),
     data.complete &&
       data.keys === 0 &&
@@ -95,7 +118,9 @@ export function Tree({
     exact.data?.map((name) =>
       p({ class: 'notice' }, 'Exact match: ', a({ href: hrefWith({ key: name }) }, mono(name))),
     ),
+    outcome,
     h(Loaded, { from: level }, content),
+    dialog,
   );
 }
 
@@ -200,39 +225,9 @@ function Path({ prefix, delimiter }) {
   );
 }
 
-/**
- * @param {TreeLevel & {
- *   filter: KeyFilter,
- *   search: TextSearch,
- *   isFiltered: boolean,
- *   onDeleted: () => void,
- * }} props
- */
-function Summary({ keys, bytes, complete, filter, search, isFiltered, onDeleted }) {
-  const may = usePermissions(
-    { remove: ['UNLINK', `${filter.prefix}*`] },
-    { onAnyKey: !filter.prefix },
-  );
-  const [dialog, open] = useDialog();
-  const title = isFiltered ? 'Delete the matching keys' : 'Delete the branch';
-  const facts = {
-    Branch: filter.prefix ? mono(filter.prefix) : null,
-    Type: filter.type && typeBadge(filter.type),
-    ...(search.q ? searchFacts(search) : { Pattern: mono(`${toLiteral(filter.prefix)}*`) }),
-  };
-  const confirm = () =>
-    open(BulkDialog, {
-      title,
-      description: 'This deletes the keys below. It cannot be undone.',
-      facts,
-      filter: { ...filter, pattern: toPattern(search, { strict: true }) },
-      verb: 'Delete',
-      noun: 'key',
-      danger: true,
-      counting: 'keys',
-      changing: 'delete-keys',
-      onDone: onDeleted,
-    });
+/** @param {TreeLevel & { prefix: Bytes, isFiltered: boolean, title: string, onDelete: () => void }} props */
+function Summary({ keys, bytes, complete, prefix, isFiltered, title, onDelete }) {
+  const may = usePermissions({ remove: ['UNLINK', `${prefix}*`] }, { onAnyKey: !prefix });
   return div(
     { class: 'toolbar' },
     p(
@@ -240,11 +235,7 @@ function Summary({ keys, bytes, complete, filter, search, isFiltered, onDeleted 
       `${plural(keys, 'key')} · ${size(bytes)}`,
       !complete && ' · counting…',
     ),
-    may.remove &&
-      keys > 0 &&
-      (filter.prefix || isFiltered) &&
-      smallButton(title, confirm, 'danger'),
-    dialog,
+    may.remove && keys > 0 && (prefix || isFiltered) && smallButton(title, onDelete, 'danger'),
   );
 }
 

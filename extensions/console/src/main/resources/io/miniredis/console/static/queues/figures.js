@@ -100,11 +100,18 @@ export function figureOf(info, state) {
 export const rateLimit = (jobs, millis) => `${count(jobs)} in ${duration(millis)}`;
 
 /**
- * An error without its stack trace.
+ * An error without its stack trace: its first line, or the exception that follows the last frame of
+ * a Python traceback. ErrorText.java chooses the same line for the error groups.
  *
  * @param {Stored} error
  */
-export const firstLine = (error) => startOf(error).split(/[\r\n]/, 1)[0];
+export function errorLine(error) {
+  const text = startOf(error);
+  const exception =
+    text.startsWith('Traceback (most recent call last):') &&
+    text.slice(Math.max(0, text.lastIndexOf('\n  File '))).match(/\n([!-\xff][^\r\n]*)/);
+  return exception ? exception[1] : text.split(/[\r\n]/, 1)[0];
+}
 
 /** @param {QueueInfo | JobGroupInfo} info */
 export const oldest = (info) => (info['next-age'] < 0 ? '–' : duration(info['next-age']));

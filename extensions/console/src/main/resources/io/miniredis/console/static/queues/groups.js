@@ -1,17 +1,18 @@
 // The job groups of a queue: those that are held up come first, then the largest.
-import { stream } from '../core/api.js';
-import { isCut, startOf, toPattern } from '../core/bytes.js';
+import { run, stream } from '../core/api.js';
+import { isCut, startOf, toMatch } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { count, plural } from '../core/format.js';
-import { useLoad } from '../core/hooks.js';
+import { useLoad, usePermissions } from '../core/hooks.js';
 import { go } from '../core/router.js';
-import { Card, Empty, Loaded, mono } from '../ui/parts.js';
+import { FormDialog, useDialog } from '../ui/dialog.js';
+import { Card, Empty, Field, Loaded, mono } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
-import { TextSearchBox } from '../ui/text-search.js';
+import { TextSearchBox, trimmedSearch } from '../ui/text-search.js';
 import { oldest, pauseAfter, statesOf } from './figures.js';
-import { groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
+import { fullGroup, groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
 
-const { div, p, span } = tags;
+const { button, div, p, span } = tags;
 
 /** @type {(queue: Bytes, info: QueueInfo) => TableProps<JobGroupInfo>['columns']} */
 const columns = (queue, info) => [
@@ -19,6 +20,7 @@ const columns = (queue, info) => [
     'Job group',
     (group) => [
       groupLink(queue, group.name),
+      reasonBadge(fullGroup(info, group)),
       reasonBadge(groupReason(queue, info, group)),
       group['blocked-by'] &&
         group['waits-for'] !== 'lease' && [
@@ -46,8 +48,11 @@ const columns = (queue, info) => [
 ];
 
 /** @param {{ name: Bytes, info: QueueInfo, params: Params }} props */
-export function Groups({ name, info, params: { q, glob } }) {
-  const filter = { key: name, pattern: toPattern({ q, glob }) };
+export function Groups({ name, info, params }) {
+  const { q, glob } = trimmedSearch(params);
+  const filter = { key: name, ...toMatch({ q, glob }) };
+  const may = usePermissions({ alter: ['Q.ALTER', name, 'GROUPSIZE', 0] });
+  const [dialog, open] = useDialog();
   const list = useLoad(
     (signal) => stream('groups', filter, signal, () => {}),
     [filter],
@@ -88,7 +93,32 @@ export function Groups({ name, info, params: { q, glob } }) {
         search: { q, glob },
         onSearch: go,
       }),
+      may.alter && button({ onClick: () => open(GroupSize, { name, info }) }, 'Size limit…'),
     ),
     h(Loaded, { from: list }, content),
+    dialog,
   );
 }
+
+/** @param {{ name: Bytes, info: QueueInfo, onClose: () => void }} props */
+const GroupSize = ({ name, info, onClose }) =>
+  h(
+    FormDialog,
+    {
+      title: 'Size limit of each job group',
+      verb: 'Save',
+      action: ({ jobs }) => run('Q.ALTER', name, 'GROUPSIZE', jobs || 0),
+      onClose,
+    },
+    h(Field, {
+      label: 'Jobs; empty for no limit',
+      name: 'jobs',
+      type: 'number',
+      min: 1,
+      defaultValue: String(info.groupsize || ''),
+    }),
+    p(
+      { class: 'muted' },
+      'This sets GROUPSIZE. Producers wait while a group has this many ready jobs and pending retries. No job is deleted.',
+    ),
+  );

@@ -10,8 +10,7 @@ const MAX_SORTED_JOBS = 2000; // Q.PEEK sorts in one step, while other clients w
  * @property {number} total
  * @property {number} start the position of the page; below 0 it counts from the end
  * @property {boolean} complete
- * @property {ErrorGroup[]} [errors]
- * @property {number} [failed] the number of jobs with an error
+ * @property {FoundJobs} [scan] the report of the scan, if the list has needed one
  */
 
 /** @type {(start: number, total: number) => number} */
@@ -33,12 +32,13 @@ const within = (start, total) =>
  * @param {FoundJobs} found
  * @returns {Promise<JobList>}
  */
-async function toList({ key, state }, start, { count, ids, errors, failed, complete }) {
+async function toList({ key, state }, start, found) {
+  const { count, ids, complete } = found;
   const replies = await runAll(...ids.map((id) => /** @type {const} */ (['Q.JOB', key, id])));
   const jobs = replies
     .filter((job) => job !== null)
     .filter((job) => (job.finished ? 'finished' : job.state) === state);
-  return { jobs, total: count, start, errors, failed, complete: Boolean(complete) };
+  return { jobs, total: count, start, scan: found, complete: Boolean(complete) };
 }
 
 /**
@@ -85,7 +85,7 @@ const canPeek = (state, info, index) =>
  * Ready jobs come in the order of their delivery, delayed and leased ones in that of their times,
  * and dead and finished ones with the newest first.
  *
- * @param {{ filter: JobFilter, start: number, withErrors: boolean }} query
+ * @param {{ filter: JobFilter & { state: JobState }, start: number, withErrors: boolean }} query
  * @param {AbortSignal} signal
  * @param {(list: JobList) => void} [update]
  * @returns {Promise<JobList>}

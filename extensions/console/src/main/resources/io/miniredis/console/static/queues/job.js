@@ -1,22 +1,27 @@
 // One job, with its attempts and the actions for its state.
-import { run, runIn } from '../core/api.js';
-import { isCut, show, startOf, toText, withoutCutCharacter } from '../core/bytes.js';
+import { useState } from 'preact/hooks';
+import { run } from '../core/api.js';
+import { isCut, show, startOf, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { runWhole, saveFile } from '../core/download.js';
 import { dateTime, duration, moment } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
 import { currentDatabase, go } from '../core/router.js';
 import { BytesField, readBytes } from '../keys/edit.js';
+import { BulkDialog } from '../ui/bulk-dialog.js';
 import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
 import { Empty, Facts, Loaded, mono, Problem } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { Value } from '../ui/value.js';
-import { firstLine, LOOKS, POLL_MILLIS, stateBadge } from './figures.js';
+import { errorLine, LOOKS, POLL_MILLIS, stateBadge } from './figures.js';
+import { changeJob, jobChange } from './job-changes.js';
+import { longText, wholeText } from './long-text.js';
 import { RetryFromStep, SendValue } from './step-dialogs.js';
 import { linkToJob, Steps } from './steps.js';
 import {
   groupLink,
   groupReason,
+  linkToQueue,
   queueLink,
   queueReason,
   reasonNotice,
@@ -26,7 +31,9 @@ import {
 /** @import { QueueSample } from './figures.js' */
 /** @import { Reason } from './waiting.js' */
 
-const { button, details, div, h3, p, pre, progress, span, summary } = tags;
+const { button, div, h3, p, progress } = tags;
+
+const TITLE_BYTES = 80;
 
 /**
  * @typedef {{ state: JobState | JobOutcome, origin?: Stored }} Candidate
@@ -35,6 +42,8 @@ const { button, details, div, h3, p, pre, progress, span, summary } = tags;
  * @property {JobAction} action
  * @property {string} verb
  * @property {string} allVerb
+ * @property {string} done
+ * @property {string} [effect] what else it does
  * @property {boolean} [danger]
  * @property {(key: Bytes, id: Bytes) => Command} command
  * @property {(job: Candidate) => boolean} fits
@@ -46,6 +55,7 @@ export const ACTIONS = [
     action: 'retry',
     verb: 'Retry',
     allVerb: 'Retry all',
+    done: 'Retried',
     command: (key, id) => ['Q.RETRY', key, id],
     // A dead letter goes back.
     fits: ({ state, origin }) => state === 'dead' || (state === 'ready' && origin !== undefined),
@@ -54,6 +64,7 @@ export const ACTIONS = [
     action: 'start',
     verb: 'Start now',
     allVerb: 'Start all now',
+    done: 'Started',
     command: (key, id) => ['Q.UPDATE', key, id, 'DELAY', 0],
     fits: ({ state }) => state === 'delayed',
   },
@@ -61,6 +72,8 @@ export const ACTIONS = [
     action: 'cancel',
     verb: 'Cancel',
     allVerb: 'Cancel all',
+    done: 'Cancelled',
+    effect: 'Unfinished children are cancelled too. It cannot be undone.',
     danger: true,
     command: (key, id) => ['Q.CANCEL', key, id],
     fits: ({ state }) => ['ready', 'delayed', 'leased', 'suspended', 'dead'].includes(state),
@@ -80,36 +93,15 @@ export const useJobPermissions = (name) =>
     Object.fromEntries(ACTIONS.map(({ action, command }) => [action, command(name, '1')])),
   );
 
-/**
- * An error with all its lines. The server may have cut it in the middle of a character.
- *
- * @param {Stored} error
- */
-const errorText = (error) =>
-  toText(startOf(error)) ??
-  toText(withoutCutCharacter(startOf(error))) ??
-  startOf(error)
-    .split('\n')
-    .map((line) => show(line, 1000))
-    .join('\n');
-
-/** @param {Stored} error */
-const stackTrace = (error) =>
-  pre({ class: 'code trace', tabIndex: 0, role: 'group', 'aria-label': 'Error' }, errorText(error));
-
-/** @param {Stored} error */
-function attemptError(error) {
-  const line = span({ class: 'jobs-dead' }, show(firstLine(error), 120));
-  return firstLine(error) === error && error.length <= 120
-    ? line
-    : details(summary(line), stackTrace(error));
-}
-
 /** @type {Column<JobAttempt>[]} */
 const ATTEMPT_COLUMNS = [
   column('Started', ({ started }) => moment(started), 'unbroken'),
   minor(numberColumn('Duration', (attempt) => duration(attempt.duration))),
-  column('Error', ({ error }) => (error ? attemptError(error) : '–'), 'wide'),
+  column(
+    'Error',
+    ({ error }) => (error ? longText(error, 'jobs-dead', errorLine(error)) : '–'),
+    'wide',
+  ),
 ];
 
 /**
@@ -145,6 +137,7 @@ function dueLabel(job) {
 
 /** @type {(name: Bytes, job: QueueJob) => Record<string, Child>} */
 const facts = (name, job) => ({
+  Id: job.id.length > TITLE_BYTES && mono(job.id, Infinity),
   State: stateBadge(job.state),
   Enqueued: dateTime(job.put),
   Finished: job.finished && dateTime(job.finished),
@@ -155,7 +148,7 @@ const facts = (name, job) => ({
   Group: job.group && groupLink(name, job.group),
   Consumer: job.consumer && mono(job.consumer),
   Headers: job.headers?.map((text, i, all) =>
-    i % 2 ? div(mono(all[i - 1]), ': ', mono(text)) : null,
+    i % 2 ? div(mono(all[i - 1]), ': ', longText(text, 'mono')) : null,
   ),
   'Child of': job['parent-queue'] && [
     linkToJob(job['parent-queue'], job['parent-id'] ?? ''),
@@ -167,7 +160,8 @@ const facts = (name, job) => ({
   'Values sent ahead': job.sent?.map((step) => div(mono(step))),
   Progress: job.progress !== undefined && [
     progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }),
-    ` ${job.progress} % ${show(job['progress-message'] ?? '')}`,
+    ` ${job.progress} % `,
+    longText(job['progress-message'] ?? '', ''),
   ],
 });
 
@@ -198,26 +192,48 @@ export function Job({ name, id, info, onChange }) {
     job.reload();
     onChange();
   };
-  const act = useAction(async (/** @type {Action['command']} */ command) => {
-    const changed = await run(...command(name, id));
+  const [letter, setLetter] = useState(/** @type {QueueJob | null} */ (null));
+  /** @type {(data: QueueJob) => (isChanged?: boolean) => void} */
+  const after = (data) => (isChanged) => {
+    // A dead letter that is retried leaves this queue.
+    if (isChanged && data.origin !== undefined && ACTIONS[0].fits(data)) setLetter(data);
     onDone();
-    if (changed === 0)
-      throw new Error('The job has changed its state meanwhile, so nothing was done.');
+  };
+  const act = useAction(async (/** @type {Action} */ { command }, /** @type {QueueJob} */ data) => {
+    const changed = await changeJob(name, data, command(name, id));
+    after(data)(changed);
+    if (!changed)
+      throw new Error(
+        'Nothing was done: the job has changed meanwhile, or its queue takes no jobs.',
+      );
   });
-  /** @param {Action} action */
-  const actionButton = ({ action, verb, danger, command }) =>
-    may[action] &&
-    button(
-      { class: danger ? 'danger' : 'primary', onClick: () => act.run(command) },
-      danger ? `${verb} the job` : verb,
-    );
+  /** @type {(action: Action, data: QueueJob) => void} */
+  const confirm = ({ action, verb, done, effect }, data) =>
+    open(BulkDialog, {
+      title: `${verb} the job`,
+      verb,
+      done,
+      danger: true,
+      action: jobChange(name, action, [data]),
+      description: [`This applies to the job below, while it is ${data.state}. `, effect],
+      facts: { Queue: mono(name), Payload: data.payload && mono(data.payload, 110) },
+      onDone,
+    });
+  /** @type {(action: Action, data: QueueJob) => Child} */
+  const actionButton = (action, data) =>
+    may[action.action] &&
+    (action.danger
+      ? button({ class: 'danger', onClick: () => confirm(action, data) }, `${action.verb} the job`)
+      : button({ class: 'primary', onClick: () => act.run(action, data) }, action.verb));
 
   /** @param {QueueJob} data */
-  function editButton({ state, origin, payload }) {
-    const retries = ACTIONS[0].fits({ state, origin });
+  function editButton(data) {
+    const { state, payload } = data;
+    const retries = ACTIONS[0].fits(data);
     const isAllowed = retries ? may.retry : mayEdit && (state === 'ready' || state === 'delayed');
     if (!isAllowed || payload === null || isCut(payload)) return null;
-    const onClick = () => open(EditPayload, { name, id, payload, retries, onDone });
+    const onClick = () =>
+      open(EditPayload, { name, job: data, payload, retries, onDone: after(data) });
     return button({ onClick }, retries ? 'Edit and retry' : 'Edit the payload');
   }
 
@@ -231,26 +247,27 @@ export function Job({ name, id, info, onChange }) {
     if (!data.steps || !may.retry || !ACTIONS[0].fits(data)) return null;
     const onClick = () => {
       act.clear(); // the refusal of a plain retry
-      open(RetryFromStep, { name, id, failed: data['failed-step'], onDone });
+      open(RetryFromStep, { name, id, job: data, onDone: after(data) });
     };
     return button({ onClick }, 'Retry from a step');
   }
 
   /** @param {QueueJob | null} data */
   function content(data) {
+    if (letter && (data === null || data.finished)) return h(SentBack, { letter });
     if (data === null) return h(Missing);
     return [
       div(
         { class: 'actions' },
         actionsFor(data)
           .filter(({ danger }) => !danger)
-          .map(actionButton),
+          .map((action) => actionButton(action, data)),
         stepButton(data),
         editButton(data),
         data.payload !== null && button({ 'aria-busy': save.busy, onClick: save.run }, 'Download'),
         actionsFor(data)
           .filter(({ danger }) => danger)
-          .map(actionButton),
+          .map((action) => actionButton(action, data)),
       ),
       h(Problem, { error: act.error ?? save.error }),
       reasonNotice(explain(name, info, data)),
@@ -262,7 +279,7 @@ export function Job({ name, id, info, onChange }) {
     dialog ??
     h(
       Dialog,
-      { title: `Job ${show(id, 80)}`, wide: true, onClose },
+      { title: `Job ${show(id, TITLE_BYTES)}`, wide: true, onClose },
       h(Loaded, { from: job }, content),
     )
   );
@@ -273,23 +290,26 @@ export function Job({ name, id, info, onChange }) {
  *
  * @param {{
  *   name: Bytes,
- *   id: Bytes,
+ *   job: QueueJob,
  *   payload: Bytes,
  *   retries: boolean,
- *   onDone: () => void,
+ *   onDone: (isChanged: boolean) => void,
  *   onClose: () => void,
  * }} props
  */
-function EditPayload({ name, id, payload, retries, onDone, onClose }) {
+function EditPayload({ name, job, payload, retries, onDone, onClose }) {
+  const id = startOf(job.id);
   /** @param {Fields} fields */
   async function action(fields) {
-    const database = currentDatabase();
-    const current = await runIn(database, 'Q.JOB', name, id);
     const edited = readBytes(fields, 'payload', payload);
-    const changed =
-      current?.payload === payload &&
-      (await runIn(database, retries ? 'Q.RETRY' : 'Q.UPDATE', name, id, 'PAYLOAD', edited)) === 1;
-    onDone();
+    const changed = await changeJob(name, job, [
+      retries ? 'Q.RETRY' : 'Q.UPDATE',
+      name,
+      id,
+      'PAYLOAD',
+      edited,
+    ]);
+    onDone(changed);
     if (!changed)
       throw new Error(
         'Nothing was saved: the job has changed since you opened it, or its queue takes no jobs.',
@@ -308,6 +328,24 @@ function EditPayload({ name, id, payload, retries, onDone, onClose }) {
   );
 }
 
+/**
+ * A dead letter that was retried. It has another id in its queue if its own was taken.
+ *
+ * @param {{ letter: QueueJob }} props
+ */
+function SentBack({ letter }) {
+  const [queue, id] = [startOf(letter.origin ?? ''), startOf(letter['origin-id'] ?? letter.id)];
+  const job = useLoad(() => run('Q.JOB', queue, id), [queue, id]).data;
+  return h(
+    Empty,
+    { title: 'The job was retried' },
+    'It has gone back to ',
+    linkToQueue(queue),
+    job?.put === letter.put && [' as ', linkToJob(queue, id)],
+    '.',
+  );
+}
+
 const Missing = () =>
   h(
     Empty,
@@ -319,7 +357,7 @@ const Missing = () =>
 const Details = ({ name, job }) => [
   h(Facts, { facts: facts(name, job) }),
   job.steps && h(Steps, { name, id: startOf(job.id), job }),
-  job.error && [h3('Error'), stackTrace(job.error)],
+  job.error && [h3('Error'), wholeText(job.error, 'Error')],
   job.payload !== null && [h3('Payload'), h(Value, { bytes: job.payload, label: 'Payload' })],
   job.attempts && [
     h3('Attempts'),

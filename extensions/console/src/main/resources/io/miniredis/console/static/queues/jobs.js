@@ -1,19 +1,22 @@
 // The jobs of one state, which follow the queue, and the actions for several of them.
-import { useRef, useState } from 'preact/hooks';
-import { run, stream } from '../core/api.js';
-import { isCut, show, startOf, toPattern } from '../core/bytes.js';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { run } from '../core/api.js';
+import { isCut, show, startOf, toMatch } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { count, duration, moment, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
-import { BulkDialog, Names } from '../ui/bulk-dialog.js';
-import { FormDialog, useDialog } from '../ui/dialog.js';
+import { BulkDialog, useOutcome } from '../ui/bulk-dialog.js';
+import { useDialog } from '../ui/dialog.js';
 import { Card, Empty, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
-import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
-import { firstLine, outcomes, pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
+import { searchAdvice, searchFacts, TextSearchBox, trimmedSearch } from '../ui/text-search.js';
+import { errorFacts, errorFilter, ErrorGroups, hasErrorFilter } from './error-groups.js';
+import { errorLine, outcomes, pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
+import { jobChange } from './job-changes.js';
 import { indexOf, loadJobs, PAGE } from './job-list.js';
 import { actionsFor, Job, useJobPermissions } from './job.js';
+import { OtherTabs } from './other-tabs.js';
 import {
   groupLink,
   groupReason,
@@ -23,11 +26,12 @@ import {
   suspensionReason,
 } from './waiting.js';
 
+/** @import { ErrorFilter } from './error-groups.js' */
 /** @import { QueueSample } from './figures.js' */
 /** @import { JobList } from './job-list.js' */
 /** @import { Action } from './job.js' */
 
-const { a, button, div, input, li, p, progress, span, ul } = tags;
+const { a, button, div, input, p, progress, span } = tags;
 
 /** @param {QueueJob} job */
 const jobLink = ({ id }) =>
@@ -40,7 +44,7 @@ function contentCell({ id, state, payload, error, progress: percent }) {
     payload === null
       ? stateBadge(state)
       : a({ class: 'content', href }, mono(payload || '(empty)', 110)),
-    error && div({ class: 'jobs-dead' }, show(firstLine(error), 110)),
+    error && div({ class: 'jobs-dead' }, show(errorLine(error), 110)),
     percent !== undefined &&
       div(progress({ value: percent, max: 100, 'aria-label': 'Progress' }), ` ${percent} %`),
   ];
@@ -52,21 +56,22 @@ function failedAt({ attempts }) {
   return last ? moment(last.started + last.duration) : '–';
 }
 
-/** @type {(name: Bytes, info: QueueInfo, state: JobState, jobs: QueueJob[]) => TableProps<QueueJob>['columns']} */
-function columns(name, info, state, jobs) {
+/** @type {(name: Bytes, info: QueueInfo, state: JobState) => TableProps<QueueJob>['columns']} */
+function columns(name, info, state) {
   /** @param {QueueJob} job */
-  const groupCell = (job) =>
-    job.group !== undefined && [
-      groupLink(name, job.group),
-      reasonBadge(groupReason(name, info, job)),
-    ];
+  const context = (job) => [
+    job.group !== undefined &&
+      span('group ', groupLink(name, job.group), reasonBadge(groupReason(name, info, job))),
+    job.origin !== undefined && span('died in ', mono(job.origin, 40)),
+    job.state === 'leased' && job.consumer && span('consumer ', mono(job.consumer, 40)),
+  ];
   return [
-    column('Id', jobLink, 'unbroken'),
-    column(state === 'finished' ? 'Outcome' : 'Payload', contentCell, 'wide'),
-    jobs.some((job) => job.group !== undefined) && minor(column('Group', groupCell, 'unbroken')),
-    jobs.some((job) => job.origin !== undefined) &&
-      minor(column('Died in', (job) => mono(job.origin ?? '', 40), 'unbroken')),
-    state === 'leased' && minor(column('Consumer', (job) => mono(job.consumer ?? ''), 'unbroken')),
+    column('Id', (job) => div({ class: 'job-id' }, jobLink(job))),
+    column(
+      state === 'finished' ? 'Outcome' : 'Payload',
+      (job) => [contentCell(job), div({ class: 'muted job-context' }, context(job))],
+      'wide',
+    ),
     minor(numberColumn('Deliveries', (job) => job['origin-deliveries'] ?? job.deliveries)),
     state === 'delayed' &&
       numberColumn('Ready in', (job) => (job['due-in'] < 0 ? '–' : duration(job['due-in']))),
@@ -84,37 +89,62 @@ function columns(name, info, state, jobs) {
 }
 
 /**
- * The checkboxes of a page. A selection is made of ids, so it stays right while the rows move.
+ * Tells a job from a later one with the same id.
+ *
+ * @param {QueueJob} job
+ */
+const identityOf = (job) => `${job.put} ${startOf(job.id)}`;
+
+/**
+ * The selected jobs, which are always among those on the screen. Another query ends the selection.
+ *
+ * @param {QueueJob[]} shown
+ * @param {unknown} query
+ * @returns {[QueueJob[], (jobs: QueueJob[]) => void]}
+ */
+function useSelection(shown, query) {
+  const [chosen, choose] = useState(/** @type {string[]} */ ([]));
+  useEffect(() => choose([]), [JSON.stringify(query)]);
+  return [
+    shown.filter((job) => chosen.includes(identityOf(job))),
+    (jobs) => choose(jobs.map(identityOf)),
+  ];
+}
+
+/**
+ * The checkboxes of a page.
  *
  * @param {QueueJob[]} jobs
- * @param {Bytes[]} selection
- * @param {(selection: Bytes[]) => void} select
+ * @param {QueueJob[]} selection
+ * @param {(selection: QueueJob[]) => void} select
  * @returns {Column<QueueJob>}
  */
 function selectionColumn(jobs, selection, select) {
-  /** @type {(label: string, ids: Bytes[]) => Child} */
-  function checkbox(label, ids) {
-    const checked = ids.every((id) => selection.includes(id));
-    const others = selection.filter((id) => !ids.includes(id));
-    const onChange = () => select(checked ? others : [...others, ...ids]);
+  /** @type {(label: string, own: QueueJob[]) => Child} */
+  function checkbox(label, own) {
+    const checked = own.every((job) => selection.includes(job));
+    const others = selection.filter((job) => !own.includes(job));
+    const onChange = () => select(checked ? others : [...others, ...own]);
     return input({ type: 'checkbox', 'aria-label': label, checked, onChange });
   }
   return {
     title: checkbox(
       'Select this page',
-      jobs.flatMap(({ id }) => (isCut(id) ? [] : id)),
+      jobs.filter(({ id }) => !isCut(id)),
     ),
-    cell: ({ id }) => !isCut(id) && checkbox(`Select ${show(id, 40)}`, [id]),
+    cell: (job) => !isCut(job.id) && checkbox(`Select ${show(job.id, 40)}`, [job]),
     class: 'select',
   };
 }
 
 /** @param {{ name: Bytes, info: QueueSample, state: JobState, params: Params, onChange: () => void }} props */
 export function Jobs({ name, info, state, params, onChange }) {
-  const { q, glob, error, group, origin: source, job: opened } = params;
-  const search = { q, glob };
-  const filter = { key: name, state, pattern: toPattern(search), error, group, origin: source };
-  const withErrors = state === 'dead' || Boolean(params.errors) || error !== undefined;
+  const { group, origin: source, job: opened } = params;
+  const search = trimmedSearch(params);
+  const { q } = search;
+  const errors = errorFilter(params);
+  const filter = { key: name, state, ...toMatch(search), ...errors, group, origin: source };
+  const withErrors = state === 'dead' || Boolean(params.errors) || hasErrorFilter(errors);
   const query = { filter, start: Math.trunc(Number(params.start)) || 0, withErrors };
   const isListed = useRef(false); // then a scan's progress would only make the rows flicker
   /** @type {Load<JobList>} */
@@ -127,40 +157,34 @@ export function Jobs({ name, info, state, params, onChange }) {
   const withId = useLoad(() => (q ? run('Q.JOB', name, q) : null), [q], POLL_MILLIS).data;
   const may = useJobPermissions(name);
   const [dialog, open] = useDialog();
-  const [selection, select] = useState(/** @type {Bytes[]} */ ([]));
+  const [selection, select] = useSelection(list.data?.jobs ?? [], query);
+  const [outcome, report] = useOutcome(filter);
 
   const refresh = () => {
     list.reload();
     onChange();
   };
   /** @param {Action} action */
-  const confirmAll = ({ action, verb, allVerb, danger }) =>
+  const confirm = ({ action, verb, allVerb, done, danger, effect }) =>
     open(BulkDialog, {
-      title: allVerb,
+      title: selection.length > 0 ? 'Selected jobs' : allVerb,
       verb,
+      done,
       danger,
-      noun: 'job',
-      counting: 'jobs',
-      changing: 'change-jobs',
-      filter: { ...filter, pattern: toPattern(search, { strict: true }), action },
-      onDone: refresh,
-      description: `This applies to the ${state} jobs below.`,
+      action: jobChange(name, action, selection.length > 0 ? selection : filter),
+      description: [
+        `This applies to the ${state} jobs below. It spares those that change or arrive meanwhile. `,
+        effect,
+      ],
       facts: {
         Queue: mono(name),
         'Job group': group && mono(group),
         'Died in': source && mono(source),
         ...searchFacts(search),
-        Error: error && mono(error),
+        ...errorFacts(errors),
       },
-    });
-  /** @param {Action} action */
-  const confirmSelected = (action) =>
-    open(SelectedDialog, {
-      name,
-      state,
-      action,
-      ids: selection,
-      onDone: () => {
+      onDone: (result) => {
+        report(result);
         select([]);
         refresh();
       },
@@ -170,17 +194,16 @@ export function Jobs({ name, info, state, params, onChange }) {
   /** @param {Action} each */
   function actionButton(each) {
     const look = each.danger ? 'danger' : undefined;
-    return selection.length > 0
-      ? smallButton(`${each.verb.split(' ')[0]} selected`, () => confirmSelected(each), look)
-      : smallButton(each.allVerb, () => confirmAll(each), look);
+    const title = selection.length > 0 ? `${each.verb.split(' ')[0]} selected` : each.allVerb;
+    return smallButton(title, () => confirm(each), look);
   }
 
   const letters = state === 'dead' ? (info['dead-letters'] ?? 0) : 0;
 
   /** @param {JobList} data */
   const content = (data) => [
-    h(ErrorGroups, { ...data, current: error, isWanted: withErrors }),
-    (data.total > 0 || !data.complete || selection.length > 0) &&
+    data.scan && h(ErrorGroups, { scan: data.scan, current: errors, isWanted: withErrors }),
+    (data.total > 0 || !data.complete) &&
       div(
         { class: 'toolbar' },
         h(Position, { ...data, selected: selection.length }),
@@ -194,13 +217,14 @@ export function Jobs({ name, info, state, params, onChange }) {
         keyOf: (job) => startOf(job.id),
         columns: [
           actions.length > 0 && selectionColumn(data.jobs, selection, select),
-          ...columns(name, info, state, data.jobs),
+          ...columns(name, info, state),
         ],
       }),
-    data.total === 0 && data.complete && letters === 0 && h(NoJobs, { state, search, error }),
+    data.total === 0 && data.complete && letters === 0 && h(NoJobs, { state, search, errors }),
     data.complete && h(Pager, data),
   ];
-  const onGroup = () => go({ errors: withErrors ? null : 1, error: null, start: null });
+  const onGroup = () =>
+    go({ errors: withErrors ? null : 1, error: null, except: null, start: null });
 
   return h(
     Card,
@@ -234,6 +258,8 @@ export function Jobs({ name, info, state, params, onChange }) {
         ': ',
         jobLink(withId),
       ),
+    q && h(OtherTabs, { filter, search }),
+    outcome,
     h(Loaded, { from: list }, content),
     opened !== undefined && h(Job, { key: opened, name, info, id: opened, onChange: refresh }),
     dialog,
@@ -261,90 +287,6 @@ const Outcomes = ({ info }) =>
     ),
   );
 
-/**
- * @param {{
- *   name: Bytes,
- *   state: JobState,
- *   action: Action,
- *   ids: Bytes[],
- *   onDone: () => void,
- *   onClose: () => void,
- * }} props
- */
-function SelectedDialog({ name, state, action: { action, verb, danger }, ids, onDone, onClose }) {
-  const [hasRun, setHasRun] = useState(false);
-  // The scan spares a job that has left the state, such as one that a worker has taken.
-  async function change() {
-    const { changed, error } = await stream(
-      'change-jobs',
-      { key: name, state, pattern: '', action, limit: ids.length, only: ids },
-      new AbortController().signal,
-      () => {},
-    );
-    setHasRun(true);
-    onDone();
-    const cause = error || 'The others have changed their state meanwhile.';
-    if (changed < ids.length)
-      throw new Error(`${count(changed)} of ${count(ids.length)} done. ${cause}`);
-  }
-  return h(
-    FormDialog,
-    {
-      title: 'Selected jobs',
-      verb: `${verb} ${plural(ids.length, 'job')}`,
-      ready: !hasRun,
-      danger,
-      action: change,
-      onClose,
-    },
-    p(`This applies to these ${state} jobs of `, mono(name), '.'),
-    h(Names, { names: ids, total: ids.length }),
-  );
-}
-
-/** @param {JobList & { current?: Bytes, isWanted: boolean }} props */
-function ErrorGroups({ errors, failed = 0, total, current, isWanted }) {
-  if (!errors || (failed === 0 && current === undefined))
-    return (
-      isWanted && errors && total > 0 && p({ class: 'muted' }, 'None of these jobs has an error.')
-    );
-  /** @type {(title: Child, error: Bytes | undefined, jobs?: number, look?: string) => Child} */
-  const row = (title, error, jobs, look) =>
-    li(
-      { key: error, class: look },
-      a(
-        {
-          href: hrefWith({ error, start: null }),
-          'aria-current': error === current ? 'true' : undefined,
-        },
-        span({ class: 'grow' }, title),
-        jobs !== undefined && span({ class: 'badge bad' }, count(jobs)),
-      ),
-    );
-  /** @param {ErrorGroup} group */
-  function rows({ error, count: jobs, lines }) {
-    if (lines[0]?.count === jobs) return row(show(lines[0].error), lines[0].error, jobs);
-    const details = lines
-      .filter((line) => line.count > 1)
-      .map((line) =>
-        row(
-          show(line.error.slice(error.length + 1).trimStart()),
-          line.error,
-          line.count,
-          'message',
-        ),
-      );
-    return [row(show(error), error, jobs), ...details];
-  }
-  const others = failed - errors.reduce((sum, group) => sum + group.count, 0);
-  return ul(
-    { class: 'error-groups', 'aria-label': 'Errors' },
-    current !== undefined && row('← All errors', undefined),
-    errors.flatMap(rows),
-    others > 0 && li({ class: 'muted' }, `${plural(others, 'job')} with other errors`),
-  );
-}
-
 /** @param {JobList & { selected: number }} props */
 function Position({ jobs, total, start, complete, selected }) {
   const index = indexOf(start, total);
@@ -357,9 +299,9 @@ function Position({ jobs, total, start, complete, selected }) {
   );
 }
 
-/** @param {{ state: JobState, search: TextSearch, error?: Bytes }} props */
-const NoJobs = ({ state, search, error }) =>
-  search.q || error
+/** @param {{ state: JobState, search: TextSearch, errors: ErrorFilter }} props */
+const NoJobs = ({ state, search, errors }) =>
+  search.q || hasErrorFilter(errors)
     ? h(Empty, { title: `No ${state} jobs match` }, searchAdvice(search), ' Or try another state.')
     : h(Empty, { title: `No ${state} jobs` }, 'Try another state.');
 

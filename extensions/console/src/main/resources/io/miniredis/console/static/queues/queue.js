@@ -6,6 +6,7 @@ import { h, tags } from '../core/dom.js';
 import { compact, count, dateTime, duration } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefInDatabase, hrefWith } from '../core/router.js';
+import { useOutcome } from '../ui/bulk-dialog.js';
 import { Chart } from '../ui/chart.js';
 import { Card, Empty, Facts, Loaded, mono, PageHead, Problem, Tabs } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
@@ -25,6 +26,7 @@ import { Jobs } from './jobs.js';
 import { Steering } from './steering.js';
 import {
   conditions,
+  fullGroup,
   groupReason,
   queueLink,
   reasonBadge,
@@ -32,6 +34,7 @@ import {
   Status,
 } from './waiting.js';
 
+/** @import { Outcome } from '../ui/bulk-dialog.js' */
 /** @import { JobRate, QueueSample } from './figures.js' */
 
 const { a, button, div, h2, p, span } = tags;
@@ -56,6 +59,13 @@ export function Queue({ name, params }) {
   }
   const queue = useLoad(load, [name, group], POLL_MILLIS);
 
+  const [outcome, report] = useOutcome([name, group]);
+  /** @param {Outcome} [result] */
+  function onChange(result) {
+    report(result);
+    queue.reload();
+  }
+
   const info = queue.data?.info;
 
   return [
@@ -63,20 +73,20 @@ export function Queue({ name, params }) {
     h(
       PageHead,
       { title: mono(name) },
-      info && h(Steering, { name, counts: info, onDone: queue.reload }),
+      info &&
+        h(Steering, { name, counts: info, hidesPurge: group !== undefined, onDone: onChange }),
       queue.data !== undefined &&
         !info?.shutdown &&
         h(AddJobButton, {
           name,
           group,
           hasPriorities: info?.order === 'priority',
-          onDone: queue.reload,
+          onDone: onChange,
         }),
     ),
+    outcome,
     h(Loaded, { from: queue }, (data) =>
-      data
-        ? h(Content, { ...data, name, params, samples: samples.current, onChange: queue.reload })
-        : h(Missing),
+      data ? h(Content, { ...data, name, params, samples: samples.current, onChange }) : h(Missing),
     ),
   ];
 }
@@ -93,7 +103,7 @@ const Missing = () =>
  *   consumers: QueueConsumer[] | ErrorReply,
  *   repeats: RepeatingJob[] | ErrorReply,
  *   samples: QueueSample[],
- *   onChange: () => void,
+ *   onChange: (outcome?: Outcome) => void,
  * }} props
  */
 function Content({ name, params, info, ofGroup, consumers, repeats, samples, onChange }) {
@@ -128,15 +138,20 @@ function Content({ name, params, info, ofGroup, consumers, repeats, samples, onC
   ];
 }
 
-/** @param {{ name: Bytes, info: QueueInfo, group: JobGroupInfo, onChange: () => void }} props */
+/** @param {{ name: Bytes, info: QueueInfo, group: JobGroupInfo, onChange: (outcome?: Outcome) => void }} props */
 function GroupHead({ name, info, group, onChange }) {
   const reason = groupReason(name, info, group);
   return h(
     Card,
     { 'aria-label': 'Job group' },
     div(
-      { class: 'card-head' },
-      h2('Job group ', mono(group.name, 80), reasonBadge(reason)),
+      { class: 'card-head toolbar' },
+      h2(
+        'Job group ',
+        mono(group.name, 80),
+        reasonBadge(fullGroup(info, group)),
+        reasonBadge(reason),
+      ),
       div(
         { class: 'actions' },
         queueLink(name, {}, 'All jobs'),
@@ -144,12 +159,21 @@ function GroupHead({ name, info, group, onChange }) {
       ),
     ),
     p(reason?.text ?? 'Nothing holds up this job group.'),
+    reasonNotice(fullGroup(info, group)),
   );
 }
 
 /** @param {{ info: QueueInfo, ofGroup?: JobGroupInfo, current: JobState | null }} props */
 function StateTabs({ info, ofGroup, current }) {
-  const reset = { job: null, start: null, error: null, errors: null, origin: null, tab: null };
+  const reset = {
+    job: null,
+    start: null,
+    error: null,
+    except: null,
+    errors: null,
+    origin: null,
+    tab: null,
+  };
   /** @param {JobState} state */
   function detail(state) {
     if (!ofGroup) return figure(figureOf(info, state));
@@ -270,6 +294,8 @@ function Rules({ info }) {
     'Maximum deliveries': info.maxdeliveries || 'no limit',
     'Time limit': info.timelimit > 0 && duration(info.timelimit),
     'Rate limit': info.rate > 0 && rateLimit(info.rate, info.ratewindow),
+    'Size limit': info.maxsize > 0 && count(info.maxsize),
+    'Size limit per group': info.groupsize ? count(info.groupsize) : null,
     'Concurrency limit': info.maxleased > 0 && count(info.maxleased),
     'Concurrency per group':
       info.groups > 0 && (info.groupleased === 1 ? '1, in order' : info.groupleased || 'no limit'),

@@ -17,6 +17,7 @@ import {
 } from '../ui/parts.js';
 import { DatabasePicker } from '../ui/database-picker.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
+import { trimmedSearch } from '../ui/text-search.js';
 import { AddJobButton } from './add-job.js';
 import { figureOf, oldest, outcomes, POLL_MILLIS, statesOf, withRates } from './figures.js';
 import { Queue } from './queue.js';
@@ -79,7 +80,11 @@ function QueueList({ params: { db, q } }) {
   );
   const list = useLoad(
     async (signal) => {
-      const { total, queues, missing } = await call('queues', { text: q }, signal);
+      const { total, queues, missing } = await call(
+        'queues',
+        { text: trimmedSearch({ q }).q },
+        signal,
+      );
       earlier.current = new Map(
         queues.map(({ name, info }) => [name, withRates(info, earlier.current.get(name))]),
       );

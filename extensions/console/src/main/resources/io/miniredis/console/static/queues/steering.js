@@ -1,41 +1,49 @@
-// Pauses and resumes a queue or one of its job groups, and purges a group.
+// Pauses and resumes a queue or one of its job groups, and offers the actions for all its jobs.
 import { run } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
-import { count } from '../core/format.js';
 import { useAction, usePermissions } from '../core/hooks.js';
 import { FormDialog, useDialog } from '../ui/dialog.js';
-import { Facts, Field, mono, Problem } from '../ui/parts.js';
+import { Field, Problem } from '../ui/parts.js';
+import { Purge, scope, Wake } from './whole-actions.js';
+
+/** @import { Target } from './whole-actions.js' */
 
 const { button, p } = tags;
 
-/** @typedef {{ name: Bytes, group?: Bytes, onDone: () => void }} Target */
-
-/** @param {Bytes | undefined} group */
-const scope = (group) => (group === undefined ? [] : ['GROUP', group]);
-
-/** @param {Target & { counts: QueueInfo | JobGroupInfo }} props */
-export function Steering({ counts, ...target }) {
+/**
+ * @param {Target & { counts: QueueInfo | JobGroupInfo, hidesPurge?: boolean }} props on the page of
+ *   a group, the purge of the whole queue could be taken for that of the group
+ */
+export function Steering({ counts, hidesPurge, ...target }) {
   const { name, group, onDone } = target;
   const may = usePermissions({
     'Q.PAUSE': ['Q.PAUSE', name],
     'Q.RESUME': ['Q.RESUME', name],
     'Q.PURGE': ['Q.PURGE', name],
+    'Q.RETRY': ['Q.RETRY', name, 'ALL'],
   });
   const [dialog, open] = useDialog();
   const command = counts.paused ? 'Q.RESUME' : 'Q.PAUSE';
-  const toggle = useAction(() => run(command, name, ...scope(group)).then(onDone));
+  const toggle = useAction(() => run(command, name, ...scope(group)).then(() => onDone()));
   const noun = group === undefined ? '' : ' group';
   return [
     may[command] && button({ onClick: toggle.run }, (counts.paused ? 'Resume' : 'Pause') + noun),
     may['Q.PAUSE'] &&
       !counts.paused &&
       button({ onClick: () => open(TimedPause, target) }, `Pause${noun} for…`),
+    may['Q.RETRY'] &&
+      group !== undefined &&
+      counts.delayed > 0 &&
+      button({ onClick: () => open(Wake, { ...target, group }) }, 'Wake group'),
+    may['Q.PURGE'] &&
+      !hidesPurge &&
+      button({ class: 'danger', onClick: () => open(Purge, target) }, `Purge${noun}`),
     may['Q.PURGE'] &&
       group !== undefined &&
       button(
-        { class: 'danger', onClick: () => open(Purge, { ...target, group, counts }) },
-        'Purge group',
+        { class: 'danger', onClick: () => open(Purge, { ...target, erase: true }) },
+        'Erase group',
       ),
     h(Problem, { error: toggle.error }),
     dialog,
@@ -46,7 +54,9 @@ export function Steering({ counts, ...target }) {
 function TimedPause({ name, group, onDone, onClose }) {
   /** @param {Fields} fields */
   const action = ({ minutes }) =>
-    run('Q.PAUSE', name, ...scope(group), 'FOR', Math.round(Number(minutes) * 60_000)).then(onDone);
+    run('Q.PAUSE', name, ...scope(group), 'FOR', Math.round(Number(minutes) * 60_000)).then(() =>
+      onDone(),
+    );
   return h(
     FormDialog,
     { title: `Pause ${show(group ?? name, 40)}`, verb: 'Pause', action, onClose },
@@ -61,29 +71,3 @@ function TimedPause({ name, group, onDone, onClose }) {
     p({ class: 'muted' }, 'Running jobs finish. Deliveries resume by themselves after this time.'),
   );
 }
-
-/** @param {Target & { group: Bytes, counts: QueueInfo | JobGroupInfo, onClose: () => void }} props */
-const Purge = ({ name, group, counts, onDone, onClose }) =>
-  h(
-    FormDialog,
-    {
-      title: 'Purge a job group',
-      verb: 'Purge',
-      danger: true,
-      action: () => run('Q.PURGE', name, ...scope(group)).then(onDone),
-      onClose,
-    },
-    p(
-      'This deletes all ready, delayed, suspended and dead jobs that the group has when you confirm. It cannot be undone. Running jobs continue.',
-    ),
-    h(Facts, {
-      facts: {
-        Queue: mono(name),
-        'Job group': mono(group),
-        Ready: count(counts.ready),
-        Delayed: count(counts.delayed),
-        Suspended: counts.suspended > 0 && count(counts.suspended),
-        Dead: count(counts.dead),
-      },
-    }),
-  );

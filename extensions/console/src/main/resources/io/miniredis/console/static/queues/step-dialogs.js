@@ -7,10 +7,11 @@ import { useLoad } from '../core/hooks.js';
 import { BytesField, readBytes } from '../keys/edit.js';
 import { FormDialog } from '../ui/dialog.js';
 import { Loaded } from '../ui/parts.js';
+import { changeJob } from './job-changes.js';
 
 const { label, option, p, select, span } = tags;
 
-/** @typedef {{ name: Bytes, id: Bytes, onDone: () => void, onClose: () => void }} JobDialog */
+/** @typedef {{ name: Bytes, id: Bytes, onDone: (isChanged?: boolean) => void, onClose: () => void }} JobDialog */
 
 /** @param {JobDialog & { step: Bytes }} props */
 export function SendValue({ name, id, step, onDone, onClose }) {
@@ -32,8 +33,9 @@ export function SendValue({ name, id, step, onDone, onClose }) {
   );
 }
 
-/** @param {JobDialog & { failed?: Stored }} props */
-export function RetryFromStep({ name, id, failed, onDone, onClose }) {
+/** @param {JobDialog & { job: QueueJob }} props */
+export function RetryFromStep({ name, id, job, onDone, onClose }) {
+  const failed = job['failed-step'];
   const steps = useLoad(() => run('Q.STEPS', name, id), [name, id]);
   const names = (steps.data ?? []).map((step) => startOf(step.name));
   // A step whose failure has left the handler is not stored.
@@ -42,10 +44,9 @@ export function RetryFromStep({ name, id, failed, onDone, onClose }) {
   const [chosen, choose] = useState(/** @type {number | null} */ (null));
   const index = chosen ?? names.findIndex((step, i) => step === failed || i === names.length - 1);
   async function action() {
-    const retried = await run('Q.RETRY', name, id, 'FROM', names[index]);
-    onDone();
-    if (retried === 0)
-      throw new Error('The job has changed its state meanwhile, so nothing was done.');
+    const retried = await changeJob(name, job, ['Q.RETRY', name, id, 'FROM', names[index]]);
+    onDone(retried);
+    if (!retried) throw new Error('The job has changed meanwhile, so nothing was done.');
   }
   /** @type {preact.JSX.GenericEventHandler<HTMLSelectElement>} */
   const onChange = (event) => choose(event.currentTarget.selectedIndex);

@@ -8,6 +8,7 @@ import { useLoad } from '../core/hooks.js';
 import { Badge, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, Table } from '../ui/table.js';
 import { pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
+import { longText } from './long-text.js';
 import { childCount, linkToQueue, queueLink, suspension } from './waiting.js';
 
 const { div, h3, li, ol, p, progress, span } = tags;
@@ -56,7 +57,7 @@ function Step({ name, id, job, step, isLast }) {
       span(mono(step.name, 80), ' ', h(Badge, { tone }, outcomeText(job, step))),
       span({ class: 'muted' }, time),
     ),
-    'value' in step && step.value && div({ class: 'muted' }, mono(step.value, 200)),
+    'value' in step && step.value && div({ class: 'muted' }, longText(step.value, 'mono')),
     step.type === 'sleep' &&
       div(
         { class: 'muted' },
@@ -163,8 +164,8 @@ function childState({ child: [, outcome], job }) {
 /** @param {ChildRow} row */
 function childDetail({ child: [, outcome, value], job }) {
   if (outcome === 'lost') return 'Its queue was deleted, renamed or replaced.';
-  if (outcome === 'dead') return span({ class: 'jobs-dead' }, show(value ?? '', 120));
-  if (outcome !== 'unfinished' || !job) return value && mono(value, 120);
+  if (outcome === 'dead') return longText(value ?? '', 'jobs-dead');
+  if (outcome !== 'unfinished' || !job) return value && longText(value, 'mono');
   if (job.state === 'suspended') return suspension(job);
   return (
     job.progress !== undefined && [

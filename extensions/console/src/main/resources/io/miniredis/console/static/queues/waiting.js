@@ -6,7 +6,7 @@ import { count, duration, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { hrefInDatabase } from '../core/router.js';
 import { Badge, mono } from '../ui/parts.js';
-import { firstLine, POLL_MILLIS, rateLimit } from './figures.js';
+import { errorLine, POLL_MILLIS, rateLimit } from './figures.js';
 
 /** @import { QueueSample } from './figures.js' */
 
@@ -154,7 +154,7 @@ function Blocker({ queue, id }) {
     queueLink(queue, { job: id }, ['job ', mono(id, 40)]),
     job?.state === 'delayed' && job['due-in'] >= 0 && ` in ${duration(job['due-in'])}`,
     '.',
-    job?.error && job.state !== 'leased' && [' Its error: ', mono(firstLine(job.error), 110)],
+    job?.error && job.state !== 'leased' && [' Its error: ', mono(errorLine(job.error), 110)],
   ];
 }
 
@@ -288,10 +288,36 @@ export function Status({ queue, info }) {
   return p(
     { class: `notice ${tone}` },
     text,
-    blocked > 0 &&
-      ` The queue is full at ${count(info.maxsize)} jobs, and blocks ${plural(blocked, 'producer')}.`,
+    blocked > 0 && ` ${fullAt(info)}, and blocks ${plural(blocked, 'producer')}.`,
   );
 }
+
+/**
+ * The limit for which producers wait.
+ *
+ * @param {QueueInfo} info
+ */
+function fullAt({ maxsize, groupsize, ready, delayed }) {
+  const ofGroup = `job group is full at ${plural(groupsize ?? 0, 'job')} (GROUPSIZE)`;
+  const ofQueue = `The queue is full at ${plural(maxsize, 'job')}`;
+  if (!groupsize || (maxsize > 0 && ready >= maxsize)) return ofQueue;
+  // Of the delayed jobs only the retries count, and Q.INFO does not tell them apart.
+  return maxsize > 0 && ready + delayed >= maxsize ? `${ofQueue}, or a ${ofGroup}` : `A ${ofGroup}`;
+}
+
+/**
+ * Says that a group is full; null unless its ready jobs, and a retry that it waits for, prove it.
+ *
+ * @type {(info: QueueInfo, group: JobGroupInfo) => Reason | null}
+ */
+export const fullGroup = ({ groupsize }, group) =>
+  groupsize && group.ready + (group['waits-for'] === 'retry' ? 1 : 0) >= groupsize
+    ? {
+        tone: 'warn',
+        label: 'full',
+        text: `The job group has reached its limit of ${plural(groupsize, 'job')} (GROUPSIZE), so its producers wait or are refused.`,
+      }
+    : null;
 
 /** @param {QueueInfo} info */
 function withoutObstacle({ ready, leased, 'waiting-gets': idle }) {

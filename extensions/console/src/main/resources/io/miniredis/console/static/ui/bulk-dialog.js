@@ -1,121 +1,175 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { stream } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
-import { currentDatabase } from '../core/router.js';
-import { FormDialog } from './dialog.js';
+import { changeAll } from './bulk-change.js';
+import { Dialog } from './dialog.js';
 import { Facts, MissingShards, mono, Problem } from './parts.js';
 
-const { li, p, ul } = tags;
+/** @import { BulkAction, Found, Target } from './bulk-change.js' */
+
+const { button, div, li, p, ul } = tags;
+
+const MAX_LISTED = 100;
+
+/** @typedef {{ text: string, tone?: string }} Outcome */
 
 /**
- * Changes all keys or jobs that a filter finds, after it has shown their number and the first
- * names. It never changes more than that number, and if it has shown all names, no other one.
- * Closing it stops the change.
+ * Returns a notice with the outcome of the last action, and the function that sets it. The notice
+ * is shown for as long as the subject stays the same.
+ *
+ * @param {unknown} subject
+ * @returns {[Child, (outcome?: Outcome) => void]}
+ */
+export function useOutcome(subject) {
+  const [outcome, setOutcome] = useState(/** @type {Outcome | undefined} */ (undefined));
+  useEffect(() => setOutcome(undefined), [JSON.stringify(subject)]);
+  const notice =
+    outcome && p({ class: `notice ${outcome.tone ?? ''}`, role: 'status' }, outcome.text);
+  return [notice, setOutcome];
+}
+
+/**
+ * Counts the keys or jobs of an action, and after a confirmation changes those and no others. It
+ * closes if all were changed, and otherwise says what has become of the rest. Closing it stops the
+ * action after the current page.
  *
  * @param {{
  *   title: string,
  *   verb: string,
- *   noun: string,
+ *   done: string,
  *   danger?: boolean,
- *   counting: 'keys' | 'jobs',
- *   changing: 'delete-keys' | 'change-jobs',
- *   filter: KeyFilter | JobFilter,
+ *   action: BulkAction,
  *   description: Child,
  *   facts: Record<string, Child>,
- *   onDone: () => void,
+ *   onDone: (outcome: Outcome) => void,
  *   onClose: () => void,
- * }} props `counting` and `changing` name the two streams, which take the same `filter`
+ * }} props `done` is the past tense of `verb`
  */
 export function BulkDialog({
   title,
   verb,
-  noun,
+  done,
   danger,
-  counting,
-  changing,
-  filter,
+  action,
   description,
   facts,
   onDone,
   onClose,
 }) {
-  const [round, setRound] = useState(0);
-  /** @type {Load<Streams['keys' | 'jobs']['event']>} */
-  const found = useLoad(
-    (signal, update) =>
-      stream(counting, { ...filter, countOnly: true, flat: true }, signal, update),
-    [filter, round],
+  const [run, setRun] = useState(
+    /** @type {{ total: number, counts: BulkCounts, hasEnded?: true } | null} */ (null),
   );
-  const [progress, setProgress] = useState(/** @type {BulkProgress | null} */ (null));
-  const abort = useMemo(() => new AbortController(), []);
-  useEffect(() => () => abort.abort(), []);
-  const total = !found.data ? 0 : 'count' in found.data ? found.data.count : found.data.keys;
-  const names = found.data ? namesOf(found.data) : [];
-  const counted = Boolean(found.data?.complete);
+  const stop = useMemo(() => new AbortController(), []);
+  useEffect(() => () => stop.abort(), []);
 
-  async function action() {
-    const { changed, failed, error, stopped, missing } = await stream(
-      changing,
-      { ...filter, limit: total, only: names.length === total ? names : undefined },
-      abort.signal,
-      setProgress,
-    ).finally(onDone);
-    if (failed || stopped || missing.length > 0) countAgain();
-    if (failed) throw new Error(`${count(changed)} done, ${count(failed)} refused: ${error}`);
-    if (missing.length > 0) throw new Error(`${count(changed)} done, but not on every shard.`);
-    if (stopped)
-      throw new Error(
-        `${count(changed)} done. Other ${noun}s match now than were shown, so the rest needs your confirmation.`,
-      );
-    // A key that has expired meanwhile is as good as deleted.
-    if (changed < total && changing === 'change-jobs') {
-      countAgain();
-      throw new Error(
-        `${count(changed)} of ${count(total)} done. The others have changed their state meanwhile, or their queue takes no jobs.`,
-      );
-    }
+  /** @param {Target[]} targets */
+  async function start(targets) {
+    const total = targets.length;
+    const counts = await changeAll(action, targets, stop.signal, (sofar) =>
+      setRun({ total, counts: sofar }),
+    );
+    setRun({ total, counts, hasEnded: true });
+    const isWhole = counts.changed === total;
+    const text = `${done} ${plural(counts.changed, action.noun)}. ${theRest(action, total, counts)}`;
+    onDone({ text, tone: isWhole ? '' : 'warn' });
+    if (isWhole && !stop.signal.aborted) onClose();
   }
 
-  function countAgain() {
-    setProgress(null);
-    setRound(round + 1);
-  }
-
+  const back = button({ onClick: onClose }, 'Back');
   return h(
-    FormDialog,
-    {
-      title,
-      danger,
-      action,
-      onClose,
-      ready: counted && total > 0,
-      verb: counted ? `${verb} ${plural(total, noun)}` : 'Counting…',
-    },
-    p(description),
-    h(Facts, { facts: { Database: currentDatabase(), ...facts } }),
-    p(
-      { class: 'figure', role: 'status' },
-      progress ? `${count(progress.changed)} of ${count(total)}` : plural(total, noun),
+    Dialog,
+    { title, onClose },
+    div(
+      { class: 'stack' },
+      !run && p(description),
+      h(Facts, { facts: { Database: action.database, ...facts } }),
+      run
+        ? [
+            p(
+              { class: 'figure', role: 'status' },
+              `${count(run.counts.changed)} of ${count(run.total)} done`,
+            ),
+            run.hasEnded &&
+              run.counts.changed < run.total &&
+              p({ class: 'notice warn', role: 'alert' }, theRest(action, run.total, run.counts)),
+            div(
+              { class: 'actions end' },
+              run.hasEnded ? back : button({ onClick: () => stop.abort() }, 'Stop'),
+            ),
+          ]
+        : h(Confirmation, { action, verb, danger, back, onConfirm: start }),
     ),
-    h(Names, { names, total }),
-    h(MissingShards, { missing: found.data?.missing }),
-    h(Problem, { error: found.error }),
   );
 }
 
-/** @param {Streams['keys' | 'jobs']['event']} found */
-const namesOf = (found) =>
-  'ids' in found
-    ? found.ids
-    : found.rows.filter(({ kind }) => kind === 'key').map(({ name }) => name);
+/**
+ * What has become of the targets that were not changed.
+ *
+ * @type {(action: BulkAction, total: number, counts: BulkCounts) => string}
+ */
+function theRest({ noun, skipped: why }, total, { changed, skipped, failed, unknown, error }) {
+  const left = total - changed - skipped - failed - unknown;
+  return [
+    skipped > 0 && `${count(skipped)} skipped: ${why}.`,
+    failed > 0 && `${count(failed)} refused.`,
+    unknown > 0 &&
+      `Outcome unknown for ${plural(unknown, noun)}: no reply came, and the request was not repeated. Check the list.`,
+    left > 0 && `${count(left)} not attempted.`,
+    error && `Last error: ${error}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
 
-/** @param {{ names: Bytes[], total: number }} props */
-export const Names = ({ names, total }) =>
-  names.length > 0 &&
+/**
+ * @param {{
+ *   action: BulkAction,
+ *   verb: string,
+ *   danger?: boolean,
+ *   back: Child,
+ *   onConfirm: (targets: Target[]) => void,
+ * }} props
+ */
+function Confirmation({ action, verb, danger, back, onConfirm }) {
+  /** @type {Load<{ total: number, found?: Found }>} */
+  const counting = useLoad(async (signal, update) => {
+    update({ total: 0 });
+    const found = await action.find(signal, (total) => update({ total }));
+    return { total: found.targets.length, found };
+  }, []);
+  const { total = 0, found } = counting.data ?? {};
+  const { noun } = action;
+  return [
+    p({ class: 'figure', role: 'status', 'aria-busy': !found }, plural(total, noun)),
+    found && total > 0 && h(Names, found),
+    Boolean(found?.tooLong) &&
+      p(
+        { class: 'notice warn' },
+        `This leaves out ${plural(found?.tooLong ?? 0, noun)} whose name is too long for the console.`,
+      ),
+    h(MissingShards, { missing: found?.missing }),
+    h(Problem, { error: counting.error }),
+    div(
+      { class: 'actions end' },
+      back,
+      button(
+        {
+          class: danger ? 'primary danger' : 'primary',
+          disabled: !found || total === 0,
+          onClick: () => found && onConfirm(found.targets),
+        },
+        found ? `${verb} ${plural(total, noun)}` : counting.error ? verb : 'Counting…',
+      ),
+    ),
+  ];
+}
+
+/** @param {Found} props */
+const Names = ({ targets }) =>
   ul(
     { class: 'code names', tabIndex: 0, 'aria-label': 'Names' },
-    names.map((name) => li(mono(name))),
-    total > names.length && li({ class: 'muted' }, `and ${count(total - names.length)} more`),
+    targets.slice(0, MAX_LISTED).map(([name]) => li(mono(name))),
+    targets.length > MAX_LISTED &&
+      li({ class: 'muted' }, `and ${count(targets.length - MAX_LISTED)} more`),
   );

@@ -1,5 +1,4 @@
 // A search for text, or by choice for a glob pattern.
-import { toPattern } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { mono, SearchBox } from './parts.js';
 
@@ -33,6 +32,16 @@ export const TextSearchBox = ({ label, placeholder, search: { q, glob }, onSearc
   );
 
 /**
+ * The search in a URL, without the blanks that surround a pasted text. A pattern keeps them.
+ *
+ * @type {(params: Params) => TextSearch}
+ */
+export const trimmedSearch = ({ q, glob }) => ({
+  q: glob ? q : q?.replace(/^[ \t]+|[ \t]+$/g, ''), // trim() would also take the byte \xa0
+  glob,
+});
+
+/**
  * What to try after a search has found nothing.
  *
  * @param {TextSearch} search
@@ -46,6 +55,6 @@ export const searchAdvice = ({ q = '', glob }) =>
  * @param {TextSearch} search
  */
 export const searchFacts = (search) => ({
-  Contains: !search.glob && search.q ? [mono(search.q), ', in any case'] : null,
-  Pattern: search.q ? mono(toPattern(search, { strict: true }), 2000) : null,
+  Contains: !search.glob && search.q ? [mono(search.q, 2000), ', in any case'] : null,
+  Pattern: search.glob && search.q ? mono(search.q, 2000) : null,
 });

@@ -1,0 +1,183 @@
+package io.miniredis.it.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.EmbeddedReplicationGroup;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.Reply;
+import io.miniredis.testkit.Await;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Each bulk action changes what its dialog has shown, while a producer and a worker are busy. */
+class BulkActionsUnderLoadTest extends BrowserTestBase {
+  private static final String HOUR = "3600000";
+
+  /**
+   * A bulk action. Each has a queue of its own, which is named after its verb.
+   *
+   * @param state that of its jobs; null for keys
+   * @param isCounted false if it applies to whatever there is at the confirmation
+   */
+  private record Action(
+      String verb, String done, String state, String filter, String button, boolean isCounted) {}
+
+  private static final List<Action> ACTIONS =
+      List.of(
+          new Action("Delete", "Deleted", null, null, "Delete the branch", true),
+          new Action("Cancel", "Cancelled", "ready", "q=bulk", "Cancel all", true),
+          new Action("Start now", "Started", "delayed", "q=bulk", "Start all now", true),
+          new Action("Retry", "Retried", "dead", "q=bulk", "Retry all", true),
+          new Action("Wake", "Woke", "delayed", "group=acme", "Wake group", false),
+          new Action("Purge", "Purged", "ready", "group=acme", "Purge group", false),
+          new Action("Erase", "Erased", "dead", "group=acme", "Erase group", false));
+
+  private Function<String, Reply> deployment;
+  private int puts;
+
+  @Test
+  void onASingleServer() throws InterruptedException {
+    deployment = line -> server.execute(line.split(" "));
+    for (Action action : ACTIONS) {
+      check(server, action);
+    }
+  }
+
+  @Test
+  void onAReplicaOfAGroup() throws InterruptedException {
+    try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).console().start()) {
+      deployment = line -> group.execute(line.split(" "));
+      for (Action action : ACTIONS) {
+        check(group.replicas().get(0), action);
+      }
+      browser.leave();
+
+      List<String> before = counts();
+      group.failover();
+      assertThat(counts()).isEqualTo(before);
+    }
+  }
+
+  private List<String> counts() {
+    return ACTIONS.stream()
+        .map(action -> deployment.apply("Q.PEEK " + action.done + " CURSOR 0 COUNT 1000000"))
+        .map(step -> step.list().get(1).texts().stream().sorted().toList().toString())
+        .toList();
+  }
+
+  private void check(MiniRedis node, Action action) throws InterruptedException {
+    String queue = action.done;
+    deployment.apply("Q.CREATE " + queue + " ORDER PRIORITY GROUPLEASED 0");
+    List<String> made = new CopyOnWriteArrayList<>();
+    ScheduledExecutorService traffic = Executors.newSingleThreadScheduledExecutor();
+    int before;
+    int counted;
+    int shown = 0;
+    int reported;
+    try {
+      Future<?> load =
+          traffic.scheduleWithFixedDelay(
+              () -> {
+                made.add(produce(action));
+                work(queue);
+              },
+              0,
+              10,
+              TimeUnit.MILLISECONDS);
+      before = awaitMore(made);
+      browser.open(
+          node.consoleUri()
+              + (action.state == null
+                  ? "#/keys?prefix=cache:"
+                  : "#/queues?queue=" + queue + "&state=" + action.state + "&" + action.filter));
+      browser.click(action.button);
+      String confirmation = action.verb;
+      if (action.isCounted) {
+        Matcher button = awaitText("Back (" + action.verb + " ([\\d,]+) \\w+)");
+        confirmation = button.group(1);
+        shown = number(button.group(2));
+      }
+      counted = made.size() + 1; // one may be on its way
+      awaitMore(made);
+      browser.confirm(confirmation);
+      reported = number(awaitText(action.done + " ([\\d,]+) (job|key)").group(1));
+      assertThat(load).as("the traffic has had no error").isNotDone();
+    } finally {
+      traffic.shutdown();
+      assertThat(traffic.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    List<String> changed = made.stream().filter(name -> isChanged(action, name)).toList();
+    assertThat(changed).as(action.verb).hasSize(reported).containsAll(made.subList(0, before));
+    if (action.isCounted) {
+      assertThat(changed).as(action.verb).hasSize(shown).isSubsetOf(made.subList(0, counted));
+    }
+  }
+
+  /** Makes a key or a job that the action applies to, and returns its name. */
+  private String produce(Action action) {
+    if (action.state == null) {
+      String key = "cache:" + ++puts;
+      deployment.apply("SET " + key + " x");
+      return key;
+    }
+    String queue = action.done;
+    if (action.verb.startsWith("Start")) {
+      return put(queue, "bulk DELAY " + HOUR);
+    }
+    String id = put(queue, "bulk GROUP acme");
+    if (!action.state.equals("ready")) {
+      String end = action.state.equals("dead") ? " DEAD" : " DELAY " + HOUR;
+      deployment.apply("Q.GET " + queue + " NOWAIT");
+      try {
+        deployment.apply("Q.FAIL " + queue + " " + id + end);
+      } catch (RuntimeException e) {
+        assertThat(e).as("the job was erased meanwhile").hasMessageContaining("NOTLEASED");
+      }
+    }
+    return id;
+  }
+
+  private void work(String queue) {
+    String id = put(queue, "other");
+    deployment.apply("Q.GET " + queue + " NOWAIT");
+    deployment.apply("Q.DONE " + queue + " " + id);
+  }
+
+  /** The newest job has the best priority, so Q.GET takes no other. */
+  private String put(String queue, String job) {
+    return deployment.apply("Q.PUT " + queue + " " + job + " PRIORITY " + - ++puts).text();
+  }
+
+  private boolean isChanged(Action action, String name) {
+    if (action.state == null) {
+      return deployment.apply("EXISTS " + name).number() == 0;
+    }
+    Reply job = deployment.apply("Q.JOB " + action.done + " " + name);
+    return job.isNil() || !job.list().get(3).text().equals(action.state);
+  }
+
+  private static int awaitMore(List<String> made) {
+    int wanted = made.size() + 3;
+    Await.until("the producer goes on", () -> made.size() >= wanted);
+    return wanted;
+  }
+
+  private Matcher awaitText(String regex) {
+    Matcher matcher = Pattern.compile(regex).matcher("");
+    browser.until("the page shows " + regex, () -> matcher.reset(browser.text()).find());
+    return matcher;
+  }
+
+  private static int number(String shown) {
+    return Integer.parseInt(shown.replace(",", ""));
+  }
+}

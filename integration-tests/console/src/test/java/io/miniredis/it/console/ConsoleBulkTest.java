@@ -1,0 +1,209 @@
+package io.miniredis.it.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+
+/** What is listed, counted and changed is the same, and the result says what was done. */
+class ConsoleBulkTest extends BrowserTestBase {
+  @Test
+  void onlyTheCountedJobsThatAreStillTheSameAreCancelled() {
+    given("Q.MPUT mail VALUES 1100" + " old".repeat(1100), "Q.PUT mail first ID order-7");
+    open("queues?queue=mail");
+    browser.click("Cancel all");
+    browser.sees("Cancel 1,101 jobs", "and 1,001 more");
+    browser.photograph("bulk-dialog");
+    given(
+        "Q.GET mail",
+        "Q.CANCEL mail order-7",
+        "Q.PUT mail second ID order-7",
+        "Q.MPUT mail VALUES 20" + " new".repeat(20));
+
+    browser.click("Cancel 1,101 jobs");
+
+    browser.sees("1,099 of 1,101 done", "2 skipped");
+    browser.photograph("bulk-result");
+    browser.confirm("Back");
+    browser.sees("Cancelled 1,099 jobs.", "Ready 21", "Leased 1", "second");
+  }
+
+  @Test
+  void aPageWhoseReplyIsLostIsNotRepeatedAndEndsTheAction() {
+    given("Q.MPUT mail VALUES 1100" + " old".repeat(1100));
+    open("queues?queue=mail");
+    browser.click("Cancel all");
+    browser.script(
+        """
+        const send = fetch;
+        window.pages = 0;
+        window.fetch = async (url, options) => {
+          const response = await send(url, options);
+          if (!url.endsWith('change-jobs') || ++window.pages !== 2) return response;
+          await response.text();
+          throw new TypeError('Failed to fetch');
+        };
+        """);
+
+    browser.click("Cancel 1,100 jobs");
+
+    browser.sees("500 of 1,100 done", "Outcome unknown for 500 jobs", "100 not attempted");
+    browser.sees("Ready 100");
+    assertThat(browser.script("return window.pages")).isEqualTo(2L);
+  }
+
+  @Test
+  void aRetryOfAllOrOfASelectionKeepsTheOrderOfAGroup() {
+    List<String> ids = IntStream.range(0, 12).mapToObj(i -> "job-" + (i * 7 % 12)).toList();
+    for (String id : ids) {
+      given("Q.PUT mail x GROUP acme ID " + id, "Q.GET mail", "Q.FAIL mail " + id + " DEAD");
+    }
+    open("queues?queue=mail&state=dead");
+    ids.subList(0, 3).forEach(id -> browser.tick("Select " + id));
+    browser.click("Retry selected");
+    browser.confirm("Retry 3 jobs");
+    browser.sees("Retried 3 jobs.");
+    browser.click("Retry all");
+    browser.confirm("Retry 9 jobs");
+
+    assertThat(server.execute("Q.PEEK", "mail", "GROUP", "acme", "0", "12").list())
+        .map(job -> job.list().get(1).text())
+        .isEqualTo(ids);
+  }
+
+  @Test
+  void aSelectionEndsWithItsFilterAndLosesJobsThatLeaveTheScreen() {
+    die("status 400", "status 400", "status 503", "status 503");
+    open("queues?queue=mail&state=dead");
+    browser.click("status 400");
+    browser.sees("All errors", "2 jobs");
+    browser.tick("Select this page");
+    browser.sees("2 selected");
+    browser.click("status 503");
+    browser.tick("Select 3");
+    browser.tick("Select 4");
+    given("Q.CANCEL mail 4");
+    browser.sees("1 job · 1 selected");
+    browser.click("Retry selected");
+    browser.confirm("Retry 1 job");
+
+    browser.sees("Ready 1", "Dead 2");
+  }
+
+  @Test
+  void aSearchInAnotherScriptListsAndChangesTheSameKeysAndJobs() {
+    // The bytes of Ѡ are among those of р and Р.
+    given("MSET Россия x россия x РОССИЯ x Ѡоссия x");
+    open("keys");
+    browser.type("Search keys", "россия", Keys.ENTER);
+    browser.sees("3 keys ·");
+    browser.click("Delete the matching keys");
+    browser.confirm("Delete 3 keys");
+    assertThat(server.execute("KEYS", "*").texts()).containsExactly("Ѡоссия");
+
+    given("Q.MPUT mail VALUES 4 Сервер СЕРВЕР сеѠвер οδος");
+    open("queues?queue=mail");
+    browser.type("Search jobs", "ΟΔΟΣ", Keys.ENTER);
+    browser.sees("1 job ", "οδος");
+    browser.type("Search jobs", "сервер", Keys.ENTER);
+    browser.sees("2 jobs");
+    browser.click("Cancel all");
+    browser.confirm("Cancel 2 jobs");
+    assertThat(server.execute("Q.PEEK", "mail", "CURSOR", "0").list().get(1).texts())
+        .containsExactlyInAnyOrder("3", "4");
+  }
+
+  @Test
+  void everyJobIsInOneRowOfErrorsAndOtherIsAFilterToo() {
+    String traceback = "Traceback (most recent call last):\n  File \"a.py\", line 1\n    f()\n";
+    die(traceback + "KeyError: 'to'\n", traceback + "OSError: reset\n", "");
+    die(IntStream.range(0, 7).mapToObj(i -> "db.SqlError: code 121" + i).toArray(String[]::new));
+    die(IntStream.range(0, 19).mapToObj(i -> "port " + (5400 + i)).toArray(String[]::new));
+    open("queues?queue=mail&state=dead");
+    browser.sees(
+        "db.SqlError 7 code 1210 1",
+        "code 1214 1 Other 2 KeyError: 'to' 1 OSError: reset 1",
+        "port 5416 1 Other 2 No error 1");
+    browser.photograph("error-groups");
+
+    browser.click("Other");
+    browser.sees("All errors", "2 jobs");
+    browser.click("Retry all");
+    browser.confirm("Retry 2 jobs");
+    browser.sees("Dead 27", "db.SqlError 5");
+    browser.click("Other");
+    browser.sees("2 jobs Retry all");
+    browser.click("Retry all");
+    browser.confirm("Retry 2 jobs");
+
+    assertThat(
+            server.execute("Q.PEEK", "mail", "CURSOR", "0", "STATE", "READY").list().get(1).texts())
+        .containsExactlyInAnyOrder("9", "10", "28", "29");
+  }
+
+  @Test
+  void aPurgeKeepsItsCountsCurrentAndNamesWhatElseGoes() {
+    for (String queue : List.of("orders", "invoices")) {
+      given(
+          "Q.CREATE " + queue + " DEADLETTER letters",
+          "Q.PUT " + queue + " x GROUP acme",
+          "Q.GET " + queue,
+          "Q.FAIL " + queue + " 1 DEAD");
+    }
+    given("Q.PAUSE letters GROUP acme", "Q.PUT letters parent ID p");
+    long delivery = server.execute("Q.GET", "letters").list().get(0).list().get(4).number();
+    given("Q.GATHER letters p render DELIVERY " + delivery + " INTO pages VALUES 3 a b c");
+    open("queues?queue=letters&origin=orders&group=acme");
+    browser.click("Purge group");
+    browser.sees("ignores the filters", "Ready 2 Delayed 0 Dead 0", "1 of invoices 1 of orders");
+    given("Q.PUT letters late GROUP acme");
+    browser.sees("Ready 3 Delayed 0 Dead 0 Dead letters");
+    browser.photograph("purge-group");
+    browser.confirm("Back");
+
+    browser.click("All jobs");
+    browser.click("Purge");
+    browser.sees("3 children in pages");
+    browser.photograph("purge-queue");
+    browser.confirm("Purge");
+
+    browser.sees("Purged 4 jobs.");
+    browser.until("the children go", () -> server.execute("Q.LEN", "pages").number() == 0);
+  }
+
+  @Test
+  void aGroupIsLimitedShownAsFullAndErased() {
+    given(
+        "Q.MPUT mail GROUP acme VALUES 4 a b c d",
+        "Q.GET mail LEASE 0",
+        "Q.GET mail LEASE 600000",
+        "Q.PUT mail x GROUP other");
+    open("queues?queue=mail&tab=groups");
+    browser.click("Size limit…");
+    browser.type("Jobs; empty for no limit", "2");
+    browser.confirm("Save");
+    browser.sees("acme full", "Size limit per group 2");
+    browser.photograph("group-size");
+    browser.click("acme");
+    browser.sees("reached its limit of 2 jobs (GROUPSIZE)");
+    browser.photograph("full-group");
+    browser.click("Erase group");
+    browser.sees("Ready 2 Delayed 0 Leased 1 Dead 0 Finished 1");
+    browser.photograph("erase-group");
+    browser.confirm("Erase");
+
+    browser.sees("Erased 3 jobs.");
+    assertThat(server.execute("Q.JOB", "mail", "1").isNil()).isTrue();
+    assertThat(server.execute("Q.LEN", "mail").number()).isEqualTo(1);
+  }
+
+  private void die(String... errors) {
+    for (String error : errors) {
+      String id = reply("Q.PUT mail x");
+      given("Q.GET mail");
+      server.execute("Q.FAIL", "mail", id, "DEAD", "ERROR", error);
+    }
+  }
+}
