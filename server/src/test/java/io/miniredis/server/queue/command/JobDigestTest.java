@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** IFDEQ changes a job only while it is the one that a client has read. */
 class JobDigestTest extends QueueTestBase {
   private static final Pattern DETAILS =
-      Pattern.compile("\\[(\\S+) :\\S+ :\\S+ \\S+ \\w{16} :(-?\\d+) :(-?\\d+)]");
+      Pattern.compile("\\[(\\d+) :\\S+ :\\S+ \\S+ \\w{16} :(-?\\d+) :(-?\\d+)]");
 
   @ParameterizedTest
   @ValueSource(strings = {"Q.CANCEL q a", "Q.RETRY q a", "Q.UPDATE q a DELAY 0"})
