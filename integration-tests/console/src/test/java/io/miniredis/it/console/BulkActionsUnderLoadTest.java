@@ -40,12 +40,12 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
           new Action("Purge", "Purged", "ready", "group=acme", "Purge group", false),
           new Action("Erase", "Erased", "dead", "group=acme", "Erase group", false));
 
-  private Function<String, Reply> deployment;
+  private Function<String[], Reply> deployment;
   private int puts;
 
   @Test
   void onASingleServer() throws InterruptedException {
-    deployment = line -> server.execute(line.split(" "));
+    deployment = server::execute;
     for (Action action : ACTIONS) {
       check(server, action);
     }
@@ -54,28 +54,32 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
   @Test
   void onAReplicaOfAGroup() throws InterruptedException {
     try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).console().start()) {
-      deployment = line -> group.execute(line.split(" "));
+      deployment = group::execute;
       for (Action action : ACTIONS) {
         check(group.replicas().get(0), action);
       }
       browser.leave();
 
-      List<String> before = counts();
+      List<String> before = jobIds();
       group.failover();
-      assertThat(counts()).isEqualTo(before);
+      assertThat(jobIds()).isEqualTo(before);
     }
   }
 
-  private List<String> counts() {
+  private Reply run(String line) {
+    return deployment.apply(line.split(" "));
+  }
+
+  private List<String> jobIds() {
     return ACTIONS.stream()
-        .map(action -> deployment.apply("Q.PEEK " + action.done + " CURSOR 0 COUNT 1000000"))
+        .map(action -> run("Q.PEEK " + action.done + " CURSOR 0 COUNT 1000000"))
         .map(step -> step.list().get(1).texts().stream().sorted().toList().toString())
         .toList();
   }
 
   private void check(MiniRedis node, Action action) throws InterruptedException {
     String queue = action.done;
-    deployment.apply("Q.CREATE " + queue + " ORDER PRIORITY GROUPLEASED 0");
+    run("Q.CREATE " + queue + " ORDER PRIORITY GROUPLEASED 0");
     List<String> made = new CopyOnWriteArrayList<>();
     ScheduledExecutorService traffic = Executors.newSingleThreadScheduledExecutor();
     int before;
@@ -126,7 +130,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
   private String produce(Action action) {
     if (action.state == null) {
       String key = "cache:" + ++puts;
-      deployment.apply("SET " + key + " x");
+      run("SET " + key + " x");
       return key;
     }
     String queue = action.done;
@@ -136,9 +140,9 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
     String id = put(queue, "bulk GROUP acme");
     if (!action.state.equals("ready")) {
       String end = action.state.equals("dead") ? " DEAD" : " DELAY " + HOUR;
-      deployment.apply("Q.GET " + queue + " NOWAIT");
+      run("Q.GET " + queue + " NOWAIT");
       try {
-        deployment.apply("Q.FAIL " + queue + " " + id + end);
+        run("Q.FAIL " + queue + " " + id + end);
       } catch (RuntimeException e) {
         assertThat(e).as("the job was erased meanwhile").hasMessageContaining("NOTLEASED");
       }
@@ -148,20 +152,20 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
 
   private void work(String queue) {
     String id = put(queue, "other");
-    deployment.apply("Q.GET " + queue + " NOWAIT");
-    deployment.apply("Q.DONE " + queue + " " + id);
+    run("Q.GET " + queue + " NOWAIT");
+    run("Q.DONE " + queue + " " + id);
   }
 
   /** The newest job has the best priority, so Q.GET takes no other. */
   private String put(String queue, String job) {
-    return deployment.apply("Q.PUT " + queue + " " + job + " PRIORITY " + - ++puts).text();
+    return run("Q.PUT " + queue + " " + job + " PRIORITY " + - ++puts).text();
   }
 
   private boolean isChanged(Action action, String name) {
     if (action.state == null) {
-      return deployment.apply("EXISTS " + name).number() == 0;
+      return run("EXISTS " + name).number() == 0;
     }
-    Reply job = deployment.apply("Q.JOB " + action.done + " " + name);
+    Reply job = run("Q.JOB " + action.done + " " + name);
     return job.isNil() || !job.list().get(3).text().equals(action.state);
   }
 
