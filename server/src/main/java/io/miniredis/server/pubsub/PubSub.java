@@ -129,7 +129,7 @@ public final class PubSub {
     long bytes = each;
     if (each * count(ChannelKind.PATTERN) >= HeapMeter.STEP) {
       Slice pattern = new Slice();
-      for (Topic topic : patterns.all()) {
+      for (Topic topic : patterns.listed()) {
         bytes += matches(topic.name.show(pattern), channel) ? each : 0;
       }
     }
@@ -170,7 +170,7 @@ public final class PubSub {
   private int addressByPattern(Slice channel, Slice payload, List<PendingMessage> copies) {
     int receivers = 0;
     Slice pattern = new Slice();
-    for (Topic topic : patterns.all()) {
+    for (Topic topic : patterns.listed()) {
       if (matches(topic.name.show(pattern), channel)) {
         receivers += topic.address(ChannelMessage.of(pattern, channel, payload), copies);
       }

@@ -3,11 +3,17 @@ package io.miniredis.server.pubsub;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** All topics of one kind that have subscribers. Thread-safe. */
 final class Topics {
   private final ConcurrentHashMap<ChannelName, Topic> byName = new ConcurrentHashMap<>();
+  private final AtomicLong changes = new AtomicLong();
+  private volatile @Nullable Listing listing;
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Listing(long changes, Topic[] topics) {}
 
   boolean isEmpty() {
     return byName.isEmpty();
@@ -20,6 +26,24 @@ final class Topics {
   /** All topics. Iteration is weakly consistent. */
   Collection<Topic> all() {
     return byName.values();
+  }
+
+  /**
+   * All topics in an array, which must not be changed: each message is compared with all patterns.
+   */
+  Topic[] listed() {
+    long now = changes.get();
+    Listing known = listing;
+    if (known == null || known.changes != now) {
+      known = new Listing(now, byName.values().toArray(new Topic[0]));
+      listing = known;
+    }
+    return known.topics;
+  }
+
+  private void changed() {
+    changes.incrementAndGet();
+    listing = null; // it would keep topics alive that have ended
   }
 
   @Nullable Topic find(ChannelName name) {
@@ -35,6 +59,7 @@ final class Topics {
           made[0] = topic.join(subscriber, loop);
           return topic;
         });
+    changed();
     return made[0];
   }
 
@@ -45,5 +70,6 @@ final class Topics {
           topic.leave(subscription);
           return topic.isEmpty() ? null : topic;
         });
+    changed();
   }
 }
