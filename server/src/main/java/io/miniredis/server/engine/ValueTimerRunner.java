@@ -1,12 +1,10 @@
 package io.miniredis.server.engine;
 
-import io.miniredis.server.engine.memory.Watermark;
-import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.changelog.ChangeLog;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.blocking.ObservedKeys;
+import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
@@ -19,6 +17,8 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.Watermark;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.miniredis.server.engine;
 
-import io.miniredis.server.engine.memory.Watermark;
-import io.miniredis.server.engine.memory.HeapLimits;
-import io.miniredis.server.engine.changelog.ChangeLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.engine.memory.Watermark;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
