@@ -1,54 +1,19 @@
 package io.miniredis.client.internal;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.NullUnmarked;
 
-/** Makes daemon threads, and knows which threads must not wait for a worker or a client to end. */
+/** Makes daemon threads. */
 public final class Threads {
   private static final int FIRST_JAVA_WITH_VIRTUAL_THREADS = 21;
 
-  private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
-
   private Threads() {}
-
-  /**
-   * Runs code that may call the application, and that the end of a worker or a client waits for. A
-   * stop or a close from within it does not wait, since it would wait for itself.
-   */
-  public static void runCallback(Runnable task) {
-    boolean outer = IN_CALLBACK.get();
-    IN_CALLBACK.set(true);
-    try {
-      task.run();
-    } finally {
-      IN_CALLBACK.set(outer);
-    }
-  }
-
-  /** Like {@link #runCallback}, for code with a result. */
-  @NullUnmarked
-  public static <T> T callAsCallback(Callable<T> task) throws Exception {
-    boolean outer = IN_CALLBACK.get();
-    IN_CALLBACK.set(true);
-    try {
-      return task.call();
-    } finally {
-      IN_CALLBACK.set(outer);
-    }
-  }
-
-  /** Whether this thread is within {@link #runCallback}, of any client. */
-  public static boolean isInCallback() {
-    return IN_CALLBACK.get();
-  }
 
   /** The threads of a client's event loops and timers, which run the callbacks of its futures. */
   public static ThreadFactory network(String poolName) {
     ThreadFactory netty = new DefaultThreadFactory(poolName, true);
-    return task -> netty.newThread(() -> runCallback(task));
+    return task -> netty.newThread(() -> CurrentTask.runCallback(task));
   }
 
   /** Numbered platform threads, with the context class loader of the calling thread. */

@@ -8,8 +8,8 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.Futures;
-import io.miniredis.client.internal.Threads;
 import io.miniredis.client.internal.connection.Connections;
 import io.miniredis.client.internal.connection.Seeds;
 import java.util.List;
@@ -89,9 +89,8 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   public void close() {
     boolean isFirst = !closing.getAndSet(true);
     client.workers().stopAll();
-    if (!Threads.isInCallback()) {
-      client.workers().awaitAll();
-      Threads.runCallback(this::disconnect);
+    if (!CurrentTask.exists()) {
+      finishClose();
     } else if (isFirst) {
       Thread closer = new Thread(this::finishClose, "mini-redis-close");
       closer.setDaemon(false);
@@ -100,8 +99,8 @@ final class DefaultMiniRedisQueues implements MiniRedisQueues {
   }
 
   private void finishClose() {
-    client.workers().finishClose();
-    Threads.runCallback(this::disconnect);
+    client.workers().awaitAll();
+    CurrentTask.runCallback(this::disconnect);
   }
 
   /** A concurrent call returns only when the first has finished. */

@@ -5,6 +5,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.Replies;
@@ -83,7 +84,7 @@ public final class DefaultPut implements FrameworkPut {
             batch,
             maxWait,
             false,
-            WorkerRegistry.ofCurrentThread() != null,
+            CurrentTask.isInHandlerThread(),
             RunningJobs.ofCurrentThread(),
             queue.client().nextToken(),
             queue.client().interceptors().ofPuts(),

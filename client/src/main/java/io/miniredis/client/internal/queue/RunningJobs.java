@@ -1,6 +1,7 @@
 package io.miniredis.client.internal.queue;
 
 import io.miniredis.client.Job;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.RawJob;
 import java.util.HashMap;
 import java.util.List;
@@ -12,14 +13,12 @@ import org.jspecify.annotations.Nullable;
  * GROUPSIZE, since such a group may not drain before they end. The server checks that a job still
  * runs.
  */
-public final class RunningJobs {
-  private static final ThreadLocal<List<RawJob>> HANDLED = ThreadLocal.withInitial(List::of);
-
+final class RunningJobs {
   /** IDs by queue and group. Only types of the JDK, since the application's threads keep them. */
   private static final ThreadLocal<Map<List<String>, String>> FETCHED =
       ThreadLocal.withInitial(Map::of);
 
-  private final List<RawJob> handled = HANDLED.get();
+  private final List<RawJob> handled = CurrentTask.runningJobs();
   private final Map<List<String>, String> fetched = FETCHED.get();
 
   private RunningJobs() {}
@@ -27,13 +26,6 @@ public final class RunningJobs {
   /** Captures the jobs of the calling thread. */
   static RunningJobs ofCurrentThread() {
     return new RunningJobs();
-  }
-
-  /** Sets the jobs whose handler or step the calling thread runs, and returns the former ones. */
-  public static List<RawJob> handle(List<RawJob> jobs) {
-    List<RawJob> former = HANDLED.get();
-    HANDLED.set(jobs);
-    return former;
   }
 
   /** Records the jobs that the calling thread has fetched last, without a worker. */

@@ -2,11 +2,13 @@ package io.miniredis.client.internal.queue;
 
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.Worker;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.PendingFutures;
 import io.miniredis.client.internal.Threads;
 import io.miniredis.client.internal.connection.DelayedExecutor;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +35,6 @@ public final class WorkerRegistry {
   private static final long CHECK_MILLIS = 1000;
   private static final String THREAD_PREFIX = "mini-redis-worker-";
   private static final long DEATH_WATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
 
   private final ExecutorService platformThreads =
       Executors.newCachedThreadPool(Threads.platform(THREAD_PREFIX));
@@ -49,49 +50,28 @@ public final class WorkerRegistry {
 
   /** What a client needs from a worker. It keeps this layer independent of the worker's. */
   public interface Running extends Worker {
+    boolean serves(String queue);
+
     /**
      * Starts no further job of a queue or job group that is about to be paused.
      *
      * @param group null for the whole queue
      * @param duration null for a pause without an end
-     * @param answered the reply to Q.PAUSE, which the caller sends next
      */
-    void beforePause(
-        String queue,
-        @Nullable String group,
-        @Nullable Duration duration,
-        CompletableFuture<?> answered);
+    void beforePause(String queue, @Nullable String group, @Nullable Duration duration);
 
     /** Replaces the fetch that may have overtaken a Q.PAUSE, once that is answered. */
-    void afterPause(String queue);
+    void afterPause(String queue, @Nullable String group);
 
     void afterResume(String queue, @Nullable String group);
 
     void checkHealth();
 
     /** Stops the worker with one grace period for all handlers, even for one that calls this. */
-    CompletableFuture<Boolean> stopWithin(Duration grace);
+    void stopWithin(Duration grace);
 
-    /**
-     * Ends the grace period of a stopping worker: gives the jobs of the running handlers back, and
-     * interrupts those. The worker ends when the server has answered, or that is overdue.
-     */
-    void abandonHandlers();
-
-    /**
-     * Closes the worker for a callback that could not wait, and leaves a calling handler its time.
-     */
-    void finishClose();
-  }
-
-  /** Records that the calling thread runs the handlers of a worker. */
-  public static void markHandlerThread(Worker worker) {
-    OF_THREAD.set(worker);
-  }
-
-  /** Returns the worker whose handlers the calling thread runs, or null. */
-  public static @Nullable Worker ofCurrentThread() {
-    return OF_THREAD.get();
+    /** Waits until a stopping worker has ended. An interrupt first ends its grace period. */
+    void awaitEnd() throws InterruptedException;
   }
 
   /** Starts the threads of handlers. It never blocks, since network threads call it. */
@@ -112,7 +92,7 @@ public final class WorkerRegistry {
   public ThreadStarter threads(ThreadFactory factory) {
     return task -> {
       CompletableFuture<Void> started = new CompletableFuture<>();
-      Runnable create = () -> factory.newThread(() -> Threads.runCallback(task)).start();
+      Runnable create = () -> factory.newThread(() -> CurrentTask.runCallback(task)).start();
       return startOn(platformThreads, () -> Futures.complete(started, create))
           .thenCompose(pooled -> started);
     };
@@ -120,13 +100,13 @@ public final class WorkerRegistry {
 
   private static CompletableFuture<Void> startOn(Executor executor, Runnable task) {
     CompletableFuture<Void> started = new CompletableFuture<>();
-    Futures.complete(started, () -> executor.execute(() -> Threads.runCallback(task)));
+    Futures.complete(started, () -> executor.execute(() -> CurrentTask.runCallback(task)));
     return started;
   }
 
   /**
-   * Calls {@link Running#beforePause} of every worker. The calling thread does not tell whose
-   * handler pauses, since a handler may use other threads.
+   * Calls {@link Running#beforePause} of every worker of a queue. The calling thread does not tell
+   * whose handler pauses, since a handler may use other threads.
    *
    * @param answered the reply to Q.PAUSE, which the caller sends next
    * @return completes like {@code answered}, after the workers have handled the reply
@@ -136,9 +116,10 @@ public final class WorkerRegistry {
       @Nullable String group,
       @Nullable Duration duration,
       CompletableFuture<?> answered) {
-    running.forEach(worker -> worker.beforePause(queue, group, duration, answered));
+    List<Running> workers = running.stream().filter(worker -> worker.serves(queue)).toList();
+    workers.forEach(worker -> worker.beforePause(queue, group, duration));
     return answered.whenComplete(
-        (reply, problem) -> running.forEach(worker -> worker.afterPause(queue)));
+        (reply, problem) -> workers.forEach(worker -> worker.afterPause(queue, group)));
   }
 
   /** Tells the workers that the server has accepted Q.RESUME. */
@@ -153,13 +134,16 @@ public final class WorkerRegistry {
   /**
    * Watches a worker, and keeps the JVM alive, until it has ended.
    *
+   * @param answered completes when the server has answered its last commands, which may be later
    * @throws QueueConnectionException if the client is closed
    */
-  public synchronized void watch(Running worker, CompletableFuture<Void> terminated) {
+  public synchronized void watch(
+      Running worker, CompletableFuture<Void> terminated, CompletableFuture<Void> answered) {
     if (closing) {
       throw new QueueConnectionException("the client is closed", null);
     }
     running.add(worker);
+    unanswered.add(answered);
     if (!hasWatchdog) {
       Thread watchdog = new Thread(this::runWatchdog, "mini-redis-workers");
       watchdog.setDaemon(false);
@@ -213,24 +197,21 @@ public final class WorkerRegistry {
     running.forEach(Running::stopAsync);
   }
 
-  /** Waits until all workers have ended. An interrupt ends their grace periods, and stays set. */
+  /**
+   * Waits until all workers have ended, after {@link #stopAll}. An interrupt ends their grace
+   * periods, and stays set.
+   */
   void awaitAll() {
     for (Running worker : running) {
       if (Thread.currentThread().isInterrupted()) {
-        running.forEach(Running::abandonHandlers);
+        running.forEach(each -> each.stopWithin(Duration.ZERO));
       }
-      worker.close();
+      try {
+        worker.awaitEnd();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
-  }
-
-  /** Waits until all workers have ended, after a callback has called {@link #stopAll}. */
-  void finishClose() {
-    running.forEach(Running::finishClose);
-  }
-
-  /** Adds the last commands of a worker, which may end before they are answered. */
-  public void addUnanswered(CompletableFuture<?> replies) {
-    unanswered.add(replies);
   }
 
   /** Completes when the server has answered the last commands of the workers that have ended. */

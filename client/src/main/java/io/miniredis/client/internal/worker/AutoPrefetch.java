@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The server decides which jobs may wait, since only it knows their attempts and limits, and it
  * limits the bytes of a reply. See the option PREFETCH of Q.GET.
  *
- * <p>The worker's lock guards this object.
+ * <p>It is a part of {@link WorkerState}.
  */
 final class AutoPrefetch {
   static final int MAX_JOBS = 250;

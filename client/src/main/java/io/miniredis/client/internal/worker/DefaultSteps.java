@@ -13,11 +13,10 @@ import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.Steps;
 import io.miniredis.client.internal.Codecs;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.LogText;
-import io.miniredis.client.internal.RawJob;
 import io.miniredis.client.internal.Replies;
-import io.miniredis.client.internal.Threads;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
@@ -27,7 +26,6 @@ import io.miniredis.client.internal.queue.DefaultOutcome;
 import io.miniredis.client.internal.queue.DefaultPut;
 import io.miniredis.client.internal.queue.PutCommand;
 import io.miniredis.client.internal.queue.QueueCommands;
-import io.miniredis.client.internal.queue.RunningJobs;
 import io.miniredis.client.internal.worker.DefaultChildren.Section;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -147,7 +145,7 @@ final class DefaultSteps implements Steps {
   private <T> T runWork(String name, Callable<? extends T> work) {
     T value;
     try {
-      value = callAsJob(work);
+      value = work.call();
     } catch (Throwable thrown) {
       byte[] failure = Suspension.isIn(thrown) ? null : StepFailures.encodeIfFinal(thrown);
       if (failure == null) {
@@ -159,17 +157,6 @@ final class DefaultSteps implements Steps {
     }
     runner.checkWorkComplete();
     return value;
-  }
-
-  /** The work may run in any thread, whose puts then count as those of the job. */
-  @NullUnmarked
-  private <T> T callAsJob(Callable<? extends T> work) throws Exception {
-    List<RawJob> outer = RunningJobs.handle(List.of(job.raw));
-    try {
-      return Threads.callAsCallback(work);
-    } finally {
-      RunningJobs.handle(outer);
-    }
   }
 
   @Override
@@ -517,7 +504,7 @@ final class DefaultSteps implements Steps {
       runner.send(name, QueueCommands.text(CommandName.STEP, arguments));
     }
     // Steps in other threads have another order in each replay.
-    if (Objects.requireNonNull(job.call).thread.equals(Thread.currentThread())) {
+    if (CurrentTask.runs(CurrentTask.Kind.HANDLER, job.raw)) {
       order.pass(name);
     }
   }

@@ -236,7 +236,7 @@ public final class DefaultWorkerBuilder<T> implements WorkerBuilder<T> {
   public Worker start() {
     DefaultWorker worker =
         new DefaultWorker(
-            queue,
+            queue.client(),
             names,
             new WorkerOptions(
                 name == null ? WorkerName.next() : name,

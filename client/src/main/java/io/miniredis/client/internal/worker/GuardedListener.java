@@ -1,8 +1,8 @@
 package io.miniredis.client.internal.worker;
 
 import io.miniredis.client.WorkerListener;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.LogText;
-import io.miniredis.client.internal.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,7 +17,7 @@ record GuardedListener(@Nullable WorkerListener listener) {
   private void callListener(Consumer<WorkerListener> event) {
     try {
       if (listener != null) {
-        Threads.runCallback(() -> event.accept(listener));
+        CurrentTask.runCallback(() -> event.accept(listener));
       }
     } catch (Throwable thrown) {
       LOG.warn("the worker's listener threw an exception", LogText.escapeMessages(thrown));

@@ -1,8 +1,8 @@
 package io.miniredis.client.internal.worker;
 
+import io.miniredis.client.Worker;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.RawJob;
-import io.miniredis.client.internal.queue.RunningJobs;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -12,23 +12,24 @@ import java.util.stream.IntStream;
  */
 final class HandlerCall {
   private final List<LeasedJob> jobs;
-  final Thread thread = Thread.currentThread();
+  private final CurrentTask task;
+  private final Thread thread = Thread.currentThread();
   private boolean left;
   private int aborted; // at least the jobs before this index
 
-  private HandlerCall(List<LeasedJob> jobs) {
+  private HandlerCall(List<LeasedJob> jobs, CurrentTask task) {
+    this.task = task;
     this.jobs = jobs;
   }
 
   /** Registers a call in this thread, and interrupts it at once if its jobs are already aborted. */
-  static HandlerCall enter(List<LeasedJob> jobs) {
-    HandlerCall call = new HandlerCall(jobs);
-    List<RawJob> running = new ArrayList<>(jobs.size());
+  static HandlerCall enter(Worker worker, List<LeasedJob> jobs) {
+    List<RawJob> raw =
+        jobs.size() == 1 ? List.of(jobs.get(0).raw) : jobs.stream().map(job -> job.raw).toList();
+    HandlerCall call = new HandlerCall(jobs, CurrentTask.beginHandler(worker, raw));
     for (LeasedJob job : jobs) {
       job.call = call;
-      running.add(job.raw);
     }
-    RunningJobs.handle(running);
     if (jobs.get(0).isAborted()) {
       call.interruptIfAborted();
     }
@@ -67,7 +68,7 @@ final class HandlerCall {
    */
   synchronized void leave() {
     left = true;
-    RunningJobs.handle(List.of());
+    task.end();
     if (Thread.currentThread().isInterrupted()) { // clearing is slow in a virtual thread
       Thread.interrupted();
     }

@@ -12,7 +12,7 @@ import java.nio.channels.spi.AbstractInterruptibleChannel;
  * another, only its flag remains.
  */
 final class InterruptWatch extends AbstractInterruptibleChannel {
-  final Thread thread = Thread.currentThread();
+  private final Thread thread = Thread.currentThread();
 
   InterruptWatch() {
     begin();

@@ -6,52 +6,50 @@ import io.miniredis.client.NotLeasedException;
 import io.miniredis.client.Steps;
 import io.miniredis.client.Worker;
 import io.miniredis.client.internal.RawJob;
+import io.miniredis.client.internal.worker.WorkerState.State;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of one delivery in a {@link Worker}. The handler's thread, the heartbeat and the time
- * limit share it, and whichever calls {@link #end} first reports the outcome.
- */
+/** One delivery in a {@link Worker}. */
 final class LeasedJob {
   final RawJob raw;
   final String queue;
-
-  /** When the job arrived, by {@link System#nanoTime}. */
   final long fetchedAt;
 
-  /** When the lease was last granted or renewed, by {@link System#nanoTime}. */
-  volatile long leasedAt;
+  // Only WorkerState changes the following fields, and its lock guards those that are not volatile.
+
+  volatile State state = State.WAITING;
+
+  /** When the job leaves its state by itself. */
+  long deadline = WorkerState.NEVER;
+
+  long startedAt;
+
+  /** Until when the server has confirmed the lease. */
+  long leaseEndsAt = WorkerState.NEVER;
+
+  /** When the lease is due for renewal; never while a renewal waits for its reply. */
+  long renewAt = WorkerState.NEVER;
+
+  /** The server's time limit, once it has revealed that by granting a shorter lease than asked. */
+  long limitAt = WorkerState.NEVER;
 
   /** Whether the lease was lost, so that the job may run elsewhere. */
   volatile boolean lost;
 
-  /** Whether the job must not start, because its queue or group is paused or its worker stops. */
-  volatile boolean withheld;
+  /** Whether the job's queue or group was paused, so that its handler must not be called again. */
+  boolean wasPaused;
 
-  /** Whether the job's handler has stopped its own worker. */
-  volatile boolean hasStoppedWorker;
+  /** The number of the job's commands that are being retried. */
+  int retries;
 
-  /** Whether an extension of the lease waits for its reply. */
-  volatile boolean extending;
+  /** Whether one of those holds finished work, and the server is full. */
+  boolean hasRefusedWork;
 
-  /** Whether a handler thread is in charge of the job. */
-  volatile boolean hasThread;
-
-  /** Cancels the timer that asks the server whether the time limit is about to end the lease. */
-  volatile Runnable cancelLimitCheck = () -> {};
-
-  /**
-   * The position in the list of {@link LeaseRenewer}, guarded by its lock; negative after the
-   * removal.
-   */
-  int index;
+  // The following fields belong to the job's handler.
 
   /** The latest call of the handler with this job. */
   volatile @Nullable HandlerCall call;
@@ -59,7 +57,7 @@ final class LeasedJob {
   /** The encoded result that the handler has left, if any. Only its thread uses this. */
   byte @Nullable [] result;
 
-  /** Why this job of a batch has failed, if it has. Only the handler's thread uses this. */
+  /** Why the job has failed, if it has. Only the handler's thread uses this. */
   @Nullable Throwable failure;
 
   /** The factory for this job's {@code Steps}. The worker sets it before the handler runs. */
@@ -71,21 +69,37 @@ final class LeasedJob {
   /** Coordinates the steps of this delivery; null until the handler asks for its steps. */
   volatile @Nullable StepRunner stepRunner;
 
-  /**
-   * When the job reaches its time limit, by {@link System#nanoTime}. Null until the server reveals
-   * the limit by granting a shorter lease extension than requested.
-   */
-  volatile @Nullable Long limitAt;
-
-  private final AtomicBoolean ended = new AtomicBoolean();
-  private @Nullable CompletableFuture<Optional<Throwable>> death; // null unless it has failed
   private volatile boolean aborted;
 
   LeasedJob(RawJob raw, long fetchedAt) {
     this.raw = raw;
     this.queue = raw.queue();
     this.fetchedAt = fetchedAt;
-    this.leasedAt = fetchedAt;
+  }
+
+  /** A job without a lease is done on delivery, so it can be neither failed nor given back. */
+  boolean hasLease() {
+    return !raw.isAtMostOnce();
+  }
+
+  boolean isUnstarted() {
+    return state == State.WAITING || state == State.RESERVED;
+  }
+
+  /** Whether the job's fate is decided, so that the outcome of its handler does not count. */
+  boolean hasEnded() {
+    State current = state;
+    return current == State.STORING || current == State.RETURNING || current == State.GONE;
+  }
+
+  /** Whether the job has lost an earlier lease, and so may crash this JVM. */
+  boolean isSuspect() {
+    return raw.isolation() >= Quarantine.SUSPECT && hasLease();
+  }
+
+  /** Whether the job stays out of batches, since it may be poison or be on its last attempt. */
+  boolean runsAlone() {
+    return raw.deliveries() > 1 || raw.isolation() >= Quarantine.SUSPECT;
   }
 
   /** Returns the number of this attempt: the delivery count, or 1 once a step has ended. */
@@ -122,14 +136,6 @@ final class LeasedJob {
     return stepRunner;
   }
 
-  /** Whether the calling thread runs the job's handler, or one of its steps. */
-  boolean runsInCurrentThread() {
-    HandlerCall running = call;
-    StepRunner steps = stepRunner;
-    return (running != null && running.thread.equals(Thread.currentThread()))
-        || (steps != null && steps.isInsideStep());
-  }
-
   long leaseNanos() {
     return TimeUnit.MILLISECONDS.toNanos(raw.leaseMillis());
   }
@@ -153,41 +159,6 @@ final class LeasedJob {
 
   boolean isAborted() {
     return aborted;
-  }
-
-  /**
-   * Marks the job as ended. Returns true for the first caller only, which then reports the outcome.
-   */
-  boolean end() {
-    return ended.compareAndSet(false, true);
-  }
-
-  /**
-   * Marks the job as ended with a failure. The first caller to end the job gets the future on which
-   * {@link #awaitDeath} waits, and must complete it; later callers get null.
-   */
-  synchronized @Nullable CompletableFuture<Optional<Throwable>> endWithFailure() {
-    if (!end()) {
-      return null;
-    }
-    death = new CompletableFuture<>();
-    return death;
-  }
-
-  /**
-   * Waits for the server's reply to this job's failure. Returns the exception if the job is now
-   * dead; empty if it has not failed, or will be retried.
-   */
-  Optional<Throwable> awaitDeath() {
-    CompletableFuture<Optional<Throwable>> outcome;
-    synchronized (this) {
-      outcome = death;
-    }
-    return outcome == null ? Optional.empty() : outcome.join();
-  }
-
-  boolean hasEnded() {
-    return ended.get();
   }
 
   @Override

@@ -1,10 +1,8 @@
 package io.miniredis.client.internal.worker;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,61 +11,58 @@ import org.jspecify.annotations.Nullable;
  * fetch at that reply. From then on only the server decides, and the next job starts as soon as the
  * pause ends, whoever ends it.
  *
- * <p>The worker's lock guards this object.
+ * <p>It is a part of {@link WorkerState}.
  */
 final class PendingPauses {
   /** A job group, or a whole queue if the group is null. */
   private record Scope(String queue, @Nullable String group) {}
 
-  /**
-   * @param endsAt by {@link System#nanoTime}
-   * @param replies each completes when a Q.PAUSE has succeeded or failed
-   */
-  private record Pause(long endsAt, List<CompletableFuture<?>> replies) {
-    boolean isAnswered() {
-      return replies.stream().allMatch(CompletableFuture::isDone);
-    }
-
-    Pause merge(Pause other) {
-      return new Pause(
-          endsAt - other.endsAt > 0 ? endsAt : other.endsAt,
-          Stream.concat(replies.stream().filter(reply -> !reply.isDone()), other.replies.stream())
-              .toList());
-    }
+  private static final class Pause {
+    long endsAt;
+    int unanswered;
   }
 
   private final Map<Scope, Pause> pauses = new HashMap<>();
+  private int unanswered;
 
-  void add(String queue, @Nullable String group, long nanos, CompletableFuture<?> answered) {
-    pauses.merge(
-        new Scope(queue, group),
-        new Pause(System.nanoTime() + nanos, List.of(answered)),
-        Pause::merge);
+  void add(String queue, @Nullable String group, long endsAt) {
+    Pause pause = pauses.computeIfAbsent(new Scope(queue, group), scope -> new Pause());
+    pause.endsAt = Math.max(pause.endsAt, endsAt);
+    pause.unanswered++;
+    unanswered++;
+  }
+
+  /** Records that a Q.PAUSE has succeeded or failed. */
+  void onAnswered(String queue, @Nullable String group) {
+    Objects.requireNonNull(pauses.get(new Scope(queue, group))).unanswered--;
+    unanswered--;
+  }
+
+  boolean awaitsReply() {
+    return unanswered > 0;
   }
 
   void onFetchSent() {
     if (!pauses.isEmpty()) {
-      pauses.values().removeIf(Pause::isAnswered);
+      pauses.values().removeIf(pause -> pause.unanswered == 0);
     }
   }
 
   /** Forgets a pause that Q.RESUME has ended. One without a reply was sent after that command. */
   void onResumed(String queue, @Nullable String group) {
     pauses.computeIfPresent(
-        new Scope(queue, group), (scope, pause) -> pause.isAnswered() ? null : pause);
-  }
-
-  boolean isEmpty() {
-    return pauses.isEmpty();
+        new Scope(queue, group), (scope, pause) -> pause.unanswered == 0 ? null : pause);
   }
 
   /** Whether the queue or the group of a job is paused. */
-  boolean covers(LeasedJob job) {
-    return isPaused(new Scope(job.queue, null)) || isPaused(new Scope(job.queue, job.raw.group()));
+  boolean covers(LeasedJob job, long now) {
+    return !pauses.isEmpty()
+        && (isPaused(new Scope(job.queue, null), now)
+            || isPaused(new Scope(job.queue, job.raw.group()), now));
   }
 
-  private boolean isPaused(Scope scope) {
+  private boolean isPaused(Scope scope, long now) {
     Pause pause = pauses.get(scope);
-    return pause != null && pause.endsAt - System.nanoTime() > 0;
+    return pause != null && now < pause.endsAt;
   }
 }

@@ -1,8 +1,10 @@
 package io.miniredis.client.internal.worker;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * Keeps apart the jobs that may have killed a JVM. The server delivers jobs whose lease was lost
@@ -22,33 +24,30 @@ final class Quarantine {
    */
   static final int ALONE = 2;
 
-  /**
-   * The running suspects, each with a test of whether its client is closed. Static, because a crash
-   * takes the whole JVM.
-   */
-  private static final Map<LeasedJob, BooleanSupplier> RUNNING = new HashMap<>();
+  /** The admitted suspects, until they have ended. Static, because a crash takes the whole JVM. */
+  private static final Set<LeasedJob> ADMITTED = Collections.newSetFromMap(new WeakHashMap<>());
 
   private Quarantine() {}
 
-  /**
-   * Registers a suspected poison job as running, and returns true. Returns false instead if another
-   * suspect is running and either of them must run alone.
-   *
-   * @param abandoned tells whether the job's client has been closed, so that the job no longer
-   *     counts as running
-   */
-  static synchronized boolean admit(LeasedJob job, BooleanSupplier abandoned) {
-    RUNNING.entrySet().removeIf(other -> other.getKey().lost || other.getValue().getAsBoolean());
-    for (LeasedJob other : RUNNING.keySet()) {
-      if (!other.hasEnded() && Math.max(job.raw.isolation(), other.raw.isolation()) >= ALONE) {
-        return false;
+  /** Admits the suspects among fetched jobs, and returns those that must not run now. */
+  static List<LeasedJob> admit(List<LeasedJob> fetched, RateLimitedLog warnings) {
+    List<LeasedJob> refused = new ArrayList<>(0);
+    for (LeasedJob job : fetched) {
+      if (job.isSuspect() && admit(job)) {
+        warnings.alwaysWarn(
+            job + " runs again after a lost lease, in delivery " + job.raw.deliveries(), null);
+      } else if (job.isSuspect()) {
+        refused.add(job);
       }
     }
-    RUNNING.put(job, abandoned);
-    return true;
+    return refused;
   }
 
-  static synchronized void leave(LeasedJob job) {
-    RUNNING.remove(job);
+  /** Refuses a job if another suspect has not ended, and either of them must run alone. */
+  private static synchronized boolean admit(LeasedJob job) {
+    ADMITTED.removeIf(LeasedJob::hasEnded);
+    return ADMITTED.stream()
+            .allMatch(other -> Math.max(job.raw.isolation(), other.raw.isolation()) < ALONE)
+        && ADMITTED.add(job);
   }
 }

@@ -6,46 +6,35 @@ import io.miniredis.client.QueueShutDownException;
 import io.miniredis.client.Worker;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import io.miniredis.client.internal.connection.RetryableError;
 import io.miniredis.client.internal.queue.Acknowledgements;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Sends the commands that store what the handlers of a {@link Worker} have done: steps, results,
  * acknowledgements, failures and suspensions.
  *
- * <p>Finished work must not be lost, so a command is retried after every transient error, while
- * {@link LeaseRenewer} renews the leases of its jobs. The retries end with any other reply, with
- * the loss of the lease, or with {@link #giveUp}.
+ * <p>Finished work must not be lost, so a command is retried after every transient error, while the
+ * worker renews the leases of its jobs. The retries end with any other reply, with the loss of the
+ * lease, or with {@link #giveUp}.
  */
 final class RetryingSender {
   private final RequestRouter router;
   private final RateLimitedLog warnings;
-  private final Runnable changed;
-  private final Runnable serverFull;
+  private final WorkerEvents events;
   private final Map<Request<?>, List<LeasedJob>> retrying = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the sender of one worker.
-   *
-   * @param changed called when {@link #retryCount} changes
-   * @param serverFull called for each command that is refused for lack of memory
-   */
-  RetryingSender(
-      RequestRouter router, RateLimitedLog warnings, Runnable changed, Runnable serverFull) {
+  RetryingSender(RequestRouter router, RateLimitedLog warnings, WorkerEvents events) {
     this.router = router;
     this.warnings = warnings;
-    this.changed = changed;
-    this.serverFull = serverFull;
+    this.events = events;
   }
 
   <R> CompletableFuture<R> send(LeasedJob job, Request<R> request) {
@@ -77,53 +66,51 @@ final class RetryingSender {
             jobs.get(0) + " repeats " + request.command + " until the server has memory for it",
             null);
       }
-      serverFull.run();
     }
-    if (retrying.put(request, jobs) == null) {
-      changed.run();
+    boolean isFirst = retrying.put(request, jobs) == null;
+    boolean holdsWork = request.command == CommandName.STEP || request.command == CommandName.DONE;
+    events.send(
+        state -> {
+          if (isFirst) {
+            state.onRetrying(jobs);
+          }
+          if (request.waitsForMemory()) {
+            state.onServerFull(holdsWork ? jobs : List.of());
+          }
+        });
+    if (isFirst) {
       request.result.whenComplete(
           (reply, problem) -> {
             retrying.remove(request);
-            changed.run();
+            events.send(state -> state.onRetryEnded(jobs));
           });
     }
   }
 
-  /** The number of commands that are being retried. */
-  int retryCount() {
-    return retrying.size();
+  /** Returns the commands of a job that are being retried, apart from Q.FAIL. */
+  private Stream<Request<?>> retriesOf(LeasedJob job) {
+    return retrying.entrySet().stream()
+        .filter(each -> each.getKey().command != CommandName.FAIL && each.getValue().contains(job))
+        .map(Map.Entry::getKey);
   }
 
-  /** Returns the jobs whose commands are being retried. */
-  Set<LeasedJob> waitingJobs() {
-    Set<LeasedJob> jobs = new HashSet<>();
-    retrying.values().forEach(jobs::addAll);
-    return jobs;
+  /** Explains the death of a job whose work was not stored before the named deadline. */
+  DoNotRetryException reasonToGiveUp(LeasedJob job, String limit) {
+    return new DoNotRetryException(
+        "the work of the job could not be stored within "
+            + limit
+            + ", and a retry repeats it. "
+            + retriesOf(job).map(RetryingSender::describe).findFirst().orElse(""));
   }
 
-  /**
-   * Stops retrying a job's commands, and fails them with a {@link DoNotRetryException}.
-   *
-   * @param limit names the deadline that has passed, for the message
-   * @param which selects the commands
-   * @param first receives the exception before the command fails
-   */
-  void giveUp(LeasedJob job, String limit, Predicate<Request<?>> which, Consumer<Throwable> first) {
-    retrying.forEach(
-        (request, jobs) -> {
-          if (jobs.contains(job) && which.test(request)) {
-            RetryableError last = request.lastError();
-            DoNotRetryException reason =
-                new DoNotRetryException(
-                    "the work of the job could not be stored within "
-                        + limit
-                        + ", and a retry repeats it. "
-                        + request.command
-                        + (last == null ? " got no reply" : " was refused: " + last.message()));
-            first.accept(reason);
-            request.abandon(reason);
-          }
-        });
+  private static String describe(Request<?> request) {
+    RetryableError last = request.lastError();
+    return request.command + (last == null ? " got no reply" : " was refused: " + last.message());
+  }
+
+  /** Stops retrying the commands that store a job's work, and fails them. */
+  void giveUp(LeasedJob job, DoNotRetryException reason) {
+    retriesOf(job).toList().forEach(request -> request.abandon(reason));
   }
 
   /** Whether a command has failed with an error reply that no retry would change. */

@@ -5,6 +5,8 @@ import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.NotLeasedException;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.Steps;
+import io.miniredis.client.Worker;
+import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.ErrorText;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.LogText;
@@ -12,7 +14,6 @@ import io.miniredis.client.internal.connection.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -31,16 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class StepRunner {
-  /** Lets a handler give up its share of the worker's concurrency while it waits. */
-  interface Slots {
-    /** Gives up the handler's slot while it waits, so that another handler can run. */
-    void leave();
-
-    /** Completes when the handler has a slot again. */
-    CompletableFuture<Void> reenter();
-  }
-
-  record RunningStep(String name, InterruptWatch watch) {}
+  record RunningStep(String name, InterruptWatch watch, CurrentTask task) {}
 
   /** The transient failure of a step, or its interruption by the handler. */
   private record Failure(String step, Throwable cause, boolean isInterruption) {
@@ -56,8 +48,8 @@ final class StepRunner {
 
   private final LeasedJob job;
   private final RetryingSender sender;
-  private final Slots slots;
-  private final Runnable loseLease;
+  private final Worker worker;
+  private final WorkerEvents events;
   private final CompletableFuture<Void> aborted = new CompletableFuture<>();
   private final CompletableFuture<Void> allStored = new CompletableFuture<>();
   private final AtomicInteger waitingForMemory = new AtomicInteger(); // threads
@@ -74,11 +66,11 @@ final class StepRunner {
    */
   private final Set<Thread> unwinding = new HashSet<>();
 
-  StepRunner(LeasedJob job, RetryingSender sender, Slots slots, Runnable loseLease) {
+  StepRunner(Worker worker, LeasedJob job, RetryingSender sender, WorkerEvents events) {
     this.job = job;
     this.sender = sender;
-    this.slots = slots;
-    this.loseLease = loseLease;
+    this.worker = worker;
+    this.events = events;
   }
 
   /**
@@ -140,25 +132,27 @@ final class StepRunner {
   }
 
   private RunningStep register(String name) {
-    RunningStep step = new RunningStep(name, new InterruptWatch());
+    RunningStep step =
+        new RunningStep(name, new InterruptWatch(), CurrentTask.beginStep(worker, job.raw));
     running.add(step);
     return step;
   }
 
   synchronized void end(RunningStep step) {
     // A handler that has cancelled this step's task never sees the outcome, even if it is stored.
-    if (!step.watch.thread.equals(Objects.requireNonNull(job.call).thread)) {
+    if (!CurrentTask.runs(CurrentTask.Kind.HANDLER, job.raw)) {
       failIfInterrupted(step);
     }
     step.watch.stop();
+    step.task.end();
     running.remove(step);
     if (handlerEnded && running.isEmpty()) {
       allStored.complete(null);
     }
   }
 
-  synchronized boolean isInsideStep() {
-    return running.stream().anyMatch(step -> step.watch.thread.equals(Thread.currentThread()));
+  private boolean isInsideStep() {
+    return CurrentTask.runs(CurrentTask.Kind.STEP, job.raw);
   }
 
   /** Throws if a step has ended the delivery with a transient failure. */
@@ -293,7 +287,7 @@ final class StepRunner {
       if (e instanceof NotLeasedException
           || e.getCause() instanceof NotLeasedException
           || e instanceof NoSuchQueueException) {
-        loseLease.run();
+        events.send(state -> state.onLeaseLost(job));
       }
       throw RetryingSender.isPermanentError(e)
           ? recordFatal(RetryingSender.permanentFailure("step " + name, e))
@@ -307,11 +301,13 @@ final class StepRunner {
    */
   private void waitWithoutSlot(CompletableFuture<?> reply) {
     if (waitingForMemory.getAndIncrement() == 0) {
-      slots.leave();
+      events.send(WorkerState::onParked);
     }
     waitFor(reply);
     if (waitingForMemory.decrementAndGet() == 0) {
-      waitFor(slots.reenter());
+      CompletableFuture<Void> slot = new CompletableFuture<>();
+      events.send(state -> state.onUnparking(() -> slot.complete(null)));
+      waitFor(slot);
     }
   }
 

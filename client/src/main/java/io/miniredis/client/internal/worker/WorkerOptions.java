@@ -2,6 +2,7 @@ package io.miniredis.client.internal.worker;
 
 import io.miniredis.client.RetryPolicy;
 import io.miniredis.client.WorkerBuilder;
+import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.queue.DefaultAsyncQueue;
 import io.miniredis.client.internal.queue.WorkerRegistry;
 import java.time.Duration;
@@ -44,6 +45,10 @@ record WorkerOptions(
   /** How long a fetched job may wait for a handler before it returns to the queue. */
   long maxWaitNanos() {
     return batchWaitNanos + TimeUnit.SECONDS.toNanos(1);
+  }
+
+  long timeLimitNanos() {
+    return timeLimit == null ? WorkerState.NEVER : Request.nanos(timeLimit);
   }
 
   int maxLeased() {

@@ -69,7 +69,7 @@ class WorkerLogTest {
               log);
       try (DefaultWorker worker =
           new DefaultWorker(
-              DefaultAsyncQueue.of(queue),
+              DefaultAsyncQueue.of(queue).client(),
               List.of("q"),
               options,
               jobs -> {
