@@ -25,12 +25,11 @@ import org.slf4j.LoggerFactory;
  * connection alone is broken, and is closed.
  *
  * <p>{@link #cancel} ends it with CLIENT UNBLOCK. This class handles the three races of that.
- * First, the server may have replied already: the reply then counts, and the caller returns its
- * jobs. Second, CLIENT UNBLOCK travels on another connection and may overtake the command: it is
+ * First, the server may have replied already: the reply then counts, and the caller returns what
+ * it has taken. Second, CLIENT UNBLOCK travels on another connection and may overtake the command: it is
  * repeated until there is a reply. Third, it may arrive late: the connection is not reused before
  * CLIENT UNBLOCK was answered, too. Where CLIENT UNBLOCK cannot be sent safely, the connection is
- * closed instead. Q.GET first gets the time to reach its TIMEOUT, since the jobs of a lost reply
- * would use an attempt.
+ * closed instead. A command that {@linkplain CommandPolicy#consumes consumes} first gets the time to reach its TIMEOUT.
  */
 public final class BlockingCommand<R> implements Request.Sender {
   private static final Logger LOG = LoggerFactory.getLogger(BlockingCommand.class);
@@ -50,7 +49,7 @@ public final class BlockingCommand<R> implements Request.Sender {
   private static final int TICKS_UNTIL_SILENT = Ticks.of(2000);
   private static final int MAX_TICKS_OVERDUE = Ticks.of(10_000);
 
-  /** How long a cancelled Q.GET may wait for its reply without CLIENT UNBLOCK. */
+  /** How long a cancelled command that consumes may wait for its reply without CLIENT UNBLOCK. */
   private static final int TICKS_AFTER_CANCEL = Ticks.of(MIN_TIMEOUT_MILLIS) + TICKS_UNTIL_OVERDUE;
 
   private final Connections connections;
@@ -495,7 +494,7 @@ public final class BlockingCommand<R> implements Request.Sender {
         unblocking = false; // the reply is on its way and releases the connection
         return;
       }
-      if (waiting && refused && request.command == CommandName.GET) {
+      if (waiting && refused && request.command.consumes()) {
         unblocking = false; // if CLIENT UNBLOCK was lost, the connection is stale and is not reused
         lastTicks = Math.min(lastTicks, ticks + TICKS_AFTER_CANCEL);
         return;

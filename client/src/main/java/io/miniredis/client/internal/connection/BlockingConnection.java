@@ -34,7 +34,7 @@ record BlockingConnection(
   CompletableFuture<OptionalLong> unblock() {
     Request<OptionalLong> request =
         new Request<>(
-            CommandName.CLIENT,
+            ConnectionCommand.CLIENT,
             Request.arguments().add("UNBLOCK").add(id),
             false,
             count -> OptionalLong.of(Replies.number(count)));

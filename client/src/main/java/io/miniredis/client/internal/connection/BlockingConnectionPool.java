@@ -143,7 +143,7 @@ final class BlockingConnectionPool {
     CompletableFuture<Boolean> sameServer = compareServers(node, connection);
     Request<BlockingConnection> request =
         new Request<>(
-            CommandName.CLIENT,
+            ConnectionCommand.CLIENT,
             Request.arguments().add("ID"),
             true,
             id ->
@@ -176,7 +176,7 @@ final class BlockingConnectionPool {
 
   private static Request<String> serverAddress() {
     return new Request<>(
-        CommandName.CLIENT,
+        ConnectionCommand.CLIENT,
         Request.arguments().add("INFO"),
         true,
         info -> {

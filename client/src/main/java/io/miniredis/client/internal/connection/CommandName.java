@@ -1,17 +1,16 @@
 package io.miniredis.client.internal.connection;
 
-import io.lettuce.core.protocol.ProtocolKeyword;
+import org.jspecify.annotations.Nullable;
+import io.miniredis.client.internal.Replies;
+import io.miniredis.client.NotLeasedException;
+import io.miniredis.client.QueueException;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.output.CommandOutput;
 import java.nio.charset.StandardCharsets;
 
-/** The commands that this client sends. */
+/** The commands of the queue, and how requests must treat them. */
 @SuppressWarnings("deprecation") // Lettuce's deprecated name() collides with that of every enum
-public enum CommandName implements ProtocolKeyword {
-  ASKING("ASKING"),
-  CLIENT("CLIENT"),
-  CLUSTER("CLUSTER"),
-  HELLO("HELLO"),
-  ROLE("ROLE"),
-  SENTINEL("SENTINEL"),
+public enum CommandName implements CommandPolicy {
   CREATE("Q.CREATE"),
   ALTER("Q.ALTER"),
   PUT("Q.PUT"),
@@ -58,6 +57,37 @@ public enum CommandName implements ProtocolKeyword {
   @Override
   public byte[] getBytes() {
     return bytes;
+  }
+
+  @Override
+  public CommandOutput<byte[], byte[], @Nullable Object> newOutput() {
+    return this == GET ? new JobsOutput() : CommandPolicy.super.newOutput();
+  }
+
+  @Override
+  public CommandArgs<byte[], byte[]> argumentsAfterLoss(CommandArgs<byte[], byte[]> first) {
+    return this == DONE ? new RetriedDoneArguments(first) : first;
+  }
+
+  @Override
+  public boolean mayHideSuccess(QueueException error) {
+    return switch (this) {
+      case PUT, MPUT ->
+          Replies.hasCode(error, "OOM") || Replies.hasCode(error, "NOPERM"); // before the token
+      case SEND -> !Replies.hasCode(error, "TIMEDOUT");
+      case CANCEL, UPDATE, UNREPEAT, RESUME -> true;
+      default -> error instanceof NotLeasedException;
+    };
+  }
+
+  @Override
+  public boolean consumes() {
+    return this == GET;
+  }
+
+  @Override
+  public boolean logsRefusals() {
+    return this == GET;
   }
 
   @Override

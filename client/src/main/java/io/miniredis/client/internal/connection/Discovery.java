@@ -90,7 +90,7 @@ final class Discovery {
   private CompletableFuture<Answer> askSentinel(Node sentinel, String name) {
     return on(
             seeds.seedUri(sentinel),
-            connection -> call(connection, CommandName.SENTINEL, "get-master-addr-by-name", name))
+            connection -> call(connection, ConnectionCommand.SENTINEL, "get-master-addr-by-name", name))
         .thenApply(
             reply -> {
               if (reply.size() < 2) {
@@ -110,12 +110,12 @@ final class Discovery {
     return on(
         seeds.dataUri(node),
         connection ->
-            call(connection, CommandName.HELLO)
+            call(connection, ConnectionCommand.HELLO)
                 .thenCompose(
                     reply -> {
                       Fields hello = new Fields(reply);
                       if (hello.text("mode").equals("cluster")) {
-                        return call(connection, CommandName.CLUSTER, "SLOTS")
+                        return call(connection, ConnectionCommand.CLUSTER, "SLOTS")
                             .thenApply(ranges -> slots(node, ranges))
                             .exceptionally(denied -> Answer.of(node));
                       }
@@ -124,7 +124,7 @@ final class Discovery {
                       }
                       Answer replica = new Answer(node, null, Set.of(), false);
                       return followsReplica
-                          ? call(connection, CommandName.ROLE)
+                          ? call(connection, ConnectionCommand.ROLE)
                               .thenCompose(role -> askServer(node(node, role, 1), false))
                               .exceptionally(unknown -> replica)
                           : CompletableFuture.completedFuture(replica);
@@ -179,7 +179,7 @@ final class Discovery {
   }
 
   private static CompletableFuture<List<@Nullable Object>> call(
-      StatefulRedisConnection<byte[], byte[]> connection, CommandName command, String... words) {
+      StatefulRedisConnection<byte[], byte[]> connection, ConnectionCommand command, String... words) {
     var arguments = Request.arguments();
     for (String word : words) {
       arguments.add(word);

@@ -1,12 +1,12 @@
 package io.miniredis.client.internal.connection;
 
+import java.util.function.Predicate;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
-import io.miniredis.client.NotLeasedException;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.internal.Replies;
@@ -37,7 +37,7 @@ public final class Request<R> {
    */
   private static final int LARGE_BYTES = 64 * 1024;
 
-  public final CommandName command;
+  public final CommandPolicy command;
   final CommandArgs<byte[], byte[]> arguments;
   public final CompletableFuture<R> result = new CompletableFuture<>();
 
@@ -64,7 +64,7 @@ public final class Request<R> {
   /** Whether the command is valid only on the connection that it was first sent on. */
   boolean singleAttempt;
 
-  private boolean failsOnReplacement;
+  private Predicate<String> isFinal = error -> false;
   @Nullable Runnable onRetry;
 
   /** The node for the next attempt; null for the master of the key. */
@@ -80,7 +80,7 @@ public final class Request<R> {
   int losses;
 
   public Request(
-      CommandName command,
+      CommandPolicy command,
       CommandArgs<byte[], byte[]> arguments,
       boolean idempotent,
       Function<@Nullable Object, R> reader) {
@@ -88,7 +88,7 @@ public final class Request<R> {
   }
 
   public Request(
-      CommandName command,
+      CommandPolicy command,
       CommandArgs<byte[], byte[]> arguments,
       boolean idempotent,
       Reader<R> reader) {
@@ -118,9 +118,9 @@ public final class Request<R> {
     return this;
   }
 
-  /** Makes Q.SEND fail at once, instead of being retried, while its job awaits replacement. */
-  public Request<R> failOnReplacement() {
-    failsOnReplacement = true;
+  /** Makes the command fail at once with these error replies, even if they are retryable. */
+  public Request<R> failOn(Predicate<String> errors) {
+    isFinal = errors;
     return this;
   }
 
@@ -197,7 +197,7 @@ public final class Request<R> {
       return null;
     }
     forgetAsk();
-    return new Request<>(CommandName.ASKING, arguments(), true, Replies::text)
+    return new Request<>(ConnectionCommand.ASKING, arguments(), true, Replies::text)
         .attempt(new FailLost());
   }
 
@@ -246,23 +246,9 @@ public final class Request<R> {
 
   /** Returns the exception for a command whose outcome is unknown because its reply was lost. */
   public static QueueConnectionException unknown(
-      CommandName command, @Nullable Throwable retryError) {
+      CommandPolicy command, @Nullable Throwable retryError) {
     return new QueueConnectionException(
         "connection lost; " + command + " may or may not have run", retryError);
-  }
-
-  /**
-   * Whether the command may have succeeded although its retry got this error. That is possible when
-   * the reply to an earlier attempt was lost.
-   */
-  private boolean mayHideSuccess(QueueException error) {
-    return switch (command) {
-      case PUT, MPUT ->
-          Replies.hasCode(error, "OOM") || Replies.hasCode(error, "NOPERM"); // before the token
-      case SEND -> !Replies.hasCode(error, "TIMEDOUT");
-      case CANCEL, UPDATE, UNREPEAT, RESUME -> true;
-      default -> error instanceof NotLeasedException;
-    };
   }
 
   /** Converts a reply. */
@@ -341,10 +327,8 @@ public final class Request<R> {
     private Attempt(Sender sender) {
       super(
           command,
-          command == CommandName.GET ? new JobsOutput() : new ReplyOutput(),
-          command == CommandName.DONE && uncertain
-              ? new RetriedDoneArguments(arguments)
-              : arguments);
+          command.newOutput(),
+          uncertain ? command.argumentsAfterLoss(arguments) : arguments);
       this.sender = sender;
     }
 
@@ -387,7 +371,7 @@ public final class Request<R> {
         retryable = RetryableError.ofFullServer(error);
       }
       if (retryable != null
-          && !(failsOnReplacement && RetryableError.isForReplacement(retryable.message()))) {
+          && !isFinal.test(retryable.message())) {
         lastError = retryable;
         retryableErrors++;
         sender.onRetryableError(Request.this, retryable);
@@ -406,7 +390,7 @@ public final class Request<R> {
 
     private QueueException problem(String error) {
       QueueException problem = Replies.error(error);
-      return uncertain && mayHideSuccess(problem) ? unknown(command, problem) : problem;
+      return uncertain && command.mayHideSuccess(problem) ? unknown(command, problem) : problem;
     }
 
     @Override

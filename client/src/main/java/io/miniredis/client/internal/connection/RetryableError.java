@@ -31,11 +31,6 @@ public record RetryableError(String code, String message) {
     return error.startsWith("OOM ") ? new RetryableError("OOM", error) : null;
   }
 
-  /** Whether Q.SEND has to wait for the end of a delivery, after which its job is replaced. */
-  public static boolean isForReplacement(String error) {
-    return error.startsWith("TRYAGAIN a put replaces the job");
-  }
-
   boolean isForMemory() {
     return code.equals("OOM");
   }

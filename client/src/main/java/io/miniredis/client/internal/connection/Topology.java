@@ -90,7 +90,7 @@ final class Topology {
    * masters up again if they may have changed. Does not resend the request.
    */
   void onRetryableError(Node node, Request<?> request, RetryableError error) {
-    if (request.retryableErrors == ERRORS_BEFORE_WARNING && request.command == CommandName.GET) {
+    if (request.retryableErrors == ERRORS_BEFORE_WARNING && request.command.logsRefusals()) {
       LOG.warn("{} refuses {}, retrying: {}", node, request.command, error.message());
     }
     if (error.suggestsAnotherServer()) {

@@ -1,6 +1,6 @@
 /**
- * Gets a command to the server that has its key, through failovers and lost connections. It does
- * not know what a put or a worker does.
+ * Gets a command to the server that has its key, through failovers and lost connections. It knows
+ * no command of the queue: a request brings its {@code CommandPolicy}.
  *
  * <p>Start with {@code Request}: a command, its reply and its retries. {@code RequestRouter} sends
  * it on the {@code NodeConnection} that all callers share, unless it blocks: a {@code

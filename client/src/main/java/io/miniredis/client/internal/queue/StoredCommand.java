@@ -9,7 +9,6 @@ import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
-import io.miniredis.client.internal.connection.RetryableError;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +58,7 @@ public record StoredCommand(
 
     ClientState state = stateOf(client, queue);
     RequestRouter router = state.connections().router();
-    Request<Boolean> request = request(key, force).failOnReplacement();
+    Request<Boolean> request = request(key, force).failOn(StoredCommand::isForReplacement);
     CompletableFuture<?> reply = router.send(request.within(Request.nanos(timeout)));
     state.durabilityWarning().afterPut(router, key);
     return reply;
@@ -89,7 +88,11 @@ public record StoredCommand(
 
   /** Whether a value has failed because a put replaces its job when the running delivery ends. */
   public static boolean awaitsReplacement(Throwable problem) {
-    return RetryableError.isForReplacement(String.valueOf(problem.getMessage()));
+    return isForReplacement(String.valueOf(problem.getMessage()));
+  }
+
+  private static boolean isForReplacement(String error) {
+    return error.startsWith("TRYAGAIN a put replaces the job");
   }
 
   static ClientState stateOf(MiniRedisQueues client, String queue) {
