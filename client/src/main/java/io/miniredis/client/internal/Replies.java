@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import java.nio.ByteBuffer;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.NotLeasedException;
@@ -39,6 +40,12 @@ public final class Replies {
       return bytes;
     }
     throw unexpected("bytes", String.valueOf(reply));
+  }
+
+  public static byte[] copy(ByteBuffer bytes) {
+    byte[] copy = new byte[bytes.remaining()];
+    bytes.get(copy);
+    return copy;
   }
 
   public static long number(@Nullable Object reply) {

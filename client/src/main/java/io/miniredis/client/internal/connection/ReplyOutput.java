@@ -27,17 +27,17 @@ final class ReplyOutput extends CommandOutput<byte[], byte[], @Nullable Object> 
 
   @Override
   public void set(@Nullable ByteBuffer bytes) {
-    add(bytes == null ? null : copy(bytes));
+    add(bytes == null ? null : Replies.copy(bytes));
   }
 
   @Override
   public void setSingle(ByteBuffer bytes) {
-    add(copy(bytes));
+    add(Replies.copy(bytes));
   }
 
   @Override
   public void setBigNumber(ByteBuffer bytes) {
-    add(copy(bytes));
+    add(Replies.copy(bytes));
   }
 
   @Override
@@ -74,12 +74,6 @@ final class ReplyOutput extends CommandOutput<byte[], byte[], @Nullable Object> 
     } else {
       open.push(new Level(new ArrayList<>(count), count));
     }
-  }
-
-  static byte[] copy(ByteBuffer bytes) {
-    byte[] copy = new byte[bytes.remaining()];
-    bytes.get(copy);
-    return copy;
   }
 
   private void add(@Nullable Object element) {

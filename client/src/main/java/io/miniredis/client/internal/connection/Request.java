@@ -239,7 +239,7 @@ public final class Request<R> {
     return new CommandArgs<>(ByteArrayCodec.INSTANCE);
   }
 
-  /** Returns the arguments with which a command for one job begins. */
+  /** Returns the arguments with which a command for one item of a key begins. */
   public static CommandArgs<byte[], byte[]> arguments(byte[] key, String id) {
     return arguments().addKey(key).add(Utf8.bytes(id));
   }

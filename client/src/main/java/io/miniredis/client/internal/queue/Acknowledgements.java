@@ -6,7 +6,6 @@ import io.miniredis.client.Job;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.RawJob;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import java.time.Duration;

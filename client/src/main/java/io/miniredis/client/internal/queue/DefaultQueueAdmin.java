@@ -18,7 +18,6 @@ import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package io.miniredis.client.internal.queue;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.Replies;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import java.util.Map;

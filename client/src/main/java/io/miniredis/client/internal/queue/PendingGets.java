@@ -9,7 +9,6 @@ import io.miniredis.client.internal.RawJob;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.BlockingCommand;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Connections;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;

@@ -3,7 +3,6 @@ package io.miniredis.client.internal.queue;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.WaitArguments;
 import java.time.Duration;

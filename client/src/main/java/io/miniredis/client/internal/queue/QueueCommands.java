@@ -10,7 +10,6 @@ import io.miniredis.client.internal.ApiAccess;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.WaitArguments;
 import java.time.Duration;

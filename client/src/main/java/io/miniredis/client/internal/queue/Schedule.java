@@ -5,7 +5,6 @@ import io.miniredis.client.Codec;
 import io.miniredis.client.RepeatOptions;
 import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import java.time.Duration;
 import java.time.ZoneOffset;

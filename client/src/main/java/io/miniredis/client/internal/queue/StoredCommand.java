@@ -6,7 +6,6 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.miniredis.client.QueueInfo;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
+import io.miniredis.client.internal.queue.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
 import io.miniredis.client.internal.queue.QueueCommands;

@@ -18,7 +18,7 @@ import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.connection.CommandName;
+import io.miniredis.client.internal.queue.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.queue.ClientState;
 import io.miniredis.client.internal.queue.DefaultAsyncQueue;

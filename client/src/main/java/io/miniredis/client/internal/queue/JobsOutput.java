@@ -1,5 +1,6 @@
-package io.miniredis.client.internal.connection;
+package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.internal.Replies;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.miniredis.client.internal.RawJob;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the reply of Q.GET FULL directly into a list of {@link RawJob}, or null. That saves a busy
- * worker the cost of {@link ReplyOutput}'s generic tree.
+ * worker the cost of {@code ReplyOutput}'s generic tree.
  */
 final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private static final int KEY = 0;
@@ -78,18 +79,18 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
       return;
     }
     if (field == KEY && !key.equals(bytes)) { // jobs of one queue share its name
-      key = ByteBuffer.wrap(ReplyOutput.copy(bytes));
+      key = ByteBuffer.wrap(Replies.copy(bytes));
       queue = new String(key.array(), StandardCharsets.UTF_8);
     } else if (field == ID) {
       id = text(bytes);
     } else if (field == PAYLOAD) {
-      payload = ReplyOutput.copy(bytes);
+      payload = Replies.copy(bytes);
     }
     field++;
   }
 
   private static String text(ByteBuffer bytes) {
-    return new String(ReplyOutput.copy(bytes), StandardCharsets.UTF_8);
+    return new String(Replies.copy(bytes), StandardCharsets.UTF_8);
   }
 
   private void addToHeaders(String text) {

@@ -1,5 +1,6 @@
-package io.miniredis.client.internal.connection;
+package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.internal.connection.CommandPolicy;
 import org.jspecify.annotations.Nullable;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.NotLeasedException;

@@ -1,4 +1,4 @@
-package io.miniredis.client.internal.connection;
+package io.miniredis.client.internal.queue;
 
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.protocol.CommandArgs;

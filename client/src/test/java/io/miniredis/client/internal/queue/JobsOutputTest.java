@@ -1,4 +1,4 @@
-package io.miniredis.client.internal.connection;
+package io.miniredis.client.internal.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
