@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.config.ConfigChange.Kind;
@@ -63,7 +64,7 @@ public final class ConfigCommands implements ReplicatedConfig {
   private static final CommandError REVOKED =
       CommandError.of("NOPERM The user's permissions have changed meanwhile. Nothing has changed");
   private static final CommandError UNKNOWN =
-      CommandError.of("CLUSTERDOWN The leader has not answered; the outcome is unknown");
+      CommandError.of("CLUSTERDOWN The leader has not answered; " + StableErrors.OUTCOME_UNKNOWN);
 
   private final ClusterView view;
   private final GroupMember member;
@@ -198,7 +199,7 @@ public final class ConfigCommands implements ReplicatedConfig {
             isAgreed -> {
               if (!isAgreed) {
                 throw CommandError.of(
-                    "ERR Not all nodes have reported their ACL file yet, so the outcome is unknown. See CLUSTER CONFIG-DIFF");
+                    "ERR Not all nodes have reported their ACL file yet (see CLUSTER CONFIG-DIFF), so " + StableErrors.OUTCOME_UNKNOWN);
               }
               return spread(empty, /* revokes= */ true, heartbeats.removedCaughtUpNanos());
             })
@@ -223,7 +224,7 @@ public final class ConfigCommands implements ReplicatedConfig {
                 throw CommandError.of(
                     "ERR ACL LOAD needs the same users in the files of all nodes, but has failed on "
                         + String.join(", ", problems)
-                        + (adopts ? "; the outcome is unknown" : ". Nothing has changed"));
+                        + (adopts ? "; " + StableErrors.OUTCOME_UNKNOWN : ". Nothing has changed"));
               }
             });
   }

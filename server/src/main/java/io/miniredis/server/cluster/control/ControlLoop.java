@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.control;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
@@ -41,7 +42,7 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
   private static final long RETRY_MILLIS = 20;
   private static final CommandError CLOSED =
-      CommandError.of("ERR The node has shut down; the outcome is unknown");
+      CommandError.of("ERR The node has shut down; " + StableErrors.OUTCOME_UNKNOWN);
 
   /** A step that is waiting for a condition; see {@link #when}. */
   private record Guard(BooleanSupplier condition, CompletableFuture<Boolean> result) {}

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gather;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -220,7 +221,7 @@ public final class Coordinator implements OtherGroups {
     }
     byte[] reply = runner.run(request, GatherStep.NONE);
     if (!definitions.isHome()) {
-      throw CommandError.of("CLUSTERDOWN Slot 0 has moved; the outcome is unknown");
+      throw CommandError.of("CLUSTERDOWN Slot 0 has moved; " + StableErrors.OUTCOME_UNKNOWN);
     }
     return reply;
   }

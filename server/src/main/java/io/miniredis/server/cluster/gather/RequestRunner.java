@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gather;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
@@ -67,7 +68,7 @@ public final class RequestRunner {
       // command ran while this node was the leader.
       if ((client.session().cluster().barrier() == null && !isError(reply))
           || !client.awaitCommit()) {
-        throw CommandError.of("CLUSTERDOWN The master has changed; the outcome is unknown");
+        throw CommandError.of("CLUSTERDOWN The master has changed; " + StableErrors.OUTCOME_UNKNOWN);
       }
       return reply;
     } catch (InterruptedException e) {

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
@@ -67,9 +68,9 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
   private static final CommandError NOT_LEADER = CommandError.of("ERR This node is not the master");
   private static final CommandError DEPOSED =
-      CommandError.of("CLUSTERDOWN The master has changed; the outcome is unknown");
+      CommandError.of("CLUSTERDOWN The master has changed; " + StableErrors.OUTCOME_UNKNOWN);
   private static final CommandError TIMEOUT =
-      CommandError.of("ERR Timeout waiting for other nodes; the outcome is unknown");
+      CommandError.of("ERR Timeout waiting for other nodes; " + StableErrors.OUTCOME_UNKNOWN);
   private static final byte[] NOTHING = {};
   private static final long ELECTION_MILLIS = 10_000;
   private static final long HANDOVER_MILLIS = 3000;

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.command;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -82,7 +83,7 @@ final class QResult implements Command {
 
   private static CommandError dead(Slice error) {
     return CommandError.of(
-        "JOBDEAD the job is dead"
+        StableErrors.JOB_DEAD
             + error.toString().lines().findFirst().map(line -> ": " + line).orElse(""));
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.command;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
@@ -31,7 +32,7 @@ final class QSend implements Command {
   private static final CommandError TIMED_OUT =
       CommandError.of("TIMEDOUT the job has stopped waiting for this value");
   private static final CommandError REPLACED =
-      CommandError.of("TRYAGAIN a put replaces the job when its running delivery ends");
+      CommandError.of(StableErrors.AWAITS_REPLACEMENT);
 
   static final CommandSpec Q_SEND =
       CommandSpec.queue("Q.SEND", 5, "key id name value")

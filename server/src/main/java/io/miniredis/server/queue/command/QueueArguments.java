@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.command;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
@@ -281,7 +282,7 @@ final class QueueArguments {
   }
 
   static CommandError notLeased(String ids) {
-    return CommandError.of("NOTLEASED there is no such lease: " + ids);
+    return CommandError.of(StableErrors.NOT_LEASED + ids);
   }
 
   /** Appends an id to the list of an error message, up to a maximal length. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.command;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 
@@ -10,7 +11,7 @@ final class QueueErrors {
   static final CommandError GONE =
       CommandError.of("NOQUEUE the queue was deleted or replaced while the client waited");
   static final CommandError FULL = CommandError.of("QUEUEFULL the queue is full");
-  static final CommandError GROUP_FULL = CommandError.of("QUEUEFULL the group is full");
+  static final CommandError GROUP_FULL = CommandError.of(StableErrors.GROUP_FULL);
   static final CommandError NO_RESULT =
       CommandError.of("NORESULT there is no such job, and no result of one is kept");
   static final CommandError JOB_DONE =
@@ -27,7 +28,7 @@ final class QueueErrors {
   static final CommandError BATCH_TOO_LARGE =
       CommandError.of("BATCHTOOLARGE the batch is larger than the queue's MAXSIZE");
   static final CommandError BATCH_TOO_LARGE_FOR_GROUP =
-      CommandError.of("BATCHTOOLARGE the batch is larger than the queue's GROUPSIZE");
+      CommandError.of(StableErrors.BATCH_EXCEEDS_GROUP);
   static final CommandError ERASE = CommandError.of("ERR ERASE needs a GROUP, and takes no STATE");
   static final CommandError OWN_DEAD_LETTER = CommandError.of("ERR DEADLETTER must be another key");
   static final CommandError NO_PRIORITIES =

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.command;
 
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.TimedWork;
@@ -26,8 +27,8 @@ import io.miniredis.server.value.bytes.Slice;
  */
 final class QueueTimedWork implements TimedWork {
   private static final long AFTER_FAILURE = 1000; // milliseconds until the next attempt
-  private static final Slice TIME_LIMIT = Slice.of("time limit exceeded");
-  private static final Slice LEASE_EXPIRED = Slice.of("lease expired");
+  private static final Slice TIME_LIMIT = Slice.of(StableErrors.TIME_LIMIT_EXCEEDED);
+  private static final Slice LEASE_EXPIRED = Slice.of(StableErrors.LEASE_EXPIRED);
 
   private final Downtime downtime;
 
