@@ -218,6 +218,12 @@ _CODES = {
     "ReadOnlyError": "READONLY",
     "TryAgainError": "TRYAGAIN",
 }
+# The reference declares these texts of the server stable; any other wording may change.
+_OUTCOME_UNKNOWN = "the outcome is unknown"
+GROUP_LIMITS = (
+    "QUEUEFULL the group is full",
+    "BATCHTOOLARGE the batch is larger than the queue's GROUPSIZE",
+)
 _TRANSIENT = "BUSY CLUSTERDOWN LOADING MASTERDOWN MISCONF NOREPLICAS READONLY TRYAGAIN".split()
 _OTHERS = (
     "DENIED JOBCANCELLED JOBDEAD JOBDONE NOJOB NOQUEUE NORESULT TIMEDOUT WRONGPASS WRONGTYPE"
@@ -286,7 +292,7 @@ class Retries:
                 if self._may_have_run and self._may_hide_success(code):
                     raise self._unknown() from failure
                 raise _TYPES.get(code, QueueError)(message) from None
-            self._may_have_run |= message.endswith("the outcome is unknown")  # a deposed leader
+            self._may_have_run |= message.endswith(_OUTCOME_UNKNOWN)  # a deposed leader
         elif isinstance(failure, exceptions.DataError):
             raise TypeError(f"{self._subject}: {message}") from None
         else:

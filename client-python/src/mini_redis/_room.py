@@ -8,7 +8,7 @@ from typing import Any
 
 from ._errors import QueueFull
 from ._lease import Lease
-from ._protocol import HANDLED, POLL, Command, text, with_wait
+from ._protocol import GROUP_LIMITS, HANDLED, POLL, Command, text, with_wait
 
 #: So many full groups wait on a connection of their own. The others ask again after a pause.
 _MAX_BLOCKED_GROUPS = 8
@@ -53,7 +53,7 @@ class Put:
 
 
 def is_about_group(error: QueueFull) -> bool:
-    return "group" in str(error).lower()
+    return str(error).startswith(GROUP_LIMITS)
 
 
 class _Line:

@@ -20,9 +20,6 @@ public final class Replies {
   /** The error code for a batch that exceeds a limit, so that waiting cannot help it. */
   public static final String BATCH_TOO_LARGE = "BATCHTOOLARGE";
 
-  /** The error for a put into a job group that has reached GROUPSIZE. */
-  public static final String GROUP_FULL = "QUEUEFULL the group is full";
-
   private Replies() {}
 
   public static String text(@Nullable Object reply) {
@@ -99,7 +96,7 @@ public final class Replies {
   /** Whether GROUPSIZE has refused a put: its group is full, or its batch is too large. */
   public static boolean isGroupLimit(@Nullable Throwable problem) {
     String refusal = refusal(problem);
-    return refusal.startsWith(GROUP_FULL) || refusal.endsWith("GROUPSIZE");
+    return refusal.startsWith(StableErrors.GROUP_FULL) || refusal.startsWith(StableErrors.BATCH_EXCEEDS_GROUP);
   }
 
   private static String refusal(@Nullable Throwable problem) {
@@ -140,8 +137,7 @@ public final class Replies {
 
   /** Returns the IDs at the end of an error: {@code NOTLEASED there is no such lease: 17 18}. */
   private static List<String> named(String message) {
-    int colon = message.indexOf(": ");
-    return colon < 0 ? List.of() : List.of(message.substring(colon + 2).split(" "));
+    return message.startsWith(StableErrors.NOT_LEASED) ? List.of(message.substring(StableErrors.NOT_LEASED.length()).split(" ")) : List.of();
   }
 
   private static QueueException unexpected(String wanted, String was) {

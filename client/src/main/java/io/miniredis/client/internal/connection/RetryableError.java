@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.connection;
 
+import io.miniredis.client.internal.StableErrors;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,7 @@ public record RetryableError(String code, String message) {
    * its commit.
    */
   boolean mayHaveRun() {
-    return message.endsWith("the outcome is unknown");
+    return message.endsWith(StableErrors.OUTCOME_UNKNOWN);
   }
 
   /** The slot of {@code MOVED 3999 host:6381}. */

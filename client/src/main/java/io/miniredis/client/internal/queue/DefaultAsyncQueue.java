@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.internal.StableErrors;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.AsyncQueue;
 import io.miniredis.client.Codec;
@@ -644,9 +645,10 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     }
     Outcome.State state =
         Fields.constant(reply.code().substring("JOB".length()), Outcome.State.UNKNOWN);
-    String[] parts = String.valueOf(reply.getMessage()).split(": ", 2);
+    String message = String.valueOf(reply.getMessage());
+    String prefix = StableErrors.JOB_DEAD + ": ";
     return DefaultOutcome.of(
-        name, id, state, null, state == Outcome.State.DEAD && parts.length > 1 ? parts[1] : null);
+        name, id, state, null, message.startsWith(prefix) ? message.substring(prefix.length()) : null);
   }
 
   private <R> CompletableFuture<R> sendBlocking(Request<R> request) {

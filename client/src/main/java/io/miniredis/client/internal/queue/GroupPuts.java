@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.internal.StableErrors;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.internal.Futures;
@@ -298,6 +299,6 @@ final class GroupPuts {
   }
 
   private static QueueFullException noRoom() {
-    return new QueueFullException(Replies.GROUP_FULL + ", and had no room until the timeout");
+    return new QueueFullException(StableErrors.GROUP_FULL + ", and had no room until the timeout");
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.internal.StableErrors;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
@@ -82,7 +83,7 @@ public record StoredCommand(
 
   /** Whether a put has failed because its job group is full, so that other groups may have room. */
   public static boolean isGroupFull(Throwable problem) {
-    return String.valueOf(problem.getMessage()).startsWith(Replies.GROUP_FULL);
+    return String.valueOf(problem.getMessage()).startsWith(StableErrors.GROUP_FULL);
   }
 
   /** Whether a value has failed because a put replaces its job when the running delivery ends. */
@@ -91,7 +92,7 @@ public record StoredCommand(
   }
 
   private static boolean isForReplacement(String error) {
-    return error.startsWith("TRYAGAIN a put replaces the job");
+    return error.startsWith(StableErrors.AWAITS_REPLACEMENT);
   }
 
   static ClientState stateOf(MiniRedisQueues client, String queue) {

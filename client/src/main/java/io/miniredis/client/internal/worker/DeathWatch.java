@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.worker;
 
+import io.miniredis.client.internal.StableErrors;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.JobState;
 import io.miniredis.client.QueueInfo;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class DeathWatch implements Runnable {
   private static final int MAX_JOBS = 20;
-  private static final Set<String> ERRORS = Set.of("lease expired", "time limit exceeded");
+  private static final Set<String> ERRORS = Set.of(StableErrors.LEASE_EXPIRED, StableErrors.TIME_LIMIT_EXCEEDED);
 
   private final RequestRouter router;
   private final String queue;
