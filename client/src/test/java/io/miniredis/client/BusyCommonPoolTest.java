@@ -2,6 +2,9 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
@@ -11,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The handshake of a connection with credentials stays on its event loop. On a thread of the common
- * pool, it would wait for the application's tasks, and race with the activation of the channel.
+ * The client works while the application occupies the common pool. With credentials, Lettuce would
+ * send the handshake from there, and on Java 25 that pool also runs the timeouts of futures.
  */
 @Timeout(60)
 class BusyCommonPoolTest {
@@ -29,6 +32,25 @@ class BusyCommonPoolTest {
     MiniRedis server = MiniRedis.builder().config("requirepass secret").start();
     server.execute("ACL SETUSER app on >own ~* +@all".split(" "));
     return server;
+  }
+
+  @Test
+  void timeoutsEndAndWorkersRunAndStop() throws Exception {
+    Duration brief = Duration.ofMillis(20);
+    try (MiniRedis server = MiniRedis.builder().start();
+        ExhaustedThreads exhausted = new ExhaustedThreads(/* carriers= */ 0);
+        MiniRedisQueues client = MiniRedisQueues.builder(server.uri()).lazyConnect(true).build()) {
+      Queue<String> queue = client.queue("q", Codec.string());
+      String id = queue.put("a");
+
+      assertThat(queue.join(brief)).isFalse();
+      assertThat(queue.result(id, Codec.string(), brief).isDone()).isFalse();
+      Handler<String> withoutEnd = job -> new CompletableFuture<Void>().get();
+      Worker worker = Worker.builder(queue, withoutEnd).grace(brief).start();
+      Await.until("the delivery", () -> queue.size() == 0);
+      worker.stopAsync().get();
+      Await.until("the release", () -> queue.size() == 1);
+    }
   }
 
   @Test

@@ -15,8 +15,11 @@ final class ExhaustedThreads implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   ExhaustedThreads() {
+    this(Runtime.getRuntime().availableProcessors());
+  }
+
+  ExhaustedThreads(int carriers) {
     int pooled = ForkJoinPool.getCommonPoolParallelism();
-    int carriers = Runtime.getRuntime().availableProcessors();
     CountDownLatch occupied = new CountDownLatch(pooled + 1 + carriers);
     Runnable block =
         () -> {

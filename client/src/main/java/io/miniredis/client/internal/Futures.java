@@ -82,6 +82,18 @@ public final class Futures {
     }
   }
 
+  /**
+   * Like {@code future.orTimeout(...).join()}, without the timer that the whole JVM shares. That is
+   * a thread of the common pool, which any slow callback of the application can block.
+   */
+  public static <R> R joinOrTimeOut(CompletableFuture<R> future, long nanos) {
+    awaitUninterruptibly(future, nanos);
+    if (!future.isDone()) {
+      future.completeExceptionally(new TimeoutException());
+    }
+    return future.join();
+  }
+
   /** Runs an action, and completes a future with its outcome. */
   public static void complete(CompletableFuture<Void> outcome, Runnable action) {
     try {

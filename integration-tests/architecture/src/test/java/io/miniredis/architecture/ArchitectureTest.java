@@ -19,6 +19,9 @@ import static com.tngtech.archunit.library.GeneralCodingRules.USE_JAVA_UTIL_LOGG
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaMethodCall;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Executor;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -254,6 +257,29 @@ class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("worker", "queue")
         .ensureAllClassesAreContainedInArchitecture()
         .check(ALL_MODULES.that(resideInAPackage(internal + "..")));
+  }
+
+  /** The application may block that pool, and with it the timeouts of futures. */
+  @Test
+  void theClientNeverUsesTheCommonPool() {
+    noClasses()
+        .that()
+        .resideInAPackage(CLIENT + "..")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe("it uses the common pool", ArchitectureTest::usesCommonPool))
+        .check(ALL_MODULES);
+  }
+
+  private static boolean usesCommonPool(JavaMethodCall call) {
+    String name = call.getName();
+    if (call.getTargetOwner().isAssignableTo(CompletableFuture.class)) {
+      return name.matches("orTimeout|completeOnTimeout|delayedExecutor")
+          || (name.endsWith("Async")
+              && call.getTarget().getRawParameterTypes().stream()
+                  .noneMatch(type -> type.isEquivalentTo(Executor.class)));
+    }
+    return name.startsWith("parallel") || call.getTargetOwner().isEquivalentTo(ForkJoinPool.class);
   }
 
   @Test

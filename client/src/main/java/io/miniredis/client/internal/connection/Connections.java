@@ -48,7 +48,7 @@ public final class Connections {
   /** Like {@link #connect}, but waits briefly, and throws only if a retry cannot help. */
   public void connectLazily() {
     try {
-      topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
+      Futures.joinOrTimeOut(topology.open().copy(), TimeUnit.SECONDS.toNanos(OPEN_SECONDS));
     } catch (CompletionException e) {
       Throwable cause = Futures.cause(e);
       if (Connector.isRejection(cause) || isAboutCertificate(cause)) {

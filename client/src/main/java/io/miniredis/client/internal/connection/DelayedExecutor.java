@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.connection;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.Future;
 import java.util.Set;
@@ -70,6 +71,14 @@ public final class DelayedExecutor {
   <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long nanos) {
     Runnable cancel = after(nanos, () -> future.completeExceptionally(new TimeoutException()));
     future.whenComplete((value, problem) -> cancel.run());
+    return future;
+  }
+
+  /** Like {@link CompletableFuture#completeOnTimeout}, on the client's own threads. */
+  public <T extends @Nullable Object> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, T value, long nanos) {
+    Runnable cancel = after(nanos, () -> future.complete(value));
+    future.whenComplete((result, problem) -> cancel.run());
     return future;
   }
 

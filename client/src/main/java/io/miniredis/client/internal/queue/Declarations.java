@@ -1,5 +1,6 @@
 package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.internal.connection.DelayedExecutor;
 import io.miniredis.client.Codec;
 import io.miniredis.client.Declaration;
 import io.miniredis.client.internal.Futures;
@@ -22,12 +23,14 @@ public final class Declarations {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final RequestRouter router;
+  private final DelayedExecutor timer;
   private final RoundRobin checks;
   private final Map<String, List<DefaultDeclaration>> byQueue = new ConcurrentHashMap<>();
 
   Declarations(Connections connections) {
     router = connections.router();
-    checks = new RoundRobin(connections.timer(), PERIOD_NANOS);
+    timer = connections.timer();
+    checks = new RoundRobin(timer, PERIOD_NANOS);
   }
 
   <T> DefaultDeclaration add(String queue, Codec<T> codec, DefaultQueueDefinition<T> definition) {
@@ -58,7 +61,7 @@ public final class Declarations {
    */
   CompletableFuture<Boolean> restoreForPriority(String queue, Throwable problem) {
     return Replies.hasCode(problem, "ERR") && byQueue.containsKey(queue)
-        ? restore(queue).completeOnTimeout(null, 1, TimeUnit.SECONDS).thenApply(restored -> true)
+        ? timer.completeOnTimeout(restore(queue), null, TimeUnit.SECONDS.toNanos(1)).thenApply(restored -> true)
         : CompletableFuture.completedFuture(false);
   }
 

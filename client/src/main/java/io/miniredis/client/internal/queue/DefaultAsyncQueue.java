@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -659,8 +658,7 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private <R> CompletableFuture<R> sendBlocking(Request<R> request, Duration timeout, R late) {
-    CompletableFuture<R> answer = sendBlocking(request);
-    return answer.completeOnTimeout(late, Request.nanos(timeout), TimeUnit.NANOSECONDS);
+    return client.connections().timer().completeOnTimeout(sendBlocking(request), late, Request.nanos(timeout));
   }
 
   @Override

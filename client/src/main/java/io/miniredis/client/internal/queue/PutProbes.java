@@ -130,9 +130,7 @@ public final class PutProbes {
             .mapToLong(other -> now - other.start)
             .reduce(waited, Math::max);
     long left = Math.max(limit - outage, Math.min(limit, MIN_WAIT_NANOS) - waited);
-    if (left > 0) {
-      probe.outcome.copy().completeOnTimeout(null, left, TimeUnit.NANOSECONDS).join();
-    }
+    Futures.awaitUninterruptibly(probe.outcome, left);
     if (probe.outcome.isDone()) {
       return probe.outcome.join();
     }

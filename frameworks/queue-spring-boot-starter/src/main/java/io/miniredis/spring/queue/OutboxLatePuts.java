@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import static io.miniredis.spring.queue.OutboxConnection.limitSilence;
 import static io.miniredis.spring.queue.OutboxConnection.redact;
 
+import io.miniredis.client.internal.Futures;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.spring.queue.OutboxConnection.Cleanup;
@@ -171,10 +172,7 @@ final class OutboxLatePuts {
       Throwable problem = null;
       if (System.nanoTime() - silentUntil >= 0) {
         try {
-          row.decode()
-              .send(client, limit.plus(PROMPT), force)
-              .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-              .join();
+          Futures.joinOrTimeOut(row.decode().send(client, limit.plus(PROMPT), force), limit.toNanos());
           return null;
         } catch (RuntimeException e) {
           problem = e instanceof CompletionException ? e.getCause() : e;

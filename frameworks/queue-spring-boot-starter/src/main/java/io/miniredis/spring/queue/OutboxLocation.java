@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.client.internal.Futures;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -75,7 +76,9 @@ final class OutboxLocation {
    * Returns false if that takes too long, as when the caller holds the pool's last connection.
    */
   boolean refresh() {
-    return startLookup().copy().completeOnTimeout(false, LOOKUP_SECONDS, TimeUnit.SECONDS).join();
+    CompletableFuture<Boolean> found = startLookup();
+    Futures.awaitUninterruptibly(found, TimeUnit.SECONDS.toNanos(LOOKUP_SECONDS));
+    return found.getNow(false);
   }
 
   private synchronized CompletableFuture<Boolean> startLookup() {

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.miniredis.client.internal.Futures;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.spring.queue.OutboxLane.Kind;
 import io.miniredis.spring.queue.OutboxTable.State;
@@ -124,11 +125,11 @@ final class OutboxRelay {
     }
     running.endsWhenIdle = true;
     running.work.release();
-    boolean finished =
-        running.ended.copy().completeOnTimeout(false, FINISH_SECONDS, SECONDS).join();
+    Futures.awaitUninterruptibly(running.ended, SECONDS.toNanos(FINISH_SECONDS));
+    boolean finished = running.ended.getNow(false);
     loop = null;
     running.work.release();
-    running.ended.completeOnTimeout(false, 1, SECONDS).join(); // until it has canceled its requests
+    Futures.awaitUninterruptibly(running.ended, SECONDS.toNanos(1)); // it cancels its requests
     return finished;
   }
 

@@ -1,5 +1,7 @@
 package io.miniredis.spring.queue;
 
+import java.util.concurrent.TimeoutException;
+import io.miniredis.client.internal.Futures;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.miniredis.client.Codec;
@@ -106,7 +108,7 @@ final class QueueMeters {
 
   private double read(String queue, ToDoubleFunction<QueueInfo> figure) {
     try {
-      return figure.applyAsDouble(reply(queue).join());
+      return figure.applyAsDouble(Futures.joinOrTimeOut(reply(queue), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)));
     } catch (CompletionException e) {
       return e.getCause() instanceof NoSuchQueueException ? 0 : Double.NaN;
     }
@@ -115,7 +117,9 @@ final class QueueMeters {
   private synchronized CompletableFuture<QueueInfo> reply(String queue) {
     if (System.nanoTime() - repliedAt >= MAX_AGE_NANOS) {
       replies.replaceAll((name, old) -> ask(name));
-      replies.values().forEach(reply -> reply.handle((info, failure) -> true).join());
+      Futures.awaitUninterruptibly(
+          Futures.allOf(replies.values().stream()), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+      replies.values().forEach(reply -> reply.completeExceptionally(new TimeoutException()));
       repliedAt = System.nanoTime();
     }
     return replies.computeIfAbsent(queue, this::ask);
@@ -125,7 +129,6 @@ final class QueueMeters {
     return queues
         .queue(queue, Codec.bytes())
         .async()
-        .info()
-        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        .info();
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.client.internal.Futures;
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
 import io.miniredis.client.internal.queue.FrameworkSupport;
@@ -106,7 +107,7 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
   private void awaitAnswers(List<Declaration> declarations) {
     for (int i = 0; i < declarations.size(); i++) {
       try {
-        declarations.get(i).applied().copy().orTimeout(DECLARE_SECONDS, TimeUnit.SECONDS).join();
+        Futures.joinOrTimeOut(declarations.get(i).applied().copy(), TimeUnit.SECONDS.toNanos(DECLARE_SECONDS));
       } catch (CompletionException e) {
         if (e.getCause() instanceof TimeoutException) {
           return;

@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.client.internal.Futures;
 import io.miniredis.client.Put;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.internal.LogText;
@@ -305,7 +306,7 @@ final class TransactionPuts implements TransactionSynchronization {
       long waited = Math.min(now - put.at(), now - lastSuccess);
       long left = limit.toNanos() + MARGIN_NANOS - waited;
       try {
-        put.reply().copy().orTimeout(left, TimeUnit.NANOSECONDS).join();
+        Futures.joinOrTimeOut(put.reply().copy(), left);
         return null;
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof TimeoutException)) {
