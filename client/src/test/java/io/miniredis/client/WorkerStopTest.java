@@ -256,6 +256,25 @@ class WorkerStopTest {
     assertThat(info().ready()).isOne();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theJobsOnTheirWayToAGetNowaitGoBackAfterACloseOrACancel(boolean closes) throws Exception {
+    queue.putAll(List.of("a", "b"));
+    Fault slow = server.faults().on("Q.GET").replySlowly(1, LONG);
+    CompletableFuture<List<Job<String>>> get = queue.async().getBatchNowait(2);
+    Await.until("the delivery", () -> info().leased() == 2);
+    Thread ending = new Thread(closes ? queues::close : () -> get.cancel(false));
+
+    ending.start();
+    Await.until(
+        "the end waits", () -> ending.getState() == Thread.State.TIMED_WAITING || !ending.isAlive());
+    slow.close();
+    ending.join();
+
+    assertThat(get).isCompletedExceptionally();
+    Await.until("the release", () -> info().ready() == 2);
+  }
+
   @Test
   void aWorkerWhoseServerWasNeverReachableEnds() throws Exception {
     try (TcpProxy nowhere = new TcpProxy(1)) {

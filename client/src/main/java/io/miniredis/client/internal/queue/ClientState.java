@@ -1,5 +1,8 @@
 package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.internal.connection.Request;
+import io.miniredis.client.internal.PendingFutures;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.Futures;
@@ -38,6 +41,7 @@ public final class ClientState {
   private final DurabilityWarning durabilityWarning =
       new DurabilityWarning(LoggerFactory.getLogger(MiniRedisQueues.class));
 
+  private final PendingFutures nowaitGets = new PendingFutures();
   private volatile boolean getsClosed;
 
   ClientState(Connections connections) {
@@ -108,10 +112,43 @@ public final class ClientState {
         });
   }
 
-  /** {@linkplain PendingGets#close Closes} the waiting gets, apart from those of workers. */
+  /**
+   * Sends a Q.GET that does not block. Its jobs go back if the future was cancelled or the client
+   * is closing, as with {@link PendingGets}.
+   */
+  CompletableFuture<List<RawJob>> takeNowait(Request<List<RawJob>> get) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    nowaitGets.add(over); // first, so that closeGets() either sees this get or prevents it
+    CompletableFuture<List<RawJob>> taken = new CompletableFuture<>();
+    (getsClosed ? CompletableFuture.<List<RawJob>>failedFuture(closed()) : connections.router().send(get))
+        .thenCompose(
+            jobs -> {
+              if (getsClosed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {
+                taken.completeExceptionally(closed());
+              }
+              return taken.complete(jobs)
+                  ? CompletableFuture.<Void>completedFuture(null)
+                  : PendingGets.release(connections.router(), jobs);
+            })
+        .whenComplete(
+            (nothing, problem) -> {
+              if (problem != null) {
+                taken.completeExceptionally(Futures.cause(problem));
+              }
+              over.complete(null);
+            });
+    return taken;
+  }
+
+  private static QueueConnectionException closed() {
+    return new QueueConnectionException("the client is closed", null);
+  }
+
+  /** {@linkplain PendingGets#close Closes} the gets, apart from those of workers. */
   CompletableFuture<Void> closeGets() {
     getsClosed = true;
-    return Futures.allOf(gets.values().stream().map(PendingGets::close));
+    return CompletableFuture.allOf(
+        nowaitGets.whenDone(), Futures.allOf(gets.values().stream().map(PendingGets::close)));
   }
 
   /**

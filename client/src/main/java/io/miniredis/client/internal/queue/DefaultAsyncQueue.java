@@ -314,7 +314,7 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   private CompletableFuture<List<RawJob>> takeNowait(int maxJobs) {
     GetArguments arguments =
         new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), maxJobs);
-    return router.send(
+    return client.takeNowait(
         new Request<>(
             CommandName.GET,
             arguments,
