@@ -128,7 +128,7 @@ final class Connector implements AutoCloseable {
 
   /** The time limit for a reply, in nanoseconds. */
   long replyTimeoutNanos() {
-    return seeds.timeout().isZero() ? Request.FOREVER : Request.nanos(seeds.timeout());
+    return seeds.timeout().toNanos();
   }
 
   /** Whether a connection for commands, as opposed to a topology lookup, has ever been opened. */

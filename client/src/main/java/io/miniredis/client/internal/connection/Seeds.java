@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** The addresses that a client was given. The first URI has the settings for all other nodes. */
 public final class Seeds {
   private static final Pattern HOSTS = Pattern.compile("(rediss?://(?:[^/?]*@)?)([^/?@]+)([^@]*)");
+  private static final Pattern NAMED_HOST =
+      Pattern.compile("(redis(?:s|\\+ssl|\\+tls)?://(?:[^/?#@]*@)?)([\\w.-]+)((?::\\d{1,5})?(?:[/?#].*)?)");
   private static final Pattern HOST =
       Pattern.compile("[^:@]+|\\[[^@]+]|\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*(%.+)?");
 
@@ -55,6 +57,13 @@ public final class Seeds {
     for (RedisURI uri : first.getSentinels().isEmpty() ? given : first.getSentinels()) {
       uris.put(Node.of(uri), uri);
     }
+    Stream.concat(Stream.of(first), uris.values().stream()).forEach(Seeds::normalizeTimeout);
+  }
+
+  /** Zero means no limit, but Lettuce would end a handshake at once. A huge value overflows. */
+  private static void normalizeTimeout(RedisURI uri) {
+    Duration given = uri.getTimeout();
+    uri.setTimeout(Duration.ofNanos(given.isZero() ? Request.FOREVER : Request.nanos(given)));
   }
 
   /**
@@ -68,7 +77,7 @@ public final class Seeds {
     }
     List<RedisURI> nodes;
     try {
-      nodes = split(uri).map(RedisURI::create).toList();
+      nodes = split(uri).map(Seeds::create).toList();
     } catch (RuntimeException e) { // its message and its cause quote the text
       throw invalid(
           e.getCause() instanceof URISyntaxException syntax
@@ -83,6 +92,20 @@ public final class Seeds {
       throw invalid("its host or port is wrong");
     }
     return nodes;
+  }
+
+  /**
+   * Sets the host apart from the rest. {@link java.net.URI} rejects a name such as {@code
+   * my_redis}, and Lettuce then misreads the port and the password.
+   */
+  private static RedisURI create(String uri) {
+    Matcher parts = NAMED_HOST.matcher(uri);
+    if (!parts.matches()) {
+      return RedisURI.create(uri);
+    }
+    RedisURI node = RedisURI.create(parts.group(1) + "localhost" + parts.group(3));
+    node.setHost(parts.group(2));
+    return node;
   }
 
   private static Stream<String> split(String uri) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.miniredis.client.Codec;
+import io.miniredis.server.faults.Fault;
 import io.lettuce.core.RedisURI;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.internal.ErrorText;
@@ -26,7 +28,11 @@ class SeedsTest {
           redis://:p%2Fw@a:1/2?clientName=app@pod    | [a:1]
           redis://:secret@[::1]:1                    | [[::1]:1]
           redis://:secret@my_service                 | [my_service:6379]
+          redis://my_redis:6380                      | [my_redis:6380]
+          rediss://u:p%40w@app_1:1,app_2:2/3         | [app_1:1, app_2:2]
+          redis://redis.1st:1?timeout=5s             | [redis.1st:1]
           redis-sentinel://secret@a:1,b:2/0#mymaster | [a:1, b:2]
+          redis-sentinel://secret@s_1:1/0#mymaster   | [s_1:1]
           """)
   void aUriNamesItsNodes(String uri, String nodes) {
     assertThat(new Seeds(Seeds.parse(uri)).nodes()).hasToString(nodes);
@@ -49,6 +55,19 @@ class SeedsTest {
                 .join()
                 .getPassword())
         .isEqualTo("secret".toCharArray());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "999999999999d"})
+  void withoutATimeoutASlowHandshakeSucceeds(String timeout) throws Exception {
+    try (MiniRedis server = MiniRedis.builder().port(0).start();
+        Fault slow = server.faults().on("HELLO").once().delay(Duration.ofMillis(400));
+        MiniRedisQueues client =
+            MiniRedisQueues.connect("redis://127.0.0.1:" + server.port() + "?timeout=" + timeout)) {
+      client.queue("q", Codec.string()).put("a");
+
+      assertThat(slow.hits()).isOne();
+    }
   }
 
   @Test
@@ -77,6 +96,8 @@ class SeedsTest {
         "redis://user:SECRET",
         "redis://:SECRET@",
         "redis://:SECRET@host:port",
+        "redis://:SECRET@my_host:port",
+        "redis://:SECRET@my_host:99999",
         "redis://:SECRET@host/db",
         "redis:/:SECRET@host",
         "SECRET:x@host",
