@@ -74,6 +74,13 @@ final class Connector implements AutoCloseable {
   private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
   Connector(Seeds seeds, SslOptions tls) {
+    if (isLettuce7() && Channel.class.getResource("IoHandlerFactory.class") == null) {
+      throw new QueueConnectionException(
+          "cannot connect: Lettuce 7 needs Netty 4.2, but this application has Netty 4.1, as"
+              + " Quarkus does. Depend on Lettuce 6.6 (io.lettuce:lettuce-core:6.6.0.RELEASE),"
+              + " which works with both",
+          null);
+    }
     this.seeds = seeds;
     resources =
         ClientResources.builder()
@@ -116,10 +123,14 @@ final class Connector implements AutoCloseable {
   /** Turns off Lettuce 7's maintenance notifications. Lettuce 6 lacks that option. */
   private static ClientOptions.Builder options() {
     ClientOptions.Builder options = ClientOptions.builder();
-    if (ClientOptions.class.getResource("MaintNotificationsConfig.class") != null) {
+    if (isLettuce7()) {
       options.maintNotificationsConfig(MaintNotificationsConfig.disabled());
     }
     return options;
+  }
+
+  private static boolean isLettuce7() {
+    return ClientOptions.class.getResource("MaintNotificationsConfig.class") != null;
   }
 
   DelayedExecutor delayedExecutor() {
