@@ -1,6 +1,5 @@
 package io.miniredis.client.internal;
 
-import java.nio.ByteBuffer;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.NotLeasedException;
@@ -9,6 +8,7 @@ import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueException;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.QueueShutDownException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,8 @@ public final class Replies {
   /** Whether GROUPSIZE has refused a put: its group is full, or its batch is too large. */
   public static boolean isGroupLimit(@Nullable Throwable problem) {
     String refusal = refusal(problem);
-    return refusal.startsWith(StableErrors.GROUP_FULL) || refusal.startsWith(StableErrors.BATCH_EXCEEDS_GROUP);
+    return refusal.startsWith(StableErrors.GROUP_FULL)
+        || refusal.startsWith(StableErrors.BATCH_EXCEEDS_GROUP);
   }
 
   private static String refusal(@Nullable Throwable problem) {
@@ -137,7 +138,8 @@ public final class Replies {
 
   /** Returns the IDs at the end of an error: {@code NOTLEASED there is no such lease: 17 18}. */
   private static List<String> named(String message) {
-    return message.startsWith(StableErrors.NOT_LEASED) ? List.of(message.substring(StableErrors.NOT_LEASED.length()).split(" ")) : List.of();
+    int colon = message.indexOf(": ");
+    return colon < 0 ? List.of() : List.of(message.substring(colon + 2).split(" "));
   }
 
   private static QueueException unexpected(String wanted, String was) {

@@ -11,7 +11,6 @@ public final class StableErrors {
       "BATCHTOOLARGE the batch is larger than the queue's GROUPSIZE";
   public static final String AWAITS_REPLACEMENT =
       "TRYAGAIN a put replaces the job when its running delivery ends";
-  public static final String NOT_LEASED = "NOTLEASED there is no such lease: ";
   public static final String JOB_DEAD = "JOBDEAD the job is dead";
   public static final String LEASE_EXPIRED = "lease expired";
   public static final String TIME_LIMIT_EXCEEDED = "time limit exceeded";
