@@ -327,8 +327,14 @@ final class DefaultWorker implements WorkerRegistry.Running {
     }
 
     private void failAndInterrupt(LeasedJob job, Throwable failure) {
-      outcomes.report(job, failure);
-      job.abort();
+      try {
+        outcomes.report(job, failure);
+      } catch (RuntimeException | Error e) {
+        events.send(state -> state.onReported(List.of(job))); // its lease will expire
+        throw e;
+      } finally {
+        job.abort();
+      }
     }
 
     private String describe(Limit limit) {
