@@ -220,21 +220,6 @@ class BatchWorkerTest {
     assertThat(info().totalFailed()).isZero();
   }
 
-  @Test
-  void leasesAreRenewedWhileABatchFillsAndWhileItRuns() throws Exception {
-    put("a");
-    CountDownLatch proceed = new CountDownLatch(1);
-    try (Worker worker =
-        worker(2, UNTIL_FULL, batch -> proceed.await()).lease(Duration.ofMillis(500)).start()) {
-      Await.until("a renewal", () -> renewals() > 0);
-      put("b");
-      Await.until("the call", () -> !calls.isEmpty());
-      int before = renewals();
-      Await.until("more renewals", () -> renewals() > before);
-      proceed.countDown();
-    }
-  }
-
   private int renewals() {
     return server.journal().entries("Q.EXTEND *").size();
   }

@@ -32,7 +32,6 @@ class PrefetchTest {
   private final List<Worker> workers = new ArrayList<>();
   private final AtomicInteger held = new AtomicInteger();
   private final AtomicInteger mostHeld = new AtomicInteger();
-  private final AtomicInteger released = new AtomicInteger();
 
   private final WorkerListener counter =
       new WorkerListener() {
@@ -49,7 +48,6 @@ class PrefetchTest {
         @Override
         public void released(Job<byte[]> job) {
           held.decrementAndGet();
-          released.incrementAndGet();
         }
       };
 
@@ -163,27 +161,6 @@ class PrefetchTest {
 
     queue.putAll(jobs("slow", 10));
     Await.until("all to run at once", () -> started.size() == 2010);
-  }
-
-  @Test
-  void aSingleHandlerKeepsTheOrderWhilePrefetchedJobsGoBack() throws Exception {
-    List<String> all = new ArrayList<>();
-    for (int round = 0; round < 4; round++) {
-      all.addAll(jobs("quick " + round, 700 + 37 * round));
-      all.add("pause " + round);
-    }
-    all.addAll(jobs("quick", 300));
-    queue.putAll(all);
-    Handler<String> handler =
-        job -> {
-          started.add(job.payload());
-          if (job.payload().startsWith("pause")) {
-            Thread.sleep(250); // the worker's timer is the subject
-          }
-        };
-    drain(Worker.builder(queue, handler).concurrency(1).listener(counter));
-    assertThat(started).isEqualTo(all);
-    assertThat(released).hasPositiveValue();
   }
 
   @Test

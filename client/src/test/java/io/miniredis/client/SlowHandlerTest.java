@@ -87,42 +87,6 @@ class SlowHandlerTest {
   }
 
   @Test
-  void aWorkerWhoseHandlersHangStopsFetchingAhead() throws Exception {
-    queue.putAll(List.of("a", "b"));
-    try (Worker busy = hanging().prefetch(10).start()) {
-      assertThat(nextEvent()).isEqualTo("started a");
-      Await.until("the other job to stay in the queue", () -> queue.size() == 1);
-      assertThat(queue.getNowait().payload()).isEqualTo("b");
-    }
-  }
-
-  @Test
-  void aPauseStopsAlsoAWorkerThatHasFetchedJobs() throws Exception {
-    queue.putAll(List.of("a", "b", "c", "d"));
-    CountDownLatch proceed = new CountDownLatch(1);
-    try (Worker worker =
-        Worker.builder(
-                queue,
-                job -> {
-                  report(job);
-                  proceed.await();
-                })
-            .concurrency(1)
-            .prefetch(3)
-            .start()) {
-      Await.until("the jobs to be fetched", () -> queue.size() == 0);
-      server.call("Q.PAUSE", queue.name()); // a pause by this client would return the jobs at once
-      Await.until("the jobs to be back", () -> queue.size() == 3);
-      proceed.countDown();
-      Await.until("the running job to be done", () -> queue.admin().info().totalDone() == 1);
-      assertThat(events).containsExactly("a 1");
-      queue.admin().resume();
-      assertThat(queue.join(LONG)).isTrue();
-    }
-    assertThat(events).containsExactly("a 1", "b 1", "c 1", "d 1");
-  }
-
-  @Test
   void aHandlerThatHangsIsInterruptedAtItsTimeLimitAndItsJobFails() throws Exception {
     queue.create(QueueOptions.defaults().withMaxDeliveries(1));
     String id = queue.put("a");

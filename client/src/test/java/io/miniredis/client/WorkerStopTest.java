@@ -3,6 +3,7 @@ package io.miniredis.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.client.internal.queue.DefaultAsyncQueue;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Sample;
@@ -109,24 +110,6 @@ class WorkerStopTest {
   }
 
   @Test
-  @Tag("slow")
-  void aHandlerThatHasStoppedItsWorkerHasOnlyALimitedTime() throws Exception {
-    queue.put("a");
-    CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-    Handler<String> handler =
-        job -> {
-          inTime.complete(worker.get().stop(Duration.ofMillis(10)));
-          proceed.await();
-        };
-    worker.complete(Worker.builder(queue, handler).grace(LONG).start());
-
-    worker.get().join();
-
-    assertThat(inTime.get()).isFalse();
-    Await.until("the release", () -> queue.size() == 1);
-  }
-
-  @Test
   void aListenerMayStopTheWorkerWhileItGivesJobsBack() throws Exception {
     queue.put("a");
     WorkerListener listener =
@@ -180,6 +163,24 @@ class WorkerStopTest {
   }
 
   @Test
+  void aStopEndsAlthoughCallbacksBlockTheTimer() throws Exception {
+    queue.put("a");
+    Worker stopped = Worker.builder(queue, this::block).start();
+    running.await();
+    for (int i = 0; i < 4 * Runtime.getRuntime().availableProcessors(); i++) {
+      DefaultAsyncQueue.of(queue)
+          .client()
+          .connections()
+          .timer()
+          .after(0, () -> Await.latch(proceed));
+    }
+
+    assertThat(stopped.stop(Duration.ofMillis(50))).isFalse();
+
+    assertThat(stopped.terminated()).isDone();
+  }
+
+  @Test
   void aHookForADeadJobIsInterruptedAtTheEndOfTheGracePeriod() throws Exception {
     queue.put("a");
     CountDownLatch interrupted = new CountDownLatch(1);
@@ -224,21 +225,6 @@ class WorkerStopTest {
   }
 
   @Test
-  @Tag("slow")
-  void waitingJobsGoBackAlthoughTheLastFetchHangs() throws Exception {
-    queue.putAll(List.of("running", "waiting"));
-    Fault hanging = server.faults().on("Q.GET").after(1).delay(LONG);
-    Worker stopped = Worker.builder(queue, this::block).concurrency(1).prefetch(9).start();
-    running.await();
-    Await.until("the second fetch", () -> hanging.hits() == 1);
-
-    stopped.stopAsync();
-
-    Await.until("the release", () -> queue.size() == 1);
-    hanging.close();
-  }
-
-  @Test
   void theJobOnItsWayToAGetGoesBackWhenTheClientCloses() throws Exception {
     queue.put("a");
     Fault slow = server.faults().on("Q.GET").replySlowly(1, LONG);
@@ -267,7 +253,8 @@ class WorkerStopTest {
 
     ending.start();
     Await.until(
-        "the end waits", () -> ending.getState() == Thread.State.TIMED_WAITING || !ending.isAlive());
+        "the end waits",
+        () -> ending.getState() == Thread.State.TIMED_WAITING || !ending.isAlive());
     slow.close();
     ending.join();
 

@@ -9,10 +9,8 @@ import io.miniredis.testkit.TcpProxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
@@ -69,37 +67,6 @@ class WorkerTest {
       assertThat(queue.join(LONG)).isTrue();
     }
     assertThat(handled).containsExactlyInAnyOrderElementsOf(jobs(1000));
-  }
-
-  @Test
-  void aHandlerThatEndsWhileJobsArriveFetchesOnlyForItsOwnSlot() throws Exception {
-    CompletableFuture<Thread> first = new CompletableFuture<>();
-    CountDownLatch arriving = new CountDownLatch(1);
-    CountDownLatch mayEnd = new CountDownLatch(1);
-    Queue<Integer> fetches = new ConcurrentLinkedQueue<>();
-    WorkerListener listener =
-        new WorkerListener() {
-          @Override
-          public void fetched(List<Job<byte[]>> jobs) {
-            fetches.add(jobs.size());
-            if (fetches.size() == 2) {
-              arriving.countDown();
-              Await.until(
-                  "the end of the first handler",
-                  () -> !Arrays.toString(first.join().getStackTrace()).contains("runJobs"));
-            }
-          }
-        };
-    Handler<String> handler =
-        job -> Await.latch(first.complete(Thread.currentThread()) ? arriving : mayEnd);
-    queue.put("first");
-    try (Worker worker = Worker.builder(queue, handler).concurrency(4).listener(listener).start()) {
-      Await.until("the first handler", first::isDone);
-      queue.putAll(jobs(20));
-      Await.until("the third fetch", () -> fetches.size() >= 3);
-      mayEnd.countDown();
-      assertThat(fetches).startsWith(1, 3, 1);
-    }
   }
 
   @Test

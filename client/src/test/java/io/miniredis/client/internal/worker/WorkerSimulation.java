@@ -110,7 +110,7 @@ final class WorkerSimulation implements WorkerActions {
             null);
     Map<String, Long> leases =
         Map.of("a", pick(400L, 1000L, 6000L, 30_000L, 0L), "b", pick(500L, 6000L, 0L));
-    long timeLimit = chance(30) ? millis(700, 1500, 4000, 7000) : MAX_NANOS;
+    long timeLimit = chance(40) ? millis(450, 700, 1500, 4000, 7000) : MAX_NANOS;
     server = new SimulatedQueues(() -> now, leases, timeLimit);
     rules = new WorkerRules(options);
     worker = new WorkerState(options, this);
@@ -164,6 +164,7 @@ final class WorkerSimulation implements WorkerActions {
       sometimes(30, server::cancelOldest);
       sometimes(20, () -> now += millis(100, 600, 1500, 7000)); // the JVM stands still
       sometimes(30, () -> lastCommandAt = Math.max(lastCommandAt, now + millis(300, 1500, 7000)));
+      sometimes(30, () -> lastReplyAt = Math.max(lastReplyAt, now + millis(230, 580, 1500)));
       sometimes(10, this::retryManyCommands);
     }
   }
@@ -467,6 +468,7 @@ final class WorkerSimulation implements WorkerActions {
   private void retry(List<LeasedJob> jobs, boolean isFull, Runnable then) {
     Activity command = new Activity();
     command.jobs = jobs;
+    command.ignoresInterrupts = chance(20); // a refused batch is sent again in parts
     command.onEnd =
         () -> {
           retried.remove(command);
@@ -482,7 +484,7 @@ final class WorkerSimulation implements WorkerActions {
     if (isFull) {
       List<LeasedJob> withWork = chance(80) ? jobs : List.of();
       after(
-          millis(0, 0, 0, 100),
+          millis(0, 0, 0, 100, 500),
           () ->
               send(
                   "server full",
@@ -490,7 +492,7 @@ final class WorkerSimulation implements WorkerActions {
                   state -> state.onServerFull(withWork),
                   () -> rules.serverFull(withWork)));
     }
-    after(millis(10, 400, 2500, 7000), command::end);
+    after(millis(10, 400, 400, 2500, 7000, 12_000), command::end);
   }
 
   // Handler threads
@@ -611,7 +613,7 @@ final class WorkerSimulation implements WorkerActions {
       split(jobs, then);
       return;
     }
-    if (isFaulty(1)) {
+    if (!isCalm && chance(aborted.contains(jobs.get(0)) ? 15 : 1)) {
       forget(jobs); // an Error prevents the report
       then.run();
       return;
@@ -625,6 +627,7 @@ final class WorkerSimulation implements WorkerActions {
     jobs.get(0).result = chance(2) ? LARGE_RESULT : null;
     if (random.nextInt(80) == 0) {
       send("job suspended", WorkerState::onJobSuspended, rules::jobSuspended);
+      after(millis(9_999, 10_000), this::deliverDeadlines); // a cancelled timer may still fire
     }
     List<LeasedJob> leased = decisive.stream().filter(job -> !job.raw.isAtMostOnce()).toList();
     if (!leased.isEmpty()) {
@@ -675,7 +678,7 @@ final class WorkerSimulation implements WorkerActions {
     logAction("give up at the limit " + limit, job);
     rules.giveUp(job, limit, wasUnfinished);
     for (Activity command : retried) {
-      if (command.jobs.contains(job) && chance(80)) { // Q.FAIL is never given up
+      if (command.jobs.contains(job) && !command.ignoresInterrupts) {
         after(0, command::end);
       }
     }

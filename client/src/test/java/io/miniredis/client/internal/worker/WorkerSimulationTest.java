@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs the {@link WorkerSimulation} with many seeds. A failure shows the last events of its seed;
  * {@code -Dseed=N -Dseeds=1} runs that one alone.
  */
-@Timeout(300)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a fault may spin
 class WorkerSimulationTest {
   private static final long FIRST_SEED = Long.getLong("seed", 1);
   private static final int SEEDS = Integer.getInteger("seeds", 10_000);
