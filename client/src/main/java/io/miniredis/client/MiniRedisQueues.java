@@ -34,8 +34,8 @@ public interface MiniRedisQueues extends AutoCloseable {
    *
    * @param uri a URI as for Lettuce: {@code redis://user:password@host:port/database}, or {@code
    *     rediss://} for TLS. Its parameter {@code timeout} is the time limit for replies, as in
-   *     {@code ?timeout=5s}; by default one minute, and none for 0. Commas separate several nodes: {@code
-   *     redis://a:6379,b:6379,c:6379}. Sentinels are named as in {@code
+   *     {@code ?timeout=5s}; by default one minute, and none for 0. Commas separate several nodes:
+   *     {@code redis://a:6379,b:6379,c:6379}. Sentinels are named as in {@code
    *     redis-sentinel://password@a:26379,b:26379/0#mymaster}
    * @throws IllegalArgumentException if the URI is invalid, or has an unknown parameter
    * @throws QueueConnectionException if connecting fails

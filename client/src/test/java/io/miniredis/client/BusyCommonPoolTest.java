@@ -2,14 +2,14 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.testkit.Await;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.BusyCommonPool;
 import java.net.PasswordAuthentication;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

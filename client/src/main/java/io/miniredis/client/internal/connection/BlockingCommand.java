@@ -25,11 +25,12 @@ import org.slf4j.LoggerFactory;
  * connection alone is broken, and is closed.
  *
  * <p>{@link #cancel} ends it with CLIENT UNBLOCK. This class handles the three races of that.
- * First, the server may have replied already: the reply then counts, and the caller returns what
- * it has taken. Second, CLIENT UNBLOCK travels on another connection and may overtake the command: it is
- * repeated until there is a reply. Third, it may arrive late: the connection is not reused before
- * CLIENT UNBLOCK was answered, too. Where CLIENT UNBLOCK cannot be sent safely, the connection is
- * closed instead. A command that {@linkplain CommandPolicy#consumes consumes} first gets the time to reach its TIMEOUT.
+ * First, the server may have replied already: the reply then counts, and the caller returns what it
+ * has taken. Second, CLIENT UNBLOCK travels on another connection and may overtake the command: it
+ * is repeated until there is a reply. Third, it may arrive late: the connection is not reused
+ * before CLIENT UNBLOCK was answered, too. Where CLIENT UNBLOCK cannot be sent safely, the
+ * connection is closed instead. A command that {@linkplain CommandPolicy#consumes consumes} first
+ * gets the time to reach its TIMEOUT.
  */
 public final class BlockingCommand<R> implements Request.Sender {
   private static final Logger LOG = LoggerFactory.getLogger(BlockingCommand.class);

@@ -1,6 +1,5 @@
 package io.miniredis.client.internal.connection;
 
-import org.jspecify.annotations.Nullable;
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.Future;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Runs actions after a delay, on the client's own threads. The actions must not block. */
 public final class DelayedExecutor {

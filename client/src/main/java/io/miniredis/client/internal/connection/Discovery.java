@@ -90,7 +90,8 @@ final class Discovery {
   private CompletableFuture<Answer> askSentinel(Node sentinel, String name) {
     return on(
             seeds.seedUri(sentinel),
-            connection -> call(connection, ConnectionCommand.SENTINEL, "get-master-addr-by-name", name))
+            connection ->
+                call(connection, ConnectionCommand.SENTINEL, "get-master-addr-by-name", name))
         .thenApply(
             reply -> {
               if (reply.size() < 2) {
@@ -179,7 +180,9 @@ final class Discovery {
   }
 
   private static CompletableFuture<List<@Nullable Object>> call(
-      StatefulRedisConnection<byte[], byte[]> connection, ConnectionCommand command, String... words) {
+      StatefulRedisConnection<byte[], byte[]> connection,
+      ConnectionCommand command,
+      String... words) {
     var arguments = Request.arguments();
     for (String word : words) {
       arguments.add(word);

@@ -1,6 +1,5 @@
 package io.miniredis.client.internal.connection;
 
-import java.util.function.Predicate;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -370,8 +370,7 @@ public final class Request<R> {
       if (retryable == null && error != null && onRetry != null) {
         retryable = RetryableError.ofFullServer(error);
       }
-      if (retryable != null
-          && !isFinal.test(retryable.message())) {
+      if (retryable != null && !isFinal.test(retryable.message())) {
         lastError = retryable;
         retryableErrors++;
         sender.onRetryableError(Request.this, retryable);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class Seeds {
   private static final Pattern HOSTS = Pattern.compile("(rediss?://(?:[^/?]*@)?)([^/?@]+)([^@]*)");
   private static final Pattern NAMED_HOST =
-      Pattern.compile("(redis(?:s|\\+ssl|\\+tls)?://(?:[^/?#@]*@)?)([\\w.-]+)((?::\\d{1,5})?(?:[/?#].*)?)");
+      Pattern.compile(
+          "(redis(?:s|\\+ssl|\\+tls)?://(?:[^/?#@]*@)?)([\\w.-]+)((?::\\d{1,5})?(?:[/?#].*)?)");
   private static final Pattern HOST =
       Pattern.compile("[^:@]+|\\[[^@]+]|\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*(%.+)?");
 

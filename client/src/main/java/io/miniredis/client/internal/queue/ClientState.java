@@ -1,14 +1,14 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.QueueConnectionException;
-import io.miniredis.client.internal.connection.Request;
-import io.miniredis.client.internal.PendingFutures;
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.internal.Codecs;
 import io.miniredis.client.internal.Futures;
+import io.miniredis.client.internal.PendingFutures;
 import io.miniredis.client.internal.RawJob;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.Connections;
+import io.miniredis.client.internal.connection.Request;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
@@ -120,7 +120,9 @@ public final class ClientState {
     CompletableFuture<Void> over = new CompletableFuture<>();
     nowaitGets.add(over); // first, so that closeGets() either sees this get or prevents it
     CompletableFuture<List<RawJob>> taken = new CompletableFuture<>();
-    (getsClosed ? CompletableFuture.<List<RawJob>>failedFuture(closed()) : connections.router().send(get))
+    (getsClosed
+            ? CompletableFuture.<List<RawJob>>failedFuture(closed())
+            : connections.router().send(get))
         .thenCompose(
             jobs -> {
               if (getsClosed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {

@@ -1,13 +1,13 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.internal.connection.CommandPolicy;
-import org.jspecify.annotations.Nullable;
-import io.miniredis.client.internal.Replies;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.NotLeasedException;
 import io.miniredis.client.QueueException;
-import io.lettuce.core.protocol.CommandArgs;
-import io.lettuce.core.output.CommandOutput;
+import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.connection.CommandPolicy;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of the queue, and how requests must treat them. */
 @SuppressWarnings("deprecation") // Lettuce's deprecated name() collides with that of every enum

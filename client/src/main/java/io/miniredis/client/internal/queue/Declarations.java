@@ -1,11 +1,11 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.internal.connection.DelayedExecutor;
 import io.miniredis.client.Codec;
 import io.miniredis.client.Declaration;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.connection.Connections;
+import io.miniredis.client.internal.connection.DelayedExecutor;
 import io.miniredis.client.internal.connection.RequestRouter;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,9 @@ public final class Declarations {
    */
   CompletableFuture<Boolean> restoreForPriority(String queue, Throwable problem) {
     return Replies.hasCode(problem, "ERR") && byQueue.containsKey(queue)
-        ? timer.completeOnTimeout(restore(queue), null, TimeUnit.SECONDS.toNanos(1)).thenApply(restored -> true)
+        ? timer
+            .completeOnTimeout(restore(queue), null, TimeUnit.SECONDS.toNanos(1))
+            .thenApply(restored -> true)
         : CompletableFuture.completedFuture(false);
   }
 

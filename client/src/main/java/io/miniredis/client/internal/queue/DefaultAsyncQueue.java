@@ -1,6 +1,5 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.internal.StableErrors;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.AsyncQueue;
 import io.miniredis.client.Codec;
@@ -29,6 +28,7 @@ import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.RawJob;
 import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.StableErrors;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.BlockingCommand;
 import io.miniredis.client.internal.connection.Request;
@@ -647,7 +647,11 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     String message = String.valueOf(reply.getMessage());
     String prefix = StableErrors.JOB_DEAD + ": ";
     return DefaultOutcome.of(
-        name, id, state, null, message.startsWith(prefix) ? message.substring(prefix.length()) : null);
+        name,
+        id,
+        state,
+        null,
+        message.startsWith(prefix) ? message.substring(prefix.length()) : null);
   }
 
   private <R> CompletableFuture<R> sendBlocking(Request<R> request) {
@@ -658,7 +662,10 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   }
 
   private <R> CompletableFuture<R> sendBlocking(Request<R> request, Duration timeout, R late) {
-    return client.connections().timer().completeOnTimeout(sendBlocking(request), late, Request.nanos(timeout));
+    return client
+        .connections()
+        .timer()
+        .completeOnTimeout(sendBlocking(request), late, Request.nanos(timeout));
   }
 
   @Override

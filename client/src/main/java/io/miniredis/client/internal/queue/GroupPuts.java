@@ -1,10 +1,10 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.internal.StableErrors;
 import io.miniredis.client.QueueConnectionException;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.StableErrors;
 import io.miniredis.client.internal.connection.BlockingCommand;
 import io.miniredis.client.internal.connection.DelayedExecutor;
 import java.util.ArrayList;

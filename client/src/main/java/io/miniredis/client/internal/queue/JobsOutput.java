@@ -1,9 +1,9 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.internal.Replies;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.miniredis.client.internal.RawJob;
+import io.miniredis.client.internal.Replies;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

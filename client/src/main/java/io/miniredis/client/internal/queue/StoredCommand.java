@@ -1,11 +1,11 @@
 package io.miniredis.client.internal.queue;
 
-import io.miniredis.client.internal.StableErrors;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.StableErrors;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;

@@ -1,15 +1,15 @@
 package io.miniredis.client.internal.worker;
 
-import io.miniredis.client.internal.StableErrors;
 import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.JobState;
 import io.miniredis.client.QueueInfo;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.Replies;
+import io.miniredis.client.internal.StableErrors;
 import io.miniredis.client.internal.Utf8;
-import io.miniredis.client.internal.queue.CommandName;
 import io.miniredis.client.internal.connection.Request;
 import io.miniredis.client.internal.connection.RequestRouter;
+import io.miniredis.client.internal.queue.CommandName;
 import io.miniredis.client.internal.queue.QueueCommands;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class DeathWatch implements Runnable {
   private static final int MAX_JOBS = 20;
-  private static final Set<String> ERRORS = Set.of(StableErrors.LEASE_EXPIRED, StableErrors.TIME_LIMIT_EXCEEDED);
+  private static final Set<String> ERRORS =
+      Set.of(StableErrors.LEASE_EXPIRED, StableErrors.TIME_LIMIT_EXCEEDED);
 
   private final RequestRouter router;
   private final String queue;

@@ -3,18 +3,18 @@ package io.miniredis.client.internal.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.testkit.Launcher;
-import io.miniredis.server.MiniRedis;
 import io.miniredis.client.MiniRedisQueues;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.file.Path;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Launcher;
 import java.io.File;
-import java.net.URLClassLoader;
-import java.net.URL;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConnectorTest {

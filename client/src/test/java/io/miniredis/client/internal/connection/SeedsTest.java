@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.miniredis.client.Codec;
-import io.miniredis.server.faults.Fault;
 import io.lettuce.core.RedisURI;
+import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.internal.ErrorText;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.faults.Fault;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,9 +3,9 @@ package io.miniredis.spring.queue;
 import static io.miniredis.spring.queue.OutboxConnection.limitSilence;
 import static io.miniredis.spring.queue.OutboxConnection.redact;
 
-import io.miniredis.client.internal.Futures;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueConnectionException;
+import io.miniredis.client.internal.Futures;
 import io.miniredis.spring.queue.OutboxConnection.Cleanup;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -172,7 +172,8 @@ final class OutboxLatePuts {
       Throwable problem = null;
       if (System.nanoTime() - silentUntil >= 0) {
         try {
-          Futures.joinOrTimeOut(row.decode().send(client, limit.plus(PROMPT), force), limit.toNanos());
+          Futures.joinOrTimeOut(
+              row.decode().send(client, limit.plus(PROMPT), force), limit.toNanos());
           return null;
         } catch (RuntimeException e) {
           problem = e instanceof CompletionException ? e.getCause() : e;

@@ -5,8 +5,8 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.miniredis.client.internal.Futures;
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.internal.Futures;
 import io.miniredis.spring.queue.OutboxLane.Kind;
 import io.miniredis.spring.queue.OutboxTable.State;
 import io.miniredis.spring.queue.OutboxTable.Tally;

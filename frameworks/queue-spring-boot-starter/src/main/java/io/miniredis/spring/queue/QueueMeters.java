@@ -1,7 +1,5 @@
 package io.miniredis.spring.queue;
 
-import java.util.concurrent.TimeoutException;
-import io.miniredis.client.internal.Futures;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.miniredis.client.Codec;
@@ -9,11 +7,13 @@ import io.miniredis.client.MicrometerListener;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.QueueInfo;
+import io.miniredis.client.internal.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,8 @@ final class QueueMeters {
 
   private double read(String queue, ToDoubleFunction<QueueInfo> figure) {
     try {
-      return figure.applyAsDouble(Futures.joinOrTimeOut(reply(queue), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)));
+      return figure.applyAsDouble(
+          Futures.joinOrTimeOut(reply(queue), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)));
     } catch (CompletionException e) {
       return e.getCause() instanceof NoSuchQueueException ? 0 : Double.NaN;
     }
@@ -126,9 +127,6 @@ final class QueueMeters {
   }
 
   private CompletableFuture<QueueInfo> ask(String queue) {
-    return queues
-        .queue(queue, Codec.bytes())
-        .async()
-        .info();
+    return queues.queue(queue, Codec.bytes()).async().info();
   }
 }

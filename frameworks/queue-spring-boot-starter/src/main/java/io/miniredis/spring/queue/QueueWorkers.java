@@ -1,8 +1,8 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.internal.Futures;
 import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
+import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.queue.FrameworkSupport;
 import io.miniredis.client.internal.queue.WorkerRegistry;
 import java.time.Duration;
@@ -107,7 +107,8 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
   private void awaitAnswers(List<Declaration> declarations) {
     for (int i = 0; i < declarations.size(); i++) {
       try {
-        Futures.joinOrTimeOut(declarations.get(i).applied().copy(), TimeUnit.SECONDS.toNanos(DECLARE_SECONDS));
+        Futures.joinOrTimeOut(
+            declarations.get(i).applied().copy(), TimeUnit.SECONDS.toNanos(DECLARE_SECONDS));
       } catch (CompletionException e) {
         if (e.getCause() instanceof TimeoutException) {
           return;

@@ -1,8 +1,8 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.internal.Futures;
 import io.miniredis.client.Put;
 import io.miniredis.client.QueueException;
+import io.miniredis.client.internal.Futures;
 import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.queue.FrameworkPut;
 import io.miniredis.client.internal.queue.PutProbes;

@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.config.ConfigChange.Kind;
@@ -27,6 +26,7 @@ import io.miniredis.server.engine.AccessControl;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -199,7 +199,8 @@ public final class ConfigCommands implements ReplicatedConfig {
             isAgreed -> {
               if (!isAgreed) {
                 throw CommandError.of(
-                    "ERR Not all nodes have reported their ACL file yet (see CLUSTER CONFIG-DIFF), so " + StableErrors.OUTCOME_UNKNOWN);
+                    "ERR Not all nodes have reported their ACL file yet (see CLUSTER CONFIG-DIFF), so "
+                        + StableErrors.OUTCOME_UNKNOWN);
               }
               return spread(empty, /* revokes= */ true, heartbeats.removedCaughtUpNanos());
             })

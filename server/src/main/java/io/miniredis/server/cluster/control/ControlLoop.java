@@ -1,11 +1,11 @@
 package io.miniredis.server.cluster.control;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

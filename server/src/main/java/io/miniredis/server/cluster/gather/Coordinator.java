@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.gather;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClusterView;
@@ -20,6 +19,7 @@ import io.miniredis.server.engine.client.GatherStep;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.io.IOException;

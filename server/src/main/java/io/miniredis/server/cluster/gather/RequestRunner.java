@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.gather;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
@@ -9,6 +8,7 @@ import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.engine.client.GatherStep;
 import io.miniredis.server.engine.host.InternalClient;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -68,7 +68,8 @@ public final class RequestRunner {
       // command ran while this node was the leader.
       if ((client.session().cluster().barrier() == null && !isError(reply))
           || !client.awaitCommit()) {
-        throw CommandError.of("CLUSTERDOWN The master has changed; " + StableErrors.OUTCOME_UNKNOWN);
+        throw CommandError.of(
+            "CLUSTERDOWN The master has changed; " + StableErrors.OUTCOME_UNKNOWN);
       }
       return reply;
     } catch (InterruptedException e) {

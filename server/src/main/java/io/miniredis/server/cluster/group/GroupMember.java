@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.group;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
@@ -31,6 +30,7 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.disk.LoadLimit;

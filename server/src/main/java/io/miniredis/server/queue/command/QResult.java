@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -8,6 +7,7 @@ import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.queue.value.FinishedJob;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueJob;

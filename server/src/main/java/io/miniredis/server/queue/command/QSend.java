@@ -1,10 +1,10 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.queue.value.FinishedJob;
 import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
@@ -31,8 +31,7 @@ final class QSend implements Command {
       CommandError.of("NOJOB there is no such job, or it has finished without this value");
   private static final CommandError TIMED_OUT =
       CommandError.of("TIMEDOUT the job has stopped waiting for this value");
-  private static final CommandError REPLACED =
-      CommandError.of(StableErrors.AWAITS_REPLACEMENT);
+  private static final CommandError REPLACED = CommandError.of(StableErrors.AWAITS_REPLACEMENT);
 
   static final CommandSpec Q_SEND =
       CommandSpec.queue("Q.SEND", 5, "key id name value")

@@ -1,10 +1,10 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.OperationReader;

@@ -1,7 +1,7 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.value.bytes.Slice;
 
 /** The errors of queues. */

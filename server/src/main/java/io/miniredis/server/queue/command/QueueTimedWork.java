@@ -1,11 +1,11 @@
 package io.miniredis.server.queue.command;
 
-import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.TimedWork;
 import io.miniredis.server.engine.clock.Downtime;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.queue.value.GroupHold;
 import io.miniredis.server.queue.value.JobExpiry;
 import io.miniredis.server.queue.value.JobOutcome;
