@@ -220,10 +220,6 @@ class BatchWorkerTest {
     assertThat(info().totalFailed()).isZero();
   }
 
-  private int renewals() {
-    return server.journal().entries("Q.EXTEND *").size();
-  }
-
   @Test
   void aStopReturnsTheBatchThatFillsAndFinishesTheOneThatRuns() throws Exception {
     put("abc");

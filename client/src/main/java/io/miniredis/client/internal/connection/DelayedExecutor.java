@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /** Runs actions after a delay, on the client's own threads. The actions must not block. */
 public final class DelayedExecutor {
@@ -75,7 +74,7 @@ public final class DelayedExecutor {
   }
 
   /** Like {@link CompletableFuture#completeOnTimeout}, on the client's own threads. */
-  public <T extends @Nullable Object> CompletableFuture<T> completeOnTimeout(
+  public <T> CompletableFuture<T> completeOnTimeout(
       CompletableFuture<T> future, T value, long nanos) {
     Runnable cancel = after(nanos, () -> future.complete(value));
     future.whenComplete((result, problem) -> cancel.run());

@@ -61,9 +61,8 @@ public final class Declarations {
    */
   CompletableFuture<Boolean> restoreForPriority(String queue, Throwable problem) {
     return Replies.hasCode(problem, "ERR") && byQueue.containsKey(queue)
-        ? timer
-            .completeOnTimeout(restore(queue), null, TimeUnit.SECONDS.toNanos(1))
-            .thenApply(restored -> true)
+        ? timer.completeOnTimeout(
+            restore(queue).thenApply(restored -> true), true, TimeUnit.SECONDS.toNanos(1))
         : CompletableFuture.completedFuture(false);
   }
 

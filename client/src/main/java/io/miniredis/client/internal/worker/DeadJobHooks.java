@@ -7,6 +7,7 @@ import io.miniredis.client.internal.Futures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,9 @@ final class DeadJobHooks {
   /** Waits for the replies to the failures of these jobs, and runs the hook for the dead ones. */
   void runDue(List<LeasedJob> batch) {
     if (onDead != null) {
-      batch.forEach(job -> due.remove(job).join().ifPresent(hook -> run(job, hook)));
+      for (LeasedJob job : batch) {
+        Objects.requireNonNull(due.remove(job)).join().ifPresent(hook -> run(job, hook));
+      }
     }
   }
 
