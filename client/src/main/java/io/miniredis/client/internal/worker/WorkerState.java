@@ -29,14 +29,17 @@ import org.jspecify.annotations.Nullable;
  * <h2>The states of a job</h2>
  *
  * <pre>
- *          a thread            handler ends,          server
- *  fetch   takes it            or time limit          answers
- * ---> WAITING ------> RUNNING --------------> STORING ------> GONE
- *        |             |  ^  |                                  ^
- *        |    batch is v  |  | grace period ends:               |
- *        |    split  RESERVED| the handler is interrupted       |
- *        |             |     v                 Q.FAIL RELEASE   |
- *        +-------------+-> RETURNING ---------------------------+
+ *         fetch
+ *           v         must not start
+ *        WAITING ------------------------------+
+ *           | a thread takes it                |
+ *           v         grace period ends:       v
+ *  +---> RUNNING --- handler interrupted --> RETURNING &lt;--+
+ *  |      |  | handler ends, or time limit     |          |
+ *  |      |  v          server answers         v release  |
+ *  |      | STORING -------------------------> GONE       |
+ *  |      v its batch is split                            |
+ *  +-- RESERVED ------------ must not start --------------+
  * </pre>
  *
  * A job whose lease is lost is GONE at once, and its handler is interrupted. A job's time limit
