@@ -86,6 +86,21 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
+  void aSearchInACollectionListsNoLettersThatOnlyShareBytesWithIt() {
+    given("HSET fields ёж. сж Ёж. x сж. x", "SADD members ёж. Ёж. сж.");
+    for (String key : new String[] {"fields", "members"}) {
+      open("keys?key=" + key);
+      browser.sees("3 " + key, "сж.");
+
+      browser.type("Search " + key, "ёЖ.", Keys.ENTER);
+
+      browser.until(
+          "it lists both cases, and no other letter",
+          () -> browser.text().matches("(?=.*ёж\\.)(?=.*Ёж\\.)(?!.*сж\\.).*"));
+    }
+  }
+
+  @Test
   void aKeyIsAddedCopiedAndDownloadedInAnotherDatabaseAndWithAnotherDelimiter() {
     given("SET shop/taken x", "MOVE shop/taken 3");
     open("keys");

@@ -134,5 +134,16 @@ export function toMatch({ q = '', glob }) {
   return { pattern: `*${parts.join('')}*`, spellings: isExact ? undefined : spellings };
 }
 
-/** @param {TextSearch} search */
-export const toPattern = (search) => toMatch(search).pattern;
+/**
+ * Whether a value that the pattern has found is a real match, as TextMatch.java decides it on the
+ * server. A value that was cut may have the text in its unseen part.
+ *
+ * @type {(match: TextMatch, value: Scalar) => boolean}
+ */
+export function isExactMatch({ spellings }, value) {
+  if (!spellings || isCut(value)) return true;
+  /** @param {Bytes} bytes */
+  const literal = (bytes) => bytes.replace(/[^]/g, (byte) => `\\x${hex(byte)}`);
+  const letters = spellings.map((forms) => `(?:${forms.map(literal).join('|')})`);
+  return new RegExp(letters.join('')).test(String(value));
+}

@@ -1,7 +1,7 @@
 // Hashes, lists, sets and sorted sets, as tables in pages.
 import { useState } from 'preact/hooks';
 import { run } from '../core/api.js';
-import { isCut, show, startOf, toPattern } from '../core/bytes.js';
+import { isCut, isExactMatch, show, startOf, toMatch } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { plural } from '../core/format.js';
 import { usePermissions } from '../core/hooks.js';
@@ -35,7 +35,7 @@ const REMOVED = `removed-${crypto.getRandomValues(new Uint32Array(4)).join('')}`
  * @property {LengthCommand} length
  * @property {boolean} [searchable]
  * @property {boolean} [addsWithoutId]
- * @property {(key: Bytes, position: Position, pattern: Bytes) => Promise<Page>} page
+ * @property {(key: Bytes, position: Position, match: TextMatch) => Promise<Page>} page
  * @property {(key: Bytes, id: Id, seen: Page & { length: number }) => Locate} locate
  * @property {(key: Bytes, id: Id, value: Bytes) => Promise<Check[]>} [validate]
  * @property {(key: Bytes, id: Id, value: Bytes) => Command[]} write
@@ -49,19 +49,20 @@ const REMOVED = `removed-${crypto.getRandomValues(new Uint32Array(4)).join('')}`
  * @param {'HSCAN' | 'SSCAN'} command
  * @param {Bytes} key
  * @param {Position} position
- * @param {Bytes} pattern
+ * @param {TextMatch} match
  * @param {(items: Stored[]) => Row[]} toRows
  */
-async function scanPage(command, key, position, pattern, toRows) {
+async function scanPage(command, key, position, match, toRows) {
+  const { pattern } = match;
   let cursor = position;
-  /** @type {Stored[]} */
-  let items = [];
+  /** @type {Row[]} */
+  let rows = [];
   for (
     let step = 0;
-    step < MAX_SCAN_STEPS && items.length === 0 && (step === 0 || cursor !== '0');
+    step < MAX_SCAN_STEPS && rows.length === 0 && (step === 0 || cursor !== '0');
     step++
   ) {
-    [cursor, items] = await run(
+    const [next, items] = await run(
       command,
       key,
       cursor,
@@ -70,8 +71,10 @@ async function scanPage(command, key, position, pattern, toRows) {
       'MATCH',
       pattern || '*',
     );
+    cursor = next;
+    rows = toRows(items).filter(({ id }) => isExactMatch(match, id));
   }
-  return { rows: toRows(items), next: cursor === '0' ? null : cursor };
+  return { rows, next: cursor === '0' ? null : cursor };
 }
 
 /**
@@ -96,7 +99,7 @@ export const HASH = {
   valueTitle: 'Value',
   length: 'HLEN',
   searchable: true,
-  page: (key, position, pattern) => scanPage('HSCAN', key, position, pattern, pairs),
+  page: (key, position, match) => scanPage('HSCAN', key, position, match, pairs),
   locate: (key, id) => byName('field', ['HGET', key, id]),
   write: (key, id, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, id, value]],
   remove: (key, id) => [['HDEL', key, id]],
@@ -136,8 +139,8 @@ export const SET = {
   length: 'SCARD',
   searchable: true,
   addsWithoutId: true,
-  page: (key, position, pattern) =>
-    scanPage('SSCAN', key, position, pattern, (items) => items.map((id) => ({ id, value: id }))),
+  page: (key, position, match) =>
+    scanPage('SSCAN', key, position, match, (items) => items.map((id) => ({ id, value: id }))),
   locate: (key, id) => inSet(key, String(id)),
   async validate(key, id, value) {
     if (value === id) return [];
@@ -188,7 +191,7 @@ function Collection({ kind, name, type, open, onChange }) {
   const page = useValueLoad(async () => {
     const [length, content] = await Promise.all([
       run(kind.length, name),
-      kind.page(name, positions[positions.length - 1], toPattern(search)),
+      kind.page(name, positions[positions.length - 1], toMatch(search)),
     ]);
     return { length, ...content };
   }, [name, positions, search]);
