@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates the requests below {@code api/}, and passes each to its handler. */
@@ -18,6 +19,7 @@ public final class Api {
   private static final long STALL_MILLIS = 3000;
   private static final int MAX_SIGN_IN_BYTES = 8 << 10;
   private static final int MAX_REQUEST_BYTES = 8 << 20;
+  private static final Set<String> BULK_PAGES = Set.of("delete-keys", "change-jobs");
 
   private interface Handler {
     void handle(UserRequest request) throws IOException;
@@ -140,6 +142,9 @@ public final class Api {
     Handler handler = handlers.get(name);
     if (handler == null) {
       throw new Refusal(404, "Unknown API endpoint.");
+    }
+    if (BULK_PAGES.contains(name)) {
+      exchange.expectStream(); // each page connects anew, and that may have to wait too
     }
     try (RoutingClient client =
         RoutingClient.open(server, exchange, credentials, parameters.number("database"))) {

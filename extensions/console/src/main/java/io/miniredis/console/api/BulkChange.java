@@ -73,11 +73,15 @@ final class BulkChange {
   private void run(UserRequest request, List<List<String>> commands) throws IOException {
     // Browsers repeat a request whose connection ends before the first byte of the response.
     request.exchange().emit(Map.of());
-    // The first goes alone, since a replica closes the connection after its refusal.
-    RespValue first = request.client().call(commands.get(0));
-    count(first);
-    if (!first.text().startsWith("READONLY")) {
-      request.client().pipeline(commands.subList(1, commands.size())).forEach(this::count);
+    try {
+      // The first goes alone, since a replica closes the connection after its refusal.
+      RespValue first = request.client().call(commands.get(0));
+      count(first);
+      if (!first.text().startsWith("READONLY")) {
+        request.client().pipeline(commands.subList(1, commands.size())).forEach(this::count);
+      }
+    } catch (Refusal refusal) {
+      throw refusal.withUnknownOutcome(); // whatever its cause, such as the end of the sign-in
     }
     request
         .exchange()

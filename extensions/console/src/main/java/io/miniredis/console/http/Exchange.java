@@ -42,6 +42,7 @@ public final class Exchange {
   private Runnable check = () -> {};
   private ByteArrayOutputStream body = new ByteArrayOutputStream();
   private boolean authenticated;
+  private boolean expectsStream;
   private @Nullable OutputStream stream; // once the response has begun
   private long lastWrite;
 
@@ -200,9 +201,14 @@ public final class Exchange {
     writeLine(event);
   }
 
-  /** Whether the response has begun. */
+  /** Allows heartbeats before the first event, so that no wait of the request has a time limit. */
+  public void expectStream() {
+    expectsStream = true;
+  }
+
+  /** Whether the response is a stream, which may get heartbeats. */
   public boolean isStreaming() {
-    return stream != null;
+    return stream != null || expectsStream;
   }
 
   /** The time of timeouts and periodic reports. */

@@ -2,6 +2,7 @@ package io.miniredis.it.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class ConsoleBulkTest extends BrowserTestBase {
     browser.sees("Cancel 1,101 jobs", "and 1,001 more");
     browser.photograph("bulk-dialog");
     given(
-        "Q.GET mail",
+        "Q.GET mail LEASE 600000",
         "Q.CANCEL mail order-7",
         "Q.PUT mail second ID order-7",
         "Q.MPUT mail VALUES 20" + " new".repeat(20));
@@ -52,6 +53,91 @@ class ConsoleBulkTest extends BrowserTestBase {
     browser.sees("500 of 1,100 done", "Outcome unknown for 500 jobs", "100 not attempted");
     browser.sees("Ready 100");
     assertThat(browser.script("return window.pages")).isEqualTo(2L);
+  }
+
+  @Test
+  void aPageWaitsForAStalledServerFromItsFirstCommandOn() {
+    given("Q.MPUT mail VALUES 3 a b c");
+    open("queues?queue=mail");
+    browser.click("Cancel all");
+    browser.sees("Cancel 3 jobs");
+    given("CLIENT PAUSE 600000 ALL");
+
+    clickAndAwaitPage("Cancel 3 jobs");
+    server.clock().advance(Duration.ofMinutes(11));
+
+    browser.sees("Cancelled 3 jobs.");
+  }
+
+  @Test
+  void aPageWhoseSignInEndsWhileItRunsHasAnUnknownOutcome() {
+    expectFailedRequests("401");
+    given("MSET k:1 x k:2 x", "ACL SETUSER clerk on >pw ~* +@all", "CONFIG SET requirepass admin");
+    open("keys?prefix=k:");
+    signIn("clerk", "pw");
+    browser.click("Delete the branch");
+    given("CLIENT PAUSE 600000 WRITE");
+    browser.click("Delete 2 keys");
+    browser.until("the page waits", () -> reply("CLIENT LIST").contains("cmd=unlink"));
+
+    given("ACL SETUSER clerk resetpass >new");
+
+    browser.until(
+        "the action ends",
+        () -> browser.script("return document.querySelector('dialog [role=alert]')") != null);
+    signIn("clerk", "new");
+    browser.sees("Outcome unknown for 2 keys");
+  }
+
+  @Test
+  void aPageThatIsRefusedBeforeItRunsHasAKnownOutcome() {
+    given("Q.MPUT mail VALUES 3 a b c");
+    open("queues?queue=mail");
+    browser.click("Cancel all");
+    browser.script(
+        """
+        const send = fetch;
+        window.fetch = async (url, options) => url.endsWith('change-jobs')
+            ? Response.json({ refusal: 'The console is busy.', status: 503 }, { status: 503 })
+            : send(url, options);
+        """);
+
+    browser.click("Cancel 3 jobs");
+
+    browser.sees("0 of 3 done 3 refused. Last error: The console is busy.");
+  }
+
+  /** Confirms an action on jobs, and waits until the response to its first page has begun. */
+  private void clickAndAwaitPage(String button) {
+    browser.script(
+        """
+        const send = fetch;
+        window.fetch = async (url, options) => {
+          const response = await send(url, options);
+          if (url.endsWith('change-jobs')) window.hasBegun = true;
+          return response;
+        };
+        """);
+    browser.click(button);
+    browser.until("the response begins", () -> browser.script("return window.hasBegun") != null);
+  }
+
+  @Test
+  void aPurgeWaitsForCurrentCountsAndUsesTheDatabaseOfTheAddress() {
+    given("Q.MPUT mail VALUES 2 a b", "MOVE mail 3", "Q.PUT mail other");
+    open("queues?db=3&queue=mail");
+    browser.click("Purge");
+    browser.sees("Database 3 Queue mail Ready 2", "The history and repeating jobs stay");
+    String state =
+        "return document.querySelector('dialog .primary').disabled && document.querySelector('dialog .stale') && true";
+
+    given("CLIENT PAUSE 600000 ALL");
+    browser.until("it is out of date", () -> Boolean.TRUE.equals(browser.script(state)));
+    server.clock().advance(Duration.ofMinutes(11));
+    browser.confirm("Purge");
+
+    browser.sees("Purged 2 jobs.");
+    assertThat(server.execute("Q.LEN", "mail").number()).isEqualTo(1);
   }
 
   @Test
@@ -183,6 +269,7 @@ class ConsoleBulkTest extends BrowserTestBase {
     open("queues?queue=mail&tab=groups");
     browser.click("Size limit…");
     browser.type("Jobs; empty for no limit", "2");
+    browser.photograph("size-limit");
     browser.confirm("Save");
     browser.sees("acme full", "Size limit per group 2");
     browser.photograph("group-size");

@@ -46,6 +46,22 @@ class ConsoleFlowsTest extends BrowserTestBase {
   }
 
   @Test
+  void aValueIsNotSentToALaterJobWithTheSameId() {
+    given("Q.PUT reports march ID r");
+    deliver("Q.AWAIT reports r approval #");
+    open("queues?queue=reports&job=r");
+    browser.click("Send the value");
+    browser.type("Value", "granted");
+    given("Q.CANCEL reports r", "Q.PUT reports april ID r");
+    deliver("Q.AWAIT reports r approval #");
+
+    browser.click("Send");
+
+    browser.sees("Nothing was sent: the job has changed");
+    assertThat(server.execute("Q.SEND", "reports", "r", "approval", "no").number()).isEqualTo(1);
+  }
+
+  @Test
   void aRefusedRetryLeadsToARetryFromTheStepThatFailed() {
     given("Q.PUT reports march");
     deliver("Q.STEP reports 1 charge paid #", "Q.GATHER reports 1 render # INTO pages VALUES 1 a");

@@ -92,7 +92,11 @@ async function refusalIn(response) {
     status === 413
       ? 'The request is too large for it. Raise its limit: client_max_body_size in nginx.'
       : 'See its log.';
-  return new Refusal(`A proxy refused the request with HTTP status ${status}. ${advice}`, status);
+  const error = new Refusal(
+    `A proxy refused the request with HTTP status ${status}. ${advice}`,
+    status,
+  );
+  return status >= 500 ? new OutcomeUnknown(error) : error;
 }
 
 /**
@@ -172,6 +176,7 @@ async function request(name, parameters, signal, onLine) {
   } catch (error) {
     if (statusOf(error) !== 401) throw error;
     if (session.value.token === token) await (renewal ??= renew().finally(() => (renewal = null)));
+    if (error instanceof OutcomeUnknown) throw error;
     throw new Refusal('Your sign-in had ended. Check the current state, then try again.', 401);
   }
 }

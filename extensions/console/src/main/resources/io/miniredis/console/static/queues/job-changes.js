@@ -18,7 +18,7 @@ function isSameText(one, other) {
 }
 
 /** @type {(one: QueueJob, other: QueueJob) => boolean} */
-const isSameJob = (one, other) =>
+export const isSameJob = (one, other) =>
   one.put === other.put &&
   one.state === other.state &&
   isSameText(one.payload, other.payload) &&
@@ -97,7 +97,6 @@ export function jobChange(key, action, scope) {
       const targets = [...found.values()].sort(inRetryOrder).map(([id, digest]) => [id, digest]);
       return { targets, missing: [] };
     },
-    change: (jobs, onEvent) =>
-      stream('change-jobs', { database, key, action, jobs }, NEVER, onEvent),
+    change: (jobs) => stream('change-jobs', { database, key, action, jobs }, NEVER, () => {}),
   };
 }

@@ -241,7 +241,7 @@ export function Job({ name, id, info, onChange }) {
   function stepButton(data) {
     if (data['waits-for'] === 'value' && maySend) {
       const step = startOf(data['waits-in'] ?? '');
-      const onClick = () => open(SendValue, { name, id, step, onDone });
+      const onClick = () => open(SendValue, { name, id, job: data, step, onDone });
       return button({ class: 'primary', onClick }, 'Send the value');
     }
     if (!data.steps || !may.retry || !ACTIONS[0].fits(data)) return null;

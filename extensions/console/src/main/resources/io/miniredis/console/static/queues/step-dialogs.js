@@ -1,23 +1,32 @@
 // What an operator can do about a step: send its value, or run the job again from it.
 import { useState } from 'preact/hooks';
-import { run } from '../core/api.js';
+import { run, runIn } from '../core/api.js';
 import { show, startOf } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { useLoad } from '../core/hooks.js';
+import { currentDatabase } from '../core/router.js';
 import { BytesField, readBytes } from '../keys/edit.js';
 import { FormDialog } from '../ui/dialog.js';
 import { Loaded } from '../ui/parts.js';
-import { changeJob } from './job-changes.js';
+import { changeJob, isSameJob } from './job-changes.js';
 
 const { label, option, p, select, span } = tags;
 
 /** @typedef {{ name: Bytes, id: Bytes, onDone: (isChanged?: boolean) => void, onClose: () => void }} JobDialog */
 
-/** @param {JobDialog & { step: Bytes }} props */
-export function SendValue({ name, id, step, onDone, onClose }) {
+/** @param {JobDialog & { job: QueueJob, step: Bytes }} props */
+export function SendValue({ name, id, job, step, onDone, onClose }) {
   /** @param {Fields} fields */
   async function action(fields) {
-    const stored = await run('Q.SEND', name, id, step, readBytes(fields, 'value'));
+    const value = readBytes(fields, 'value');
+    const database = currentDatabase();
+    // Q.SEND has no IFDEQ, and WATCH would always fail beside a busy producer.
+    const current = await runIn(database, 'Q.JOB', name, id);
+    if (!current || !isSameJob(current, job)) {
+      onDone();
+      throw new Error('Nothing was sent: the job has changed since you opened this dialog.');
+    }
+    const stored = await runIn(database, 'Q.SEND', name, id, step, value);
     onDone();
     if (stored === 0)
       throw new Error('Nothing was sent: the step already has a value, and the first one counts.');

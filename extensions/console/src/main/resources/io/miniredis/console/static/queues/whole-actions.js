@@ -6,7 +6,7 @@ import { count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { currentDatabase } from '../core/router.js';
 import { FormDialog } from '../ui/dialog.js';
-import { Facts, mono, Problem } from '../ui/parts.js';
+import { Facts, mono, OutOfDate, Problem } from '../ui/parts.js';
 import { pauseAfter, POLL_MILLIS } from './figures.js';
 import { childCount } from './waiting.js';
 
@@ -98,7 +98,7 @@ export function Purge({ name, group, erase = false, onDone, onClose }) {
       title: `${verb} the ${noun}`,
       verb,
       danger: true,
-      ready: Boolean(counts.data && info) && !error,
+      ready: Boolean(counts.data && info) && !counts.isStale && !error,
       action,
       onClose,
     },
@@ -130,24 +130,33 @@ export function Purge({ name, group, erase = false, onDone, onClose }) {
         Boolean(info['dead-letters']) && ' So do the jobs in the dead-letter queue.',
         ' The parent of a deleted job gets no result from it.',
       ),
+    h(OutOfDate, counts),
     h(Problem, { error }),
   );
 }
 
 /** @param {Target & { group: Bytes, onClose: () => void }} props */
 export function Wake({ name, group, onDone, onClose }) {
-  const { data, error } = useCounts(name, group);
+  const counts = useCounts(name, group);
+  const { data, error, isStale } = counts;
   async function action() {
     const jobs = await run('Q.RETRY', name, 'ALL', 'GROUP', group, 'WAKE');
     onDone({ text: `Woke ${plural(jobs, 'job')}.` });
   }
   return h(
     FormDialog,
-    { title: 'Wake the job group', verb: 'Wake', ready: Boolean(data) && !error, action, onClose },
+    {
+      title: 'Wake the job group',
+      verb: 'Wake',
+      ready: Boolean(data) && !isStale,
+      action,
+      onClose,
+    },
     p(
       'This ends the backoff of all jobs of the group that wait for a retry when you confirm. It ignores the filters of the list. Dead jobs, and jobs that were put with a delay, stay as they are.',
     ),
     h(Facts, { facts: { ...place(name, group), Delayed: data && count(data.delayed) } }),
+    h(OutOfDate, counts),
     h(Problem, { error }),
   );
 }

@@ -1,6 +1,6 @@
 // A bulk action finds its keys or jobs once. The browser keeps their names, and sends those in
 // pages, so nothing that arrives later is changed, and the server never holds them all.
-import { statusOf, stream } from '../core/api.js';
+import { ofRead, OutcomeUnknown, stream } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { currentDatabase } from '../core/router.js';
 
@@ -16,7 +16,7 @@ const MAX_PAGE_BYTES = 30_000; // JSON takes up to six times as many
  * @property {string} noun
  * @property {string} skipped why a target may be skipped
  * @property {(signal: AbortSignal, onCount: (count: number) => void) => Promise<Found>} find
- * @property {(page: Target[], onEvent: () => void) => Promise<PageReport>} change
+ * @property {(page: Target[]) => Promise<PageReport>} change
  */
 
 /** A page is never aborted, since its outcome would be lost. */
@@ -48,8 +48,7 @@ export function keyDeletion(filter) {
       );
       return { targets: [...names].sort().map((name) => [name]), tooLong, missing };
     },
-    change: (page, onEvent) =>
-      stream('delete-keys', { database, names: page.flat() }, NEVER, onEvent),
+    change: (page) => stream('delete-keys', { database, names: page.flat() }, NEVER, () => {}),
   };
 }
 
@@ -67,26 +66,25 @@ function* pagesOf(targets) {
 }
 
 /**
- * Sends a page once. Without a report, its outcome is unknown, unless it was refused before it
- * began.
+ * Sends a page once. One that ends without a report stops the action.
  *
  * @param {BulkAction} action
  * @param {Target[]} page
  * @returns {Promise<PageReport>}
  */
 async function send(action, page) {
-  let hasBegun = false;
   try {
-    const report = await action.change(page, () => (hasBegun = true));
+    const report = await action.change(page);
     return { ...report, error: show(report.error, 1000) };
   } catch (thrown) {
-    const isRefused = !hasBegun && statusOf(thrown) >= 400 && statusOf(thrown) < 500;
+    const isUnknown = thrown instanceof OutcomeUnknown;
+    const cause = ofRead(thrown); // the dialog explains an unknown outcome
     return {
       changed: 0,
       skipped: 0,
-      failed: isRefused ? page.length : 0,
-      unknown: isRefused ? 0 : page.length,
-      error: thrown instanceof Error ? thrown.message : String(thrown),
+      failed: isUnknown ? 0 : page.length,
+      unknown: isUnknown ? page.length : 0,
+      error: cause instanceof Error ? cause.message : String(cause),
       stopped: true,
     };
   }

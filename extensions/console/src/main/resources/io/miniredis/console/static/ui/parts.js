@@ -77,15 +77,19 @@ export const MissingShards = ({ missing = [] }) =>
 export function Loaded({ from: { data, error, isStale, loadedAt }, children }) {
   return [
     (statusOf(error) !== 0 || data === undefined) && h(Problem, { error }),
-    isStale &&
-      loadedAt !== undefined &&
-      p(
-        { class: 'notice warn stale', role: 'status' },
-        `Out of date: this is from ${moment(loadedAt)}.`,
-      ),
+    h(OutOfDate, { isStale, loadedAt }),
     data !== undefined ? children(data) : !error && p({ class: 'loading' }, 'Loading…'),
   ];
 }
+
+/** @param {{ isStale?: boolean, loadedAt?: number }} props */
+export const OutOfDate = ({ isStale, loadedAt }) =>
+  isStale &&
+  loadedAt !== undefined &&
+  p(
+    { class: 'notice warn stale', role: 'status' },
+    `Out of date: this is from ${moment(loadedAt)}.`,
+  );
 
 /** @param {{ tone?: string, children?: Child }} props */
 export const Badge = ({ tone = '', children }) => span({ class: `badge ${tone}` }, children);
