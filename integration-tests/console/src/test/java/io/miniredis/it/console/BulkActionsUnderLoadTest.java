@@ -7,11 +7,13 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.Reply;
 import io.miniredis.testkit.Await;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,13 +24,17 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
   private static final String HOUR = "3600000";
 
   /**
-   * A bulk action. Each has a queue of its own, which is named after its verb.
+   * A bulk action. Each has a queue of its own.
    *
    * @param state that of its jobs; null for keys
    * @param isCounted false if it applies to whatever there is at the confirmation
    */
   private record Action(
-      String verb, String done, String state, String filter, String button, boolean isCounted) {}
+      String verb, String done, String state, String filter, String button, boolean isCounted) {
+    String queue() {
+      return "for-" + button.replace(' ', '-') + "-jobs";
+    }
+  }
 
   private static final List<Action> ACTIONS =
       List.of(
@@ -38,6 +44,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
           new Action("Retry", "Retried", "dead", "q=bulk", "Retry all", true),
           new Action("Wake", "Woke", "delayed", "group=acme", "Wake group", false),
           new Action("Purge", "Purged", "ready", "group=acme", "Purge group", false),
+          new Action("Purge", "Purged", "ready", "q=ignored", "Purge", false),
           new Action("Erase", "Erased", "dead", "group=acme", "Erase group", false));
 
   private Function<String[], Reply> deployment;
@@ -72,15 +79,16 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
 
   private List<String> jobIds() {
     return ACTIONS.stream()
-        .map(action -> run("Q.PEEK " + action.done + " CURSOR 0 COUNT 1000000"))
+        .map(action -> run("Q.PEEK " + action.queue() + " CURSOR 0 COUNT 1000000"))
         .map(step -> step.list().get(1).texts().stream().sorted().toList().toString())
         .toList();
   }
 
   private void check(MiniRedis node, Action action) throws InterruptedException {
-    String queue = action.done;
+    String queue = action.queue();
     run("Q.CREATE " + queue + " ORDER PRIORITY GROUPLEASED 0");
     List<String> made = new CopyOnWriteArrayList<>();
+    AtomicInteger takenFromWorker = new AtomicInteger();
     ScheduledExecutorService traffic = Executors.newSingleThreadScheduledExecutor();
     int before;
     int counted;
@@ -91,7 +99,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
           traffic.scheduleWithFixedDelay(
               () -> {
                 made.add(produce(action));
-                work(queue);
+                takenFromWorker.addAndGet(work(queue) ? 0 : 1);
               },
               0,
               10,
@@ -102,6 +110,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
               + (action.state == null
                   ? "#/keys?prefix=cache:"
                   : "#/queues?queue=" + queue + "&state=" + action.state + "&" + action.filter));
+      browser.sees(action.state == null ? "cache:" : queue); // the last page has such buttons too
       browser.click(action.button);
       String confirmation = action.verb;
       if (action.isCounted) {
@@ -111,6 +120,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
       }
       counted = made.size() + 1; // one may be on its way
       awaitMore(made);
+      browser.photograph(action.button.replace(' ', '-').toLowerCase(Locale.ROOT));
       browser.confirm(confirmation);
       reported = number(awaitText(action.done + " ([\\d,]+) (job|key)").group(1));
       assertThat(load).as("the traffic has had no error").isNotDone();
@@ -120,7 +130,12 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
     }
 
     List<String> changed = made.stream().filter(name -> isChanged(action, name)).toList();
-    assertThat(changed).as(action.verb).hasSize(reported).containsAll(made.subList(0, before));
+    // Only the purge of the whole queue can take the job that the worker was about to get.
+    assertThat(takenFromWorker.get()).isBetween(0, action.button.equals("Purge") ? 1 : 0);
+    assertThat(changed)
+        .as(action.verb)
+        .hasSize(reported - takenFromWorker.get())
+        .containsAll(made.subList(0, before));
     if (action.isCounted) {
       assertThat(changed).as(action.verb).hasSize(shown).isSubsetOf(made.subList(0, counted));
     }
@@ -133,7 +148,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
       run("SET " + key + " x");
       return key;
     }
-    String queue = action.done;
+    String queue = action.queue();
     if (action.verb.startsWith("Start")) {
       return put(queue, "bulk DELAY " + HOUR);
     }
@@ -150,10 +165,15 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
     return id;
   }
 
-  private void work(String queue) {
+  /** Puts and does a job of another kind. Returns whether it was still there. */
+  private boolean work(String queue) {
     String id = put(queue, "other");
-    run("Q.GET " + queue + " NOWAIT");
+    Reply jobs = run("Q.GET " + queue + " NOWAIT");
+    if (jobs.isNil() || jobs.list().isEmpty()) {
+      return false;
+    }
     run("Q.DONE " + queue + " " + id);
+    return true;
   }
 
   /** The newest job has the best priority, so Q.GET takes no other. */
@@ -165,7 +185,7 @@ class BulkActionsUnderLoadTest extends BrowserTestBase {
     if (action.state == null) {
       return run("EXISTS " + name).number() == 0;
     }
-    Reply job = run("Q.JOB " + action.done + " " + name);
+    Reply job = run("Q.JOB " + action.queue() + " " + name);
     return job.isNil() || !job.list().get(3).text().equals(action.state);
   }
 
