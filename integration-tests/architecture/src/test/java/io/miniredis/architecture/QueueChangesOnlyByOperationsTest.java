@@ -53,6 +53,8 @@ class QueueChangesOnlyByOperationsTest {
             "QueueValue.awaitRoomIn",
             "JobHistory.memoryChecked",
             "RepeatingJob.foundAt",
+            // the pool of this server for large arrays
+            "QueueValue.recycleWith",
             // work whose outcome is logged
             "QueueValue.mark",
             "QueueValue.continueIdsAfter",

@@ -1500,12 +1500,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     }
   }
 
-  /** Returns an independent copy, including leases. */
   @Override
   public void recycleWith(Recycler recycler) {
     jobs.recycler = recycler;
   }
 
+  /** Returns an independent copy, including leases. */
   @Override
   public QueueValue copy() {
     return QueueBuilder.copy(this);
