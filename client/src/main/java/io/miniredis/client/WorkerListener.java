@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Notified of a {@link Worker}'s events, for metrics and logs. It is called from the worker's
- * threads, so it must be fast and thread-safe. Its exceptions are logged and have no other effect.
- * Jobs come with their encoded payloads, which must not be changed.
+ * Notified of a {@link Worker}'s events, for metrics and logs. It is called from the worker's and
+ * the client's network threads, so it must be thread-safe, and must not block: leases are not
+ * renewed meanwhile, and a blocking call of the client fails there after five seconds. Its
+ * exceptions are logged and have no other effect. Jobs come with their encoded payloads, which must
+ * not be changed.
  *
  * @see MicrometerListener
  */

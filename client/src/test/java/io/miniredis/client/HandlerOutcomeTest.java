@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.miniredis.testkit.Await;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a handler can say about its job, and how one bad job is kept from harming others. */
 @Timeout(60)
@@ -41,6 +43,45 @@ class HandlerOutcomeTest {
     return job -> {
       throw new IllegalStateException("wrapped by a framework", failure);
     };
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBrokenRetryPolicyLeavesTheJobToItsQueue(boolean returnsNull) throws Exception {
+    queue.create(QueueOptions.defaults().withMaxDeliveries(1));
+    String id = queue.put("a");
+    RetryPolicy broken =
+        (attempt, failure) -> {
+          if (returnsNull) {
+            return null;
+          }
+          throw new AssertionError("a bug");
+        };
+    Worker.builder(queue, throwing(new ArithmeticException("real"))).retry(broken).start();
+
+    queue.join();
+
+    assertThat(queue.admin().job(id).orElseThrow().error().orElseThrow()).contains("real");
+  }
+
+  @Test
+  void aListenerThatWaitsForTheClientGetsAnErrorInsteadOfHanging() throws Exception {
+    CompletableFuture<Object> waited = new CompletableFuture<>();
+    WorkerListener listener =
+        new WorkerListener() {
+          @Override
+          public void fetched(List<Job<byte[]>> jobs) {
+            waited.complete(catchThrowable(() -> queues.queue("empty", Codec.string()).get()));
+          }
+        };
+    queue.create(QueueOptions.defaults());
+    Worker.builder(queue, job -> {}).listener(listener).start();
+    Await.until("the worker waits", () -> queue.admin().info().waitingGets() == 1);
+
+    queue.put("a");
+
+    assertThat(waited.get()).asString().contains("network thread");
+    queue.join();
   }
 
   @Test

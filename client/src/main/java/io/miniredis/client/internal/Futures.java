@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /** Waits for futures, and turns their failures into the exceptions that callers get. */
 public final class Futures {
+  private static final long NETWORK_THREAD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private Futures() {}
 
   public static CompletableFuture<Void> allOf(Stream<? extends CompletableFuture<?>> futures) {
@@ -36,6 +38,7 @@ public final class Futures {
   }
 
   public static <R> R await(CompletableFuture<R> future) {
+    limitWaitOfNetworkThread(future);
     try {
       return future.join();
     } catch (CompletionException e) {
@@ -48,6 +51,7 @@ public final class Futures {
    * the thread stays interrupted.
    */
   public static <R> R awaitInterruptibly(CompletableFuture<R> future) throws InterruptedException {
+    limitWaitOfNetworkThread(future);
     try {
       return future.get();
     } catch (ExecutionException e) {
@@ -58,6 +62,18 @@ public final class Futures {
       }
       Thread.currentThread().interrupt();
       return await(future);
+    }
+  }
+
+  /** Such a thread may itself have to read the reply that it waits for, and to run the timeout. */
+  private static void limitWaitOfNetworkThread(CompletableFuture<?> future) {
+    if (Threads.isNetworkThread()) {
+      awaitUninterruptibly(future, NETWORK_THREAD_WAIT_NANOS);
+      if (!future.isDone() && future.cancel(true)) {
+        throw new IllegalStateException(
+            "a callback has blocked the client's network thread in a call of the client, which may"
+                + " still take effect: use async() there, or another thread");
+      }
     }
   }
 

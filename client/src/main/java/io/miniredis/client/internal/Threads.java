@@ -1,6 +1,7 @@
 package io.miniredis.client.internal;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,6 +15,11 @@ public final class Threads {
   public static ThreadFactory network(String poolName) {
     ThreadFactory netty = new DefaultThreadFactory(poolName, true);
     return task -> netty.newThread(() -> CurrentTask.runCallback(task));
+  }
+
+  /** Whether the calling thread is a client's {@linkplain #network network thread}. */
+  static boolean isNetworkThread() {
+    return Thread.currentThread() instanceof FastThreadLocalThread && CurrentTask.exists();
   }
 
   /** Numbered platform threads, with the context class loader of the calling thread. */

@@ -1,5 +1,7 @@
 package io.miniredis.client.internal.worker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.FailOptions;
 import io.miniredis.client.NotLeasedException;
@@ -296,11 +298,10 @@ final class OutcomeReporter {
       how =
           ErrorText.verdict(failure) instanceof DoNotRetryException
               ? FailOptions.defaults().withoutRetry()
-              : options.retry().afterFailure(job.attempt(), failure);
-    } catch (RuntimeException e) {
+              : requireNonNull(options.retry().afterFailure(job.attempt(), failure), "its result");
+    } catch (RuntimeException | Error e) {
       LOG.warn(
-          "the retry policy threw an exception, using the queue's settings",
-          LogText.escapeMessages(e));
+          "the retry policy has failed, using the queue's settings", LogText.escapeMessages(e));
       how = FailOptions.defaults();
     }
     return how.error() == null ? how.withError(ErrorText.of(failure)) : how;

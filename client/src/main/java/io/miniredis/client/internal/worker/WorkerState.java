@@ -74,7 +74,8 @@ import org.jspecify.annotations.Nullable;
  * the grace period they are interrupted, and their jobs go back, whatever they then return or
  * throw; the worker does not wait for their threads. A job with finished work that a full server
  * still refuses is made dead instead. Of several stops, the earliest end applies. A handler that
- * stops its own worker has at least five seconds; the others have only the grace period.
+ * stops its own worker has at least five seconds; the others have only the grace period, unless
+ * they are retrying a command.
  */
 final class WorkerState {
   static final long NEVER = Long.MAX_VALUE;
@@ -91,6 +92,9 @@ final class WorkerState {
 
   /** The longest interval between heartbeats, and the age from which Q.CHECK includes a job. */
   private static final long CHECK_NANOS = MILLISECONDS.toNanos(250);
+
+  /** The router has already retried a failed fetch with the shortest delays. */
+  private static final int SKIPPED_BACKOFF_STEPS = 4;
 
   /** Heartbeats per lease, at least. The first after two fifths of a lease renews it. */
   private static final int BEATS = 10;
@@ -140,7 +144,7 @@ final class WorkerState {
   private long wakeAt = NEVER;
 
   private Phase phase = Phase.STARTING;
-  private long phaseEndsAt = NEVER;
+  private long phaseEndsAt = NEVER; // of the grace period, then of the wait for the server
   private long bystandersEndAt = NEVER; // the grace period of the jobs that are not stoppers
   private final Set<RawJob> stoppers = new HashSet<>(); // their handlers have stopped the worker
   private boolean endedInTime = true;
@@ -214,7 +218,7 @@ final class WorkerState {
     return wakeAt;
   }
 
-  /** Whether a time has come. If not, the worker wakes up then. */
+  /** Whether a time has come. If not, it sets the timer, so ask only when the answer matters. */
   private boolean isDue(long time) {
     if (now < time) {
       wakeBy(time);
@@ -323,7 +327,7 @@ final class WorkerState {
       waiting.addLast(job);
     }
     if (job.hasLease()) {
-      job.deadline = job.fetchedAt + options.maxWaitNanos();
+      job.deadline = now + options.maxWaitNanos();
       setLease(job, job.fetchedAt, job.leaseNanos());
       beatNanos = Math.min(beatNanos, job.leaseNanos() / BEATS);
       nextBeatAt = Math.min(nextBeatAt, job.fetchedAt + beatNanos);
@@ -336,7 +340,7 @@ final class WorkerState {
   void onFetchFailed(Throwable problem) {
     Fetch failed = Objects.requireNonNull(fetch);
     fetch = null;
-    nextFetchAt = now + DelayedExecutor.backoff(failedFetches + 4);
+    nextFetchAt = now + DelayedExecutor.backoff(failedFetches + SKIPPED_BACKOFF_STEPS);
     failedFetches = problem instanceof NoSuchQueueException ? 0 : failedFetches + 1;
     if (problem instanceof QueueShutDownException && failed.wasIdle()) {
       drain();
@@ -544,7 +548,8 @@ final class WorkerState {
       if (isBeat) {
         giveUpIfOutOfTime(job);
       }
-      if (job.limitAt == NEVER ? now >= job.renewAt : isDue(job.renewAt)) { // else a beat will do
+      // An ordinary renewal waits for a heartbeat. One near the time limit sets the timer.
+      if (job.limitAt == NEVER ? now >= job.renewAt : isDue(job.renewAt)) {
         job.renewAt = NEVER;
         toRenew.add(job);
       }
@@ -619,7 +624,10 @@ final class WorkerState {
     }
   }
 
-  /** Fails a job. If it retries a command it is made dead, so that its work is not repeated. */
+  /**
+   * Fails a job. If it retries a command it is made dead, so that its work is not repeated. One
+   * that has ended otherwise is left alone.
+   */
   private void timeOut(LeasedJob job, Limit limit) {
     boolean wasUnfinished = !job.hasEnded();
     if (wasUnfinished) {
