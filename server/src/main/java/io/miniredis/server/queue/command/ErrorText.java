@@ -2,27 +2,49 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Finds the line of a job's error that says what has failed. That is the first line, except in a
- * Python traceback, which names its exception after the last frame.
+ * Finds the line of a job's error that says what has failed: the exception after the last Python
+ * frame, or else the first line that is not blank. A first line that has an exception with its
+ * message always wins, since clients put the causes there too.
+ *
+ * <p>The console's {@code errorLine} in figures.js has the same patterns.
  */
 final class ErrorText {
-  private static final byte[] TRACEBACK =
-      "Traceback (most recent call last):".getBytes(StandardCharsets.ISO_8859_1);
-  private static final String FRAME = "\n  File ";
+  /** A class name in camel case, unlike a log level or a word of a sentence, and a message. */
+  private static final Pattern EXCEPTION =
+      Pattern.compile("\\s*+(?:[\\w.$]{1,200}[A-Z][a-z][\\w$]{0,99}|Exception): +\\S");
+
+  /** A Python frame, or the rule above a member of an exception group, which may have no frame. */
+  private static final Pattern FRAME = Pattern.compile("\n(?:(?: +\\| )?  File \"| +[+-]+ \\d+ -)");
+
+  /** The start of a line that is not indented, apart from the margin of an exception group. */
+  private static final Pattern UNINDENTED = Pattern.compile("\n(?: +\\| )?(?=\\S)");
+
+  /** A line. If it ends with a colon, the message is on the next one, unless a trace is. */
+  private static final Pattern LINE =
+      Pattern.compile(
+          "\\s*+([^\r\n]*+)(?:(?<=:|: )[\\s|]++(?!at |File \"|Traceback |\\+)([^\r\n]+))?");
+
   private static final byte[] GAP = "\n  ...".getBytes(StandardCharsets.ISO_8859_1);
+  private static final int MAX_SEARCHED_BYTES = 1 << 20;
 
   private ErrorText() {}
 
   /** Returns at most {@code max} bytes of that line. */
   static Slice summary(Slice error, int max) {
-    int start = exceptionAfter(error, lastFrame(error));
-    int end = start;
-    while (end < error.length() && end - start < max && !isLineBreak(error.byteAt(end))) {
-      end++;
+    String text = error.toString();
+    int frame = EXCEPTION.matcher(text).lookingAt() ? -1 : lastFrame(text);
+    Matcher exception = UNINDENTED.matcher(text);
+    int start = frame >= 0 && exception.find(frame) ? exception.end() : 0;
+    Matcher line = LINE.matcher(text).region(start, text.length());
+    String summary = line.lookingAt() ? line.group(1) : "";
+    if (line.group(2) != null) {
+      summary = summary.stripTrailing() + " " + line.group(2);
     }
-    return new Slice().wrap(error.array(), error.offset() + start, end - start);
+    return prefix(Slice.of(summary.getBytes(StandardCharsets.ISO_8859_1)), 0, max);
   }
 
   /**
@@ -30,8 +52,9 @@ final class ErrorText {
    * frames in its middle, and keeps its last one with the exception.
    */
   static Slice truncate(Slice error, int max) {
-    int frame = lastFrame(error);
-    if (frame < max / 2 || error.length() <= max) {
+    int skipped = Math.max(0, error.length() - MAX_SEARCHED_BYTES);
+    int frame = skipped + lastFrame(prefix(error, skipped, MAX_SEARCHED_BYTES).toString());
+    if (frame < Math.max(skipped, max / 2) || error.length() <= max) {
       return prefix(error, 0, max);
     }
     Slice head = prefix(error, 0, max / 2 - GAP.length);
@@ -51,25 +74,13 @@ final class ErrorText {
     return new Slice().wrap(text.array(), text.offset() + from, end - from);
   }
 
-  /** The index of the line break before the last frame; -1 unless the error is a traceback. */
-  private static int lastFrame(Slice error) {
-    if (!prefix(error, 0, TRACEBACK.length).contentEquals(TRACEBACK)) {
-      return -1;
+  /** The index of the line break before the last frame; -1 if there is none. */
+  private static int lastFrame(String text) {
+    Matcher frame = FRAME.matcher(text);
+    int at = text.lastIndexOf('\n');
+    while (at >= 0 && !frame.region(at, text.length()).lookingAt()) {
+      at = text.lastIndexOf('\n', at - 1);
     }
-    return Math.max(TRACEBACK.length, error.toString().lastIndexOf(FRAME));
-  }
-
-  /** The start of the first line after a frame that is not indented; 0 if there is none. */
-  private static int exceptionAfter(Slice error, int frame) {
-    for (int i = frame; i >= 0 && i + 1 < error.length(); i++) {
-      if (error.byteAt(i) == '\n' && (error.byteAt(i + 1) & 0xff) > ' ') {
-        return i + 1;
-      }
-    }
-    return 0;
-  }
-
-  private static boolean isLineBreak(byte b) {
-    return b == '\n' || b == '\r';
+    return at;
   }
 }

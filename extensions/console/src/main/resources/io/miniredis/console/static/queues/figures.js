@@ -99,18 +99,23 @@ export function figureOf(info, state) {
 /** @type {(jobs: number, millis: number) => string} */
 export const rateLimit = (jobs, millis) => `${count(jobs)} in ${duration(millis)}`;
 
+const EXCEPTION = /^\s*(?:[\w.$]{1,200}[A-Z][a-z][\w$]{0,99}|Exception): +[^ \t\r\n]/;
+const UP_TO_LAST_FRAME = /^[^]*\n(?:(?: +\| )? {2}File "| +[+-]+ \d+ -)/;
+const UNINDENTED = /\n(?: +\| )?([^ \t\r\n][^]*)/;
+const LINE = /^\s*([^\r\n]*)(?:(?<=: ?)[\r\n][\s|]*(?![\s|]|at |File "|Traceback |\+)([^\r\n]+))?/;
+
 /**
- * An error without its stack trace: its first line, or the exception that follows the last frame of
- * a Python traceback. ErrorText.java chooses the same line for the error groups.
+ * An error without its stack trace: the line that ErrorText.java chooses for the error groups. That
+ * class explains the patterns.
  *
  * @param {Stored} error
  */
 export function errorLine(error) {
   const text = startOf(error);
-  const exception =
-    text.startsWith('Traceback (most recent call last):') &&
-    text.slice(Math.max(0, text.lastIndexOf('\n  File '))).match(/\n([!-\xff][^\r\n]*)/);
-  return exception ? exception[1] : text.split(/[\r\n]/, 1)[0];
+  const frames = !EXCEPTION.test(text) && text.match(UP_TO_LAST_FRAME);
+  const exception = frames && text.slice(frames[0].length).match(UNINDENTED);
+  const [, line = '', message] = (exception ? exception[1] : text).match(LINE) ?? [];
+  return message ? `${line.trimEnd()} ${message}` : line;
 }
 
 /** @param {QueueInfo | JobGroupInfo} info */
