@@ -202,16 +202,29 @@ class ConsoleBulkTest extends BrowserTestBase {
   }
 
   @Test
+  void wakingAGroupDoesNotCountAJobThatWasPutWithADelay() {
+    given("Q.PUT mail a GROUP acme DELAY 3600000");
+    open("queues?queue=mail&group=acme");
+    browser.click("Wake group");
+    browser.sees("Job group acme Back Wake");
+
+    browser.confirm("Wake");
+    browser.sees("Woke 0 jobs.");
+  }
+
+  @Test
   void everyJobIsInOneRowOfErrorsAndOtherIsAFilterToo() {
     String traceback = "Traceback (most recent call last):\n  File \"a.py\", line 1\n    f()\n";
-    die(traceback + "KeyError: 'to'\n", traceback + "OSError: reset\n", "");
     die(IntStream.range(0, 7).mapToObj(i -> "db.SqlError: code 121" + i).toArray(String[]::new));
     die(IntStream.range(0, 19).mapToObj(i -> "port " + (5400 + i)).toArray(String[]::new));
+    die("Task failed\n" + traceback + "KeyError: 'to'\n", "\nOSError: \nreset\n", "");
     open("queues?queue=mail&state=dead");
     browser.sees(
         "db.SqlError 7 code 1210 1",
         "code 1214 1 Other 2 KeyError: 'to' 1 OSError: reset 1",
         "port 5416 1 Other 2 No error 1");
+    assertThat((String) browser.script("return document.querySelector('main table').innerText"))
+        .contains("KeyError: 'to'", "OSError: reset");
     browser.photograph("error-groups");
 
     browser.click("Other");

@@ -135,28 +135,22 @@ export function Purge({ name, group, erase = false, onDone, onClose }) {
   );
 }
 
-/** @param {Target & { group: Bytes, onClose: () => void }} props */
+/**
+ * It shows no count, since that of the delayed jobs includes those that were put with a delay.
+ *
+ * @param {Target & { group: Bytes, onClose: () => void }} props
+ */
 export function Wake({ name, group, onDone, onClose }) {
-  const counts = useCounts(name, group);
-  const { data, error, isStale } = counts;
   async function action() {
     const jobs = await run('Q.RETRY', name, 'ALL', 'GROUP', group, 'WAKE');
     onDone({ text: `Woke ${plural(jobs, 'job')}.` });
   }
   return h(
     FormDialog,
-    {
-      title: 'Wake the job group',
-      verb: 'Wake',
-      ready: Boolean(data) && !isStale,
-      action,
-      onClose,
-    },
+    { title: 'Wake the job group', verb: 'Wake', action, onClose },
     p(
       'This ends the backoff of all jobs of the group that wait for a retry when you confirm. It ignores the filters of the list. Dead jobs, and jobs that were put with a delay, stay as they are.',
     ),
-    h(Facts, { facts: { ...place(name, group), Delayed: data && count(data.delayed) } }),
-    h(OutOfDate, counts),
-    h(Problem, { error }),
+    h(Facts, { facts: place(name, group) }),
   );
 }
