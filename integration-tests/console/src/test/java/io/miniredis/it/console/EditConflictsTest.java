@@ -50,6 +50,27 @@ class EditConflictsTest extends BrowserTestBase {
     assertThat(server.execute("TTL", "k").number()).isPositive();
   }
 
+  @Test
+  void theFirstDifferenceIsInViewAfterManyShortLines() {
+    String lines = "line\n".repeat(99);
+    given("SET k " + lines + "first");
+    edit("Edit the value", "Value", "mine");
+    given("SET k " + lines + "theirs");
+
+    browser.click("Save");
+
+    browser.sees("the value has changed");
+    assertThat(
+            browser.script(
+                """
+                const bottom = (e) => e.getBoundingClientRect().bottom;
+                return [...document.querySelectorAll('.difference mark')]
+                    .map((mark) => bottom(mark) <= bottom(mark.parentElement));
+                """))
+        .isEqualTo(List.of(true, true));
+    browser.photograph("conflict-lines");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "a b c, LPUSH k new, new a b c",

@@ -23,19 +23,22 @@ export function Difference({ before, after }) {
   while (head < shorter && old[head] === now[head]) head++;
   let tail = 0;
   while (head + tail < shorter && old.at(-1 - tail) === now.at(-1 - tail)) tail++;
+  // Short lines before the first difference would push it out of its box, so only one is shown.
+  const context = old.slice(Math.max(0, head - CONTEXT_CHARACTERS), head).join('');
+  const lead = context.split('\n').slice(-2).join('\n');
 
   /** @type {(title: string, value: Stored, characters: string[], tone: string) => Child} */
   function version(title, value, characters, tone) {
     const end = characters.length - tail;
     /** @type {(from: number, to: number) => string} */
-    const part = (from, to) => characters.slice(Math.max(0, from), to).join('');
+    const part = (from, to) => characters.slice(from, to).join('');
     return div(
       { class: 'field' },
       span(`${title} (${size(value.length)})`),
       pre(
         { class: 'code', tabIndex: 0, role: 'group', 'aria-label': title },
-        head > CONTEXT_CHARACTERS && '…',
-        part(head - CONTEXT_CHARACTERS, head),
+        [...lead].length < head && '…',
+        lead,
         mark({ class: tone }, part(head, end)),
         part(end, end + CONTEXT_CHARACTERS),
         (tail > CONTEXT_CHARACTERS || isCut(value)) && '…',
