@@ -2,8 +2,9 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { session } from '../core/api.js';
 import { h, onSubmit, tags } from '../core/dom.js';
 import { useAction } from '../core/hooks.js';
+import { currentDatabase } from '../core/router.js';
 import { useStore } from '../core/store.js';
-import { IconButton, Problem } from './parts.js';
+import { Badge, IconButton, Problem } from './parts.js';
 
 const { button, dialog, div, form, h2 } = tags;
 
@@ -26,11 +27,17 @@ export function useDialog() {
 
 /**
  * A modal dialog. The browser keeps the focus inside, and closes it on Escape. It gives way to a
- * new sign-in, and keeps its input meanwhile.
+ * new sign-in, and keeps its input meanwhile. It names the database, as it may cover the page.
  *
- * @param {{ title: string, wide?: boolean, onClose: () => void, children?: Child }} props
+ * @param {{
+ *   title: string,
+ *   database?: number | null,
+ *   wide?: boolean,
+ *   onClose: () => void,
+ *   children?: Child,
+ * }} props `database` is null if the content may be from any
  */
-export function Dialog({ title, wide, onClose, children }) {
+export function Dialog({ title, database = currentDatabase(), wide, onClose, children }) {
   /** @type {preact.RefObject<HTMLDialogElement>} */
   const element = useRef(null);
   const isSignedIn = Boolean(useStore(session).token);
@@ -46,7 +53,8 @@ export function Dialog({ title, wide, onClose, children }) {
     { ref: element, class: wide ? 'wide' : undefined, 'aria-label': title, onCancel: onClose },
     div(
       { class: 'card-head' },
-      h2(title),
+      h2({ class: 'grow' }, title),
+      database !== null && h(Badge, null, `db${database}`),
       h(IconButton, { name: 'close', label: 'Close', onClick: onClose }),
     ),
     children,

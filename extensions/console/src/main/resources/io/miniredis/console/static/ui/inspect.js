@@ -12,7 +12,7 @@ const { button, div } = tags;
 export const Inspect = ({ value, onClose }) =>
   h(
     Dialog,
-    { title: 'Value', wide: true, onClose },
+    { title: 'Value', database: null, wide: true, onClose },
     h(Value, { bytes: value }),
     !isCut(value) &&
       div(
