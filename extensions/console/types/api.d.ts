@@ -161,6 +161,8 @@ interface TreeLevel extends Walk {
   rows: TreeNode[];
   more: boolean;
   partial: boolean;
+  /** The number of SCAN commands that the count has taken. */
+  steps: number;
 }
 
 interface TreeNode {

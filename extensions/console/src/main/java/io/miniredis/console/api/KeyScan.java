@@ -20,6 +20,7 @@ final class KeyScan implements CursorWalk.Visitor {
   private final UserRequest request;
   private final TreeLevel level;
   private final Predicate<RespValue> isVisible;
+  private long stepsTaken;
 
   private KeyScan(UserRequest request) {
     Parameters parameters = request.parameters();
@@ -87,6 +88,7 @@ final class KeyScan implements CursorWalk.Visitor {
 
   @Override
   public void visit(List<RespValue> found) throws IOException {
+    stepsTaken++;
     List<RespValue> keys = found.stream().filter(isVisible).toList();
     List<List<String>> commands =
         keys.stream().map(key -> List.of("MEMORY", "USAGE", key.text())).toList();
@@ -138,6 +140,8 @@ final class KeyScan implements CursorWalk.Visitor {
         "more",
         level.hasMore(),
         "partial",
-        level.isPartial());
+        level.isPartial(),
+        "steps",
+        stepsTaken);
   }
 }

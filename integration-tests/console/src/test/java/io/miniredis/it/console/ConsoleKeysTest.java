@@ -49,6 +49,61 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
+  void aSmallTreeRefreshesItselfAndALargeOneShowsTheTimeOfItsCount() {
+    given("MSET gone x stays x");
+    open("keys");
+    browser.sees("2 keys ·", "gone");
+    given("DEL gone");
+    browser.seesNo("gone");
+    assertThat(browser.text()).contains("1 key ·").doesNotContain("Counted");
+
+    server.execute("EVAL", "for i = 1, 12000 do redis.call('SET', 'n:' .. i, 'x') end", "0");
+    browser.click("Recount");
+    browser.sees("12,001 keys ·", "Counted");
+    browser.photograph("counted");
+    given("DEL stays");
+    browser.click("stays");
+
+    browser.sees("This key does not exist", "12,000 keys ·");
+  }
+
+  @Test
+  void escapedBytesDifferFromTheSameTextAndADialogNamesItsDatabase() {
+    server.execute(latin1("SET"), latin1("bin\u00ff\0"), latin1("x"));
+    given("SET bin\\xff\\x00 x", "SWAPDB 0 3");
+    open("keys?db=3&key=bin%ff%00");
+    browser.sees("2 keys ·");
+    browser.click("Delete");
+
+    browser.sees("Delete the key db3 This deletes bin\\xff\\x00.");
+    for (String place : List.of(".tree", ".key-name", "dialog")) {
+      assertThat(
+              browser.script(
+                  "return [...document.querySelectorAll(arguments[0])].map((e) => e.textContent)",
+                  place + " .escaped"))
+          .isEqualTo(List.of("\\xff\\x00"));
+    }
+    browser.photograph("escaped");
+  }
+
+  @Test
+  void aUserWhoMayDeleteOnlyPartOfABranchLearnsWhatWasRefused() {
+    expectFailedRequests("401");
+    given(
+        "MSET cart:a1 x cart:b1 x cart:b2 x",
+        "ACL SETUSER clerk on >pw ~cart:a* %R~cart:* +@all",
+        "CONFIG SET requirepass admin");
+    open("keys?prefix=cart:");
+    signIn("clerk", "pw");
+
+    browser.click("Delete the branch");
+    browser.click("Delete 3 keys");
+
+    browser.sees("1 of 3 done", "2 refused", "NOPERM");
+    assertThat(server.execute("KEYS", "*").texts()).containsExactlyInAnyOrder("cart:b1", "cart:b2");
+  }
+
+  @Test
   void aSearchIsLiteralAndIgnoresCaseUnlessItIsAPattern() {
     String url = "cache:/api/items?page=7&sort[0]=name";
     given("MSET user:4242 x user:42 x old:user:42 x Ärger:Привет x " + url + " x");

@@ -4,8 +4,9 @@
 const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /* eslint-disable no-control-regex -- these patterns are about control characters */
 const CONTROL = /[\0-\x08\x0b-\x1f\x7f]/;
-const INVISIBLE = /[\0-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
+const INVISIBLE = /([\0-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]+)/;
 /* eslint-enable no-control-regex */
+const NOT_PLAIN_ASCII = /([^ -[\]-~]+)/;
 
 /** @param {Bytes} byte */
 export const hex = (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0');
@@ -78,17 +79,25 @@ export const unescape = (text) =>
   );
 
 /**
- * One line of text for any bytes, cut after about `limit` of them.
+ * One line of text for any bytes, cut after about `limit` of them. The parts at odd indexes are
+ * escaped bytes.
  *
  * @param {Scalar} value
  */
-export function show(value, limit = 300) {
+export function showInParts(value, limit = 300) {
   const bytes = startOf(value);
   const isLong = isCut(value) || bytes.length > limit;
   const shown = isLong ? withoutCutCharacter(bytes.slice(0, limit)) : bytes;
-  const text = toText(shown)?.replace(INVISIBLE, (char) => escape(toBytes(char))) ?? escape(shown);
-  return isLong ? `${text}…` : text;
+  const text = toText(shown);
+  const parts =
+    text?.split(INVISIBLE).map((part, i) => (i % 2 ? escape(toBytes(part)) : part)) ??
+    shown.split(NOT_PLAIN_ASCII).map(escape);
+  if (isLong) parts[parts.length - 1] += '…';
+  return parts;
 }
+
+/** @type {(value: Scalar, limit?: number) => string} */
+export const show = (value, limit) => showInParts(value, limit).join('');
 
 /**
  * The glob pattern that matches these bytes, and no others.

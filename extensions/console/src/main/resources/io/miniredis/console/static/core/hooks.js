@@ -27,8 +27,8 @@ const isTemporary = (error) =>
  * @template T
  * @param {(signal: AbortSignal, showPartial: (data: T) => void) => T | Promise<T>} load
  * @param {unknown[]} inputs
- * @param {number | ((tookMillis: number) => number)} everyMillis repeats the load after this pause,
- *   while the page is visible, and whatever error it has ended with
+ * @param {number | ((tookMillis: number, data: T) => number)} everyMillis repeats the load after
+ *   this pause, while the page is visible, and whatever error it has ended with; 0 for never
  * @returns {Load<T>}
  */
 export function useLoad(load, inputs, everyMillis = 0) {
@@ -46,6 +46,7 @@ export function useLoad(load, inputs, everyMillis = 0) {
     /** @param {T} data */
     const show = (data) => update({ data, loadedAt: Date.now(), error: undefined, isStale: false });
     let timer = 0;
+    let repeats = Boolean(everyMillis);
     let isRunning = false;
     let isWantedAgain = false;
     /** @param {number} millis 0 for never */
@@ -54,30 +55,44 @@ export function useLoad(load, inputs, everyMillis = 0) {
       if (millis && !signal.aborted)
         timer = setTimeout(() => (document.hidden ? later(millis) : attempt()), millis);
     };
-    async function attempt(isSecond = false) {
+    function expectData() {
       clearTimeout(timer);
-      if (everyMillis) timer = setTimeout(() => update({ isStale: true }), OVERDUE_MILLIS);
+      if (repeats) timer = setTimeout(() => update({ isStale: true }), OVERDUE_MILLIS);
+    }
+    /** @param {T} data */
+    function showPartial(data) {
+      show(data);
+      expectData();
+    }
+    async function attempt(isSecond = false) {
+      expectData();
       isRunning = true;
       isWantedAgain = false;
       const begin = performance.now();
       try {
-        show(await load(signal, show));
-        later(
-          typeof everyMillis === 'number' ? everyMillis : everyMillis(performance.now() - begin),
-        );
+        const data = await load(signal, showPartial);
+        show(data);
+        const pause =
+          typeof everyMillis === 'number'
+            ? everyMillis
+            : everyMillis(performance.now() - begin, data);
+        repeats = pause > 0;
+        later(pause);
       } catch (thrown) {
         // The cause has ended meanwhile, as when the sign-in was renewed.
         if (isWantedAgain && !isSecond && !signal.aborted) return attempt(true);
         const error = toError(ofRead(thrown));
         update({ error, isStale: true });
-        later(everyMillis || isTemporary(error) ? RETRY_MILLIS : 0);
+        later(repeats || isTemporary(error) ? RETRY_MILLIS : 0);
       }
       isRunning = false;
     }
     const again = () => (isRunning ? (isWantedAgain = true) : attempt());
     viewReloads.listeners.add(again);
     if (everyMillis)
-      addEventListener('visibilitychange', () => document.hidden || again(), { signal });
+      addEventListener('visibilitychange', () => repeats && !document.hidden && again(), {
+        signal,
+      });
     attempt();
     return () => {
       abort.abort();

@@ -1,13 +1,22 @@
 // One key: its facts, the actions for every type, and the view of its value.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { isError, orThrow, run, runAll, tryAll } from '../core/api.js';
-import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { duration, size } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
 import { FormDialog, useDialog } from '../ui/dialog.js';
-import { Card, Empty, Field, IconButton, Loaded, mono, Problem, smallButton } from '../ui/parts.js';
+import {
+  Card,
+  Empty,
+  Field,
+  IconButton,
+  Loaded,
+  marked,
+  mono,
+  Problem,
+  smallButton,
+} from '../ui/parts.js';
 import { BytesField, readBytes } from './edit.js';
 import { copy, download, readCommand } from './export.js';
 import { TYPES, typeBadge } from './types.js';
@@ -43,7 +52,8 @@ export function Key({ name, onTreeChange }) {
   const facts = useLoad(() => describe(name), [name], POLL_MILLIS);
   const knownType = useRef(facts.data?.type);
   useEffect(() => {
-    if (knownType.current) onTreeChange(); // the tree lists the key as it was
+    // The tree may list the key as it was.
+    if (knownType.current || facts.data?.type === 'none') onTreeChange();
     knownType.current = facts.data?.type;
   }, [facts.data?.type]);
   const may = usePermissions({
@@ -112,7 +122,7 @@ export function Key({ name, onTreeChange }) {
       { class: 'card-head' },
       h2(
         { ref: heading, tabIndex: -1, class: 'mono key-name' },
-        show(name, 1000) || '(empty name)',
+        name ? marked(name, 1000) : '(empty name)',
       ),
       h(IconButton, { name: 'refresh', label: 'Reload', onClick: refresh }),
     ),

@@ -1,9 +1,9 @@
 // One level of the tree, or the flat result of a search. The server counts it, and streams its
 // progress.
 import { call, run, stream } from '../core/api.js';
-import { show, toBytes, toLiteral, toMatch, toText } from '../core/bytes.js';
+import { toBytes, toLiteral, toMatch, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
-import { plural, size } from '../core/format.js';
+import { moment, plural, size } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
 import { keyDeletion } from '../ui/bulk-change.js';
@@ -15,6 +15,7 @@ import {
   Empty,
   IconButton,
   Loaded,
+  marked,
   MissingShards,
   mono,
   Notice,
@@ -25,6 +26,22 @@ import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
 import { TYPES, typeBadge } from './types.js';
 
 const { a, div, input, label, li, nav, option, p, select, span, ul } = tags;
+
+const POLL_MILLIS = 3000;
+const MAX_POLL_MILLIS = 15_000;
+const MAX_POLLED_STEPS = 20; // about 5,000 keys
+
+/**
+ * Whether a count loads the server too much to be repeated unasked. It scans the whole database,
+ * however few keys the level has.
+ *
+ * @param {TreeLevel} level
+ */
+const isCostly = (level) => level.steps > MAX_POLLED_STEPS;
+
+/** @type {(tookMillis: number, level: TreeLevel) => number} */
+const pauseAfter = (tookMillis, level) =>
+  isCostly(level) ? 0 : Math.min(Math.max(POLL_MILLIS, 20 * tookMillis), MAX_POLL_MILLIS);
 
 /** @type {[title: string, order?: string][]} */
 const ORDERS = [
@@ -58,10 +75,17 @@ export function Tree({
   };
   /** @type {Load<TreeLevel>} */
   const level = useLoad(
-    (signal, update) => stream('keys', query, signal, update),
+    // The progress of a short count would make the rows flicker at each repetition.
+    (signal, update) => stream('keys', query, signal, (sofar) => isCostly(sofar) && update(sofar)),
     [query, changes],
+    pauseAfter,
   );
-  const exact = useLoad(() => (q ? findExactly([q, prefix + q]) : []), [q, prefix, changes]);
+  const exact = useLoad(
+    () => (q ? findExactly([q, prefix + q]) : []),
+    [q, prefix, changes],
+    q ? POLL_MILLIS : 0,
+  );
+  const countedAt = level.data?.complete && isCostly(level.data) ? level.loadedAt : undefined;
   const isFiltered = Boolean(q || type);
 
   const reload = () => {
@@ -113,7 +137,7 @@ export function Tree({
     Card,
     { class: 'master', 'aria-label': 'Tree of keys' },
     h(Filters, { search, type }),
-    h(Orders, { order, onRefresh: reload }),
+    h(Orders, { order, countedAt, onRefresh: reload }),
     div({ class: 'branch-head' }, h(Path, { prefix, delimiter }), h(Delimiter, { delimiter })),
     exact.data?.map((name) =>
       p({ class: 'notice' }, 'Exact match: ', a({ href: hrefWith({ key: name }) }, mono(name))),
@@ -158,8 +182,8 @@ function Filters({ search, type = '' }) {
   );
 }
 
-/** @param {{ order?: string, onRefresh: () => void }} props */
-function Orders({ order, onRefresh }) {
+/** @param {{ order?: string, countedAt?: number, onRefresh: () => void }} props */
+function Orders({ order, countedAt, onRefresh }) {
   const tabs = ORDERS.map(([title, each]) => ({
     title,
     href: hrefWith({ order: each, after: null }),
@@ -169,7 +193,11 @@ function Orders({ order, onRefresh }) {
     { class: 'toolbar' },
     h(Tabs, { label: 'Order', tabs }),
     span({ class: 'grow' }),
-    h(IconButton, { name: 'refresh', label: 'Recount', onClick: onRefresh }),
+    div(
+      { class: 'actions' },
+      countedAt !== undefined && span({ class: 'muted' }, `Counted ${moment(countedAt)}`),
+      h(IconButton, { name: 'refresh', label: 'Recount', onClick: onRefresh }),
+    ),
   );
 }
 
@@ -227,7 +255,8 @@ function Path({ prefix, delimiter }) {
 
 /** @param {TreeLevel & { prefix: Bytes, isFiltered: boolean, title: string, onDelete: () => void }} props */
 function Summary({ keys, bytes, complete, prefix, isFiltered, title, onDelete }) {
-  const may = usePermissions({ remove: ['UNLINK', `${prefix}*`] }, { onAnyKey: !prefix });
+  // The user may have the right to only some of these keys. The result counts the refused ones.
+  const may = usePermissions({ remove: ['UNLINK', '*'] }, { onAnyKey: true });
   return div(
     { class: 'toolbar' },
     p(
@@ -268,7 +297,10 @@ function Row({ name, kind, type, keys, bytes, prefix, total, selected }) {
   const isBranch = kind === 'branch';
   const content = [
     icon(isBranch ? 'branch' : 'keys'),
-    span({ class: 'mono name' }, show(name.slice(prefix.length)) || '(empty name)'),
+    span(
+      { class: 'mono name' },
+      name === prefix ? '(empty name)' : marked(name.slice(prefix.length)),
+    ),
     isBranch ? span({ class: 'muted' }, plural(keys, 'key')) : typeBadge(type),
     span(
       { class: 'size' },

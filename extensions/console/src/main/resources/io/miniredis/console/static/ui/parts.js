@@ -1,6 +1,6 @@
 // The small parts that all views share.
 import { statusOf } from '../core/api.js';
-import { show, toBytes, toText } from '../core/bytes.js';
+import { showInParts, toBytes, toText } from '../core/bytes.js';
 import { reloadViews } from '../core/connection.js';
 import { h, onSubmit, tags } from '../core/dom.js';
 import { moment } from '../core/format.js';
@@ -106,12 +106,22 @@ export const smallButton = (title, onClick, look) =>
   button({ class: look ? `small ${look}` : 'small', onClick }, title);
 
 /**
+ * Bytes in one line. Escaped ones are marked, since a text may have the same characters.
+ *
+ * @type {(bytes: Scalar, limit?: number) => Child}
+ */
+export const marked = (bytes, limit) =>
+  showInParts(bytes, limit).map((part, i) =>
+    i % 2 ? span({ class: 'escaped', title: 'Bytes in hexadecimal' }, part) : part,
+  );
+
+/**
  * Bytes in one line of code.
  *
  * @param {Scalar} bytes
  * @param {number} [limit]
  */
-export const mono = (bytes, limit) => span({ class: 'mono' }, show(bytes, limit));
+export const mono = (bytes, limit) => span({ class: 'mono' }, marked(bytes, limit));
 
 /**
  * Pairs of a name and a value. Pairs without a value are left out.
