@@ -223,8 +223,7 @@ class ConsoleBulkTest extends BrowserTestBase {
         "db.SqlError 7 code 1210 1",
         "code 1214 1 Other 2 KeyError: 'to' 1 OSError: reset 1",
         "port 5416 1 Other 2 No error 1");
-    assertThat((String) browser.script("return document.querySelector('main table').innerText"))
-        .contains("KeyError: 'to'", "OSError: reset");
+    browser.sees("28 x OSError: reset", "27 x KeyError: 'to'");
     browser.photograph("error-groups");
 
     browser.click("Other");
@@ -239,7 +238,7 @@ class ConsoleBulkTest extends BrowserTestBase {
 
     assertThat(
             server.execute("Q.PEEK", "mail", "CURSOR", "0", "STATE", "READY").list().get(1).texts())
-        .containsExactlyInAnyOrder("9", "10", "28", "29");
+        .containsExactlyInAnyOrder("6", "7", "25", "26");
   }
 
   @Test
