@@ -43,7 +43,7 @@ public final class HeapSize {
    */
   public static int toleratedSurplus(int length) {
     long heap = ofBytes(length);
-    int eighth = length / 8;
+    int eighth = (length / 8) & ~7; // or the alignment alone could exceed the limit
     int free = freeSurplus(length);
     return ofBytes((long) length + eighth) <= heap + heap / 8 ? Math.max(eighth, free) : free;
   }

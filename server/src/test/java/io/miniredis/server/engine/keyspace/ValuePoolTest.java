@@ -94,6 +94,17 @@ class ValuePoolTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"RPUSH # @, RPUSH # @", "XADD # 1 f @, XADD # 2 f @"})
+  void anElementKeepsItsArrayWhenTheNextIsAdded(String add, String addNext) {
+    for (int length = LENGTH; length < LENGTH + 64; length++) {
+      run(add, "k", "a".repeat(length));
+      byte[] array = arrayOf("k");
+      run(addNext + "; DEL k", "k", "b".repeat(length));
+      assertThat(isOverwritten(array)).as("%d bytes", length).isTrue();
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "HSET # f @, HSET # f v",
     "HSET # f @, DEL #",
