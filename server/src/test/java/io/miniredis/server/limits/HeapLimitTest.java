@@ -83,7 +83,7 @@ class HeapLimitTest {
 
   private void fill(IntFunction<String[]> command, long end) {
     try (TestClient client = client()) {
-      for (int i = 0; System.nanoTime() < end; i += BATCH) {
+      for (int i = 0; i == 0 || System.nanoTime() < end; i += BATCH) {
         for (int each = 0; each < BATCH; each++) {
           client.write(command.apply(i + each));
         }
