@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LuaThread {
   static final int MAX_FRAMES = 20_000;
   private static final int SMALL_STACK = 64;
+  private static final int KEPT_STACK = 4096;
   private static final int MAX_RENEWED_STACK = 1024;
   private static final int KEPT_FRAMES = 256;
   private static final int MAX_NESTED = 200; // maximum depth of calls from Java to Lua
@@ -143,7 +144,11 @@ public final class LuaThread {
 
   /** Clears the thread for the next program. */
   public void reset() {
-    stack = new Object[SMALL_STACK]; // see renewStack
+    if (stack.length > KEPT_STACK) {
+      stack = new Object[SMALL_STACK];
+    } else {
+      Arrays.fill(stack, 0, used, null);
+    }
     used = 0;
     if (frames.length > KEPT_FRAMES) {
       frames = new Frame[8];
