@@ -391,6 +391,7 @@ final class WorkerState {
   private boolean hasBatch() {
     LeasedJob first = waiting.peek();
     return first != null
+        && !(now < noPrefetchUntil && hasSurplus()) // it goes back once the fetch has ended
         && (waiting.size() >= options.batchSize()
             || first.runsAlone()
             || phase != Phase.RUNNING

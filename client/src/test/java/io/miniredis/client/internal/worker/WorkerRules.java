@@ -439,8 +439,8 @@ final class WorkerRules implements WorkerActions {
   }
 
   private long batchTime() {
-    if (queued.isEmpty()) {
-      return NEVER;
+    if (queued.isEmpty() || (now < prefetchFrom && hasSurplus())) {
+      return NEVER; // prefetched jobs must not overtake one that wakes
     }
     boolean isReady =
         stopped || queued.size() >= options.batchSize() || queued.get(0).mayBePoison();
@@ -483,6 +483,7 @@ final class WorkerRules implements WorkerActions {
     }
     turns++;
     waitedInVain = false;
+    jobsInThreads -= finished.size();
     List<Delivery> right = new ArrayList<>();
     if (unparking.isEmpty() && now >= batchTime()) {
       right.add(queued.get(0));
@@ -495,7 +496,7 @@ final class WorkerRules implements WorkerActions {
       }
     }
     call(right, got);
-    jobsInThreads += got.size() - finished.size();
+    jobsInThreads += got.size();
     threads -= got.isEmpty() ? 1 : 0;
   }
 
