@@ -269,7 +269,8 @@
                     <exclude>**</exclude>
                   </excludes>
                 </filter>
-                <!-- Nothing refers to blocking sockets, client pools, traffic shaping or packet captures. -->
+                <!-- Nothing refers to blocking sockets, client pools, traffic shaping, packet captures,
+                     address filters or Java serialization. -->
                 <filter>
                   <artifact>io.netty:*</artifact>
                   <excludes>
@@ -278,6 +279,8 @@
                     <exclude>io/netty/channel/pool/**</exclude>
                     <exclude>io/netty/handler/traffic/**</exclude>
                     <exclude>io/netty/handler/pcap/**</exclude>
+                    <exclude>io/netty/handler/ipfilter/**</exclude>
+                    <exclude>io/netty/handler/codec/serialization/**</exclude>
                   </excludes>
                 </filter>
                 <!-- Search uses only Double Metaphone. -->
