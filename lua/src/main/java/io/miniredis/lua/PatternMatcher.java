@@ -19,6 +19,9 @@ final class PatternMatcher {
 
   private static final int STEPS_PER_BYTE = 8; // before failures are memoized
   private static final int FREE_STEPS = 1024;
+  private static final int MAX_SKIPPED = 1 << 16; // comparisons between two checks of the fuel
+  private static final int UNKNOWN = -1;
+  private static final int NO_ITEM = 0;
 
   // The fields of a choice point.
   private static final int OPERATOR = 0; // the index of a quantifier or parenthesis in the pattern
@@ -36,6 +39,8 @@ final class PatternMatcher {
   private int top; // the used length of the choices
   private final int[] starts = new int[MAX_CAPTURES];
   private final int[] lengths = new int[MAX_CAPTURES];
+  private int required; // the index of the item that a match must begin with
+  private int requiredEnd = UNKNOWN;
   private long stepsLeft;
   private @Nullable PatternMemo memo;
 
@@ -69,6 +74,40 @@ final class PatternMatcher {
   /** Matches as {@link #match(int)} does, but treats {@code ^} as an ordinary character. */
   int matchUnanchored(int from) {
     return match(from, 0);
+  }
+
+  /**
+   * Returns the first index from {@code from} on at which an unanchored match may begin: it skips
+   * the bytes that the pattern's first item rules out. That is at most the string's length.
+   */
+  int nextCandidate(int from) {
+    if (requiredEnd == UNKNOWN) {
+      findRequiredItem();
+    }
+    int s = from;
+    if (requiredEnd != NO_ITEM) {
+      int stop =
+          (int) Math.min(src.length, (long) from + MAX_SKIPPED / (requiredEnd - required) + 1);
+      while (s < stop && !single(src[s] & 0xFF, required, requiredEnd)) {
+        s++;
+      }
+      rt.burn((s - from) * (requiredEnd - required) / BYTES_PER_FUEL);
+    }
+    return s;
+  }
+
+  /** Finds the item that the first byte of each match must satisfy, if there is one. */
+  private void findRequiredItem() {
+    requiredEnd = NO_ITEM;
+    required = at(0) == '(' ? 1 : 0;
+    int kind = at(required);
+    int next = at(required + 1);
+    boolean isSpecial =
+        kind == ESCAPE ? next == 'b' || next == 'f' || isDigit(next) : "()^$\0".indexOf(kind) >= 0;
+    if (!isSpecial) {
+      int end = classEnd(required);
+      requiredEnd = "?*-".indexOf(at(end)) < 0 ? end : NO_ITEM;
+    }
   }
 
   private int at(int p) {

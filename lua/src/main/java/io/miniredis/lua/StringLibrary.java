@@ -137,6 +137,7 @@ final class StringLibrary {
     PatternMatcher m = new PatternMatcher(t.rt, s, p);
     int start = from;
     do {
+      start = m.nextCandidate(start);
       int end = m.match(start);
       if (end >= 0) {
         return t.ret(
@@ -190,6 +191,7 @@ final class StringLibrary {
         matcher = new WeakReference<>(m);
       }
       for (int start = from; start <= string.length(); start++) {
+        start = m.nextCandidate(start);
         int end = m.matchUnanchored(start);
         if (end >= 0) {
           from = end == start ? end + 1 : end;
@@ -218,6 +220,9 @@ final class StringLibrary {
     int held = t.rt.retain(out);
     try {
       while (n < max) {
+        int start = m.nextCandidate(at);
+        out.write(s.bytes, at, start - at);
+        at = start;
         int end = m.match(at);
         if (end >= 0) {
           n++;
