@@ -21,7 +21,7 @@ final class CoroutineLibrary {
     if (!(t.arg(1) instanceof Closure function)) {
       throw LuaError.argument(1, "Lua function expected");
     }
-    t.rt.charge(1000);
+    t.rt.charge(1500);
     return new Coroutine(t.rt, function);
   }
 
@@ -37,7 +37,8 @@ final class CoroutineLibrary {
     try {
       int n = resume(t, c, t.place(2), t.count() - 1);
       t.ensure(t.place(n + 1) + 1);
-      System.arraycopy(c.thread.stack, c.thread.openTop - n, t.stack, t.place(1), n);
+      System.arraycopy(
+          c.thread.boxed(c.thread.openTop - n, n), c.thread.openTop - n, t.stack, t.place(1), n);
       t.result(0, Boolean.TRUE);
       return n + 1;
     } catch (LuaError e) {
@@ -64,7 +65,7 @@ final class CoroutineLibrary {
 
   private static Object[] results(Coroutine c, int n) {
     Object[] all = new Object[n];
-    System.arraycopy(c.thread.stack, c.thread.openTop - n, all, 0, n);
+    System.arraycopy(c.thread.boxed(c.thread.openTop - n, n), c.thread.openTop - n, all, 0, n);
     return all;
   }
 
@@ -80,7 +81,7 @@ final class CoroutineLibrary {
     boolean first = own.depth == 0;
     int at = first ? 1 : own.top;
     own.ensure(at + n + 1);
-    System.arraycopy(t.stack, from, own.stack, at, n);
+    System.arraycopy(t.boxed(from, n), from, own.stack, at, n);
     Coroutine resumer = t.coroutine;
     if (resumer != null) {
       resumer.status = Status.NORMAL;

@@ -1,5 +1,6 @@
 package io.miniredis.lua;
 
+import static io.miniredis.lua.LuaThread.UNBOXED;
 import static io.miniredis.lua.Nil.NIL;
 
 /**
@@ -31,7 +32,7 @@ final class Interpreter extends Operators {
     long call = f.closure.proto.code[f.pc - 1];
     int at = f.base + Opcode.a(call);
     t.ensure(at + n + 1);
-    System.arraycopy(t.stack, from, t.stack, at, n);
+    t.move(from, at, n);
     boolean tail = Opcode.op(call) == Opcode.TAILCALL;
     spread(at, n, tail ? 0 : Opcode.c(call));
     return execute();
@@ -68,28 +69,38 @@ final class Interpreter extends Operators {
           int b = Opcode.b(i);
           int c = Opcode.c(i);
           switch (Opcode.op(i)) {
-            case Opcode.MOVE -> s[a] = s[base + b];
+            case Opcode.MOVE -> t.move(base + b, a);
             case Opcode.LOADK -> s[a] = k[b];
             case Opcode.LOADBOOL -> {
               s[a] = b != 0;
               pc += c;
             }
             case Opcode.GETUPVAL -> s[a] = closure.upvalues[b].value;
-            case Opcode.SETUPVAL -> closure.upvalues[b].value = s[a];
-            case Opcode.NEWCAPTURED -> s[a] = new Upvalue(s[a]);
+            case Opcode.SETUPVAL -> closure.upvalues[b].value = t.get(a);
+            case Opcode.NEWCAPTURED -> s[a] = new Upvalue(t.get(a));
             case Opcode.GETCAPTURED -> s[a] = ((Upvalue) s[base + b]).value;
             case Opcode.SETCAPTURED ->
                 ((Upvalue) s[a]).value =
-                    (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : s[base + b];
+                    (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : t.get(base + b);
             case Opcode.ADD, Opcode.SUB, Opcode.MUL, Opcode.DIV, Opcode.MOD, Opcode.POW -> {
               Object x = (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : s[base + b];
               Object y = (c & Opcode.CONSTANT) != 0 ? k[c & Opcode.MAX_BC] : s[base + c];
-              if (x instanceof Double m && y instanceof Double n) {
-                s[a] = compute(Opcode.op(i), m, n);
+              if (isNumber(x) && isNumber(y)) {
+                t.set(a, compute(Opcode.op(i), valueOf(x, base + b), valueOf(y, base + c)));
               } else {
                 Operation.perform(this, f, pc - 1);
                 s = t.stack;
               }
+            }
+            case Opcode.GETGLOBAL -> {
+              Object value = field(rt.globals(), k[b], p, pc - 1);
+              s = t.stack;
+              s[a] = value;
+            }
+            case Opcode.GETFIELD -> {
+              Object value = field(t.get(base + b), k[c], p, pc - 1);
+              s = t.stack;
+              s[a] = value;
             }
             case Opcode.NOT -> s[a] = !truth(s[base + b]);
             case Opcode.JMP -> {
@@ -102,7 +113,14 @@ final class Interpreter extends Operators {
             case Opcode.EQ, Opcode.LT, Opcode.LE -> {
               Object x = (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : s[base + b];
               Object y = (c & Opcode.CONSTANT) != 0 ? k[c & Opcode.MAX_BC] : s[base + c];
-              if (compare(Opcode.op(i), x, y) != (a != base)) {
+              boolean holds =
+                  isNumber(x) && isNumber(y)
+                      ? compare(Opcode.op(i), valueOf(x, base + b), valueOf(y, base + c))
+                      : compareOthers(
+                          Opcode.op(i),
+                          x == UNBOXED ? t.get(base + b) : x,
+                          y == UNBOXED ? t.get(base + c) : y);
+              if (holds != (a != base)) {
                 pc++;
               }
               s = t.stack;
@@ -147,7 +165,7 @@ final class Interpreter extends Operators {
               }
               if (callee instanceof Closure called) {
                 s = t.stack;
-                System.arraycopy(s, a, s, f.result, args + 1);
+                t.move(a, f.result, args + 1);
                 t.prepare(f, called, f.result, args);
                 f.tail = true;
                 sameFrame = false;
@@ -167,7 +185,7 @@ final class Interpreter extends Operators {
             case Opcode.RETURN -> {
               int n = b == 0 ? t.openTop - a : b - 1;
               int to = f.result;
-              System.arraycopy(s, a, s, to, n);
+              t.move(a, to, n);
               t.depth--;
               if (f.entry) {
                 return n;
@@ -177,13 +195,13 @@ final class Interpreter extends Operators {
               sameFrame = false;
             }
             case Opcode.FORLOOP -> {
-              double step = (Double) s[a + 2];
-              double x = (Double) s[a] + step;
-              double limit = (Double) s[a + 1];
+              double[] numbers = t.numbers;
+              double step = numbers[a + 2];
+              double x = numbers[a] + step;
+              double limit = numbers[a + 1];
               if (step > 0 ? x <= limit : limit <= x) {
-                Object boxed = x;
-                s[a] = boxed;
-                s[a + 3] = boxed;
+                numbers[a] = x;
+                t.set(a + 3, x);
                 pc += Opcode.jump(i);
                 if (--rt.fuel < 0) {
                   s = refuel();
@@ -226,7 +244,20 @@ final class Interpreter extends Operators {
     e.addPosition(p, Math.max(pc, 0), calling, f.entry || f.tail, caller, callerPc);
   }
 
-  private boolean compare(int op, Object x, Object y) {
+  private static boolean isNumber(Object operand) {
+    return operand == UNBOXED || operand instanceof Double;
+  }
+
+  /** The value of an operand that is a number. The slot counts only if it is unboxed. */
+  private double valueOf(Object number, int slot) {
+    return number == UNBOXED ? t.numbers[slot] : (Double) number;
+  }
+
+  private static boolean compare(int op, double x, double y) {
+    return op == Opcode.EQ ? x == y : op == Opcode.LT ? x < y : x <= y;
+  }
+
+  private boolean compareOthers(int op, Object x, Object y) {
     return switch (op) {
       case Opcode.EQ -> equal(x, y);
       case Opcode.LT -> less(x, y);

@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A function's arguments follow it on the stack. The results replace the function and the
  * arguments.
+ *
+ * <p>A computed number is not boxed until it leaves the stack: its slot has {@link #UNBOXED}, and
+ * its value is in {@link #numbers}. So read a slot with {@link #get}, and copy it with {@link
+ * #move}.
  */
 public final class LuaThread {
+  static final Object UNBOXED = new Object();
   static final int MAX_FRAMES = 20_000;
+  private static final int SLOT_BYTES = 12;
   private static final int SMALL_STACK = 64;
   private static final int KEPT_STACK = 4096;
   private static final int MAX_RENEWED_STACK = 1024;
@@ -29,6 +35,7 @@ public final class LuaThread {
   @Nullable Coroutine coroutine;
   @Nullable LuaThread resumer;
   Object[] stack = new Object[SMALL_STACK];
+  double[] numbers = new double[SMALL_STACK];
   Frame[] frames = new Frame[8];
   int depth; // frames in use
   int nested; // depth of calls between Java and Lua, including those of resuming coroutines
@@ -62,10 +69,50 @@ public final class LuaThread {
   private void use(int size) {
     if (size > stack.length) {
       int n = Math.max(size, 2 * stack.length);
-      rt.charge(8L * n);
+      rt.charge((long) SLOT_BYTES * n);
+      numbers = Arrays.copyOf(numbers, n); // first: it must never be the shorter one
       stack = Arrays.copyOf(stack, n);
     }
     used = size;
+  }
+
+  /** The value in a slot. */
+  Object get(int slot) {
+    Object value = stack[slot];
+    if (value == UNBOXED) {
+      value = numbers[slot];
+      stack[slot] = value;
+    }
+    return value;
+  }
+
+  void set(int slot, double number) {
+    numbers[slot] = number;
+    if (stack[slot] != UNBOXED) { // spares the garbage collector's write barrier
+      stack[slot] = UNBOXED;
+    }
+  }
+
+  void move(int from, int to) {
+    stack[to] = stack[from];
+    numbers[to] = numbers[from];
+  }
+
+  void move(int from, int to, int n) {
+    if (n == 1) {
+      move(from, to);
+    } else {
+      System.arraycopy(stack, from, stack, to, n);
+      System.arraycopy(numbers, from, numbers, to, n);
+    }
+  }
+
+  /** Returns the stack, after boxing the numbers in {@code n} of its slots. */
+  Object[] boxed(int from, int n) {
+    for (int slot = from; slot < from + n; slot++) {
+      get(slot);
+    }
+    return stack;
   }
 
   /**
@@ -112,7 +159,8 @@ public final class LuaThread {
     int params = p.params;
     if (p.isVararg) {
       if (args > params) {
-        f.varargs = Arrays.copyOfRange(stack, base + params, base + args);
+        f.varargs =
+            Arrays.copyOfRange(boxed(base + params, args - params), base + params, base + args);
         rt.charge(8L * (args - params));
       } else {
         f.noVarargs();
@@ -146,6 +194,7 @@ public final class LuaThread {
   public void reset() {
     if (stack.length > KEPT_STACK) {
       stack = new Object[SMALL_STACK];
+      numbers = new double[SMALL_STACK];
     } else {
       Arrays.fill(stack, 0, used, null);
     }
@@ -174,7 +223,7 @@ public final class LuaThread {
       }
       visitor.accept(frames[i].closure);
     }
-    return 200 + 8L * stack.length + 64L * depth;
+    return 200 + (long) SLOT_BYTES * stack.length + 64L * depth;
   }
 
   // ---- calls from Java
@@ -230,7 +279,7 @@ public final class LuaThread {
     int at = top;
     ensure(at + 8);
     stack[at] = f;
-    return call(at, 0) > 0 ? stack[at] : NIL;
+    return call(at, 0) > 0 ? get(at) : NIL;
   }
 
   /** Calls a function, and returns its first result. */
@@ -240,7 +289,7 @@ public final class LuaThread {
     stack[at] = f;
     System.arraycopy(args, 0, stack, at + 1, args.length);
     int n = call(at, args.length);
-    return n > 0 ? stack[at] : NIL;
+    return n > 0 ? get(at) : NIL;
   }
 
   /** The state to restore after an error was caught. */
@@ -272,7 +321,7 @@ public final class LuaThread {
 
   /** An argument, counted from 1; nil if it is missing. */
   public Object arg(int i) {
-    return i <= count ? stack[function + i] : NIL;
+    return i <= count ? get(function + i) : NIL;
   }
 
   public boolean has(int i) {
@@ -287,6 +336,11 @@ public final class LuaThread {
   /** Returns one result. */
   public int ret(Object value) {
     stack[function] = value;
+    return 1;
+  }
+
+  public int ret(double number) {
+    set(function, number);
     return 1;
   }
 
@@ -320,7 +374,7 @@ public final class LuaThread {
 
   /** Returns {@code n} results that are on the stack from {@code place} on. */
   int retFrom(int place, int n) {
-    System.arraycopy(stack, place, stack, function, n);
+    move(place, function, n);
     return n;
   }
 
@@ -359,6 +413,9 @@ public final class LuaThread {
   }
 
   public double number(int i) {
+    if (i <= count && stack[function + i] == UNBOXED) {
+      return numbers[function + i];
+    }
     Object o = arg(i);
     if (o instanceof Double d) {
       return d;

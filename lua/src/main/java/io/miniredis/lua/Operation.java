@@ -19,39 +19,26 @@ enum Operation {
       return 0;
     }
   },
-  GETGLOBAL(Opcode.GETGLOBAL) {
-    @Override
-    int run(Operators ops, Frame f, int pc, long i) {
-      return store(ops, f, i, field(ops, ops.rt.globals(), constant(f, Opcode.b(i)), f, pc));
-    }
-  },
   SETGLOBAL(Opcode.SETGLOBAL) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      Object value = ops.t.stack[register(f, i)];
+      Object value = ops.t.get(register(f, i));
       ops.setIndex(ops.rt.globals(), constant(f, Opcode.b(i)), value, f.closure.proto, pc);
       return 0;
-    }
-  },
-  GETFIELD(Opcode.GETFIELD) {
-    @Override
-    int run(Operators ops, Frame f, int pc, long i) {
-      Object table = ops.t.stack[f.base + Opcode.b(i)];
-      return store(ops, f, i, field(ops, table, constant(f, Opcode.c(i)), f, pc));
     }
   },
   SELF(Opcode.SELF) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      Object table = ops.t.stack[f.base + Opcode.b(i)];
+      Object table = ops.t.get(f.base + Opcode.b(i));
       ops.t.stack[register(f, i) + 1] = table;
-      return store(ops, f, i, field(ops, table, constant(f, Opcode.c(i)), f, pc));
+      return store(ops, f, i, ops.field(table, constant(f, Opcode.c(i)), f.closure.proto, pc));
     }
   },
   GETTABLE(Opcode.GETTABLE) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      Object table = ops.t.stack[f.base + Opcode.b(i)];
+      Object table = ops.t.get(f.base + Opcode.b(i));
       Object key = operand(ops, f, Opcode.c(i));
       return store(
           ops,
@@ -65,7 +52,7 @@ enum Operation {
   SETTABLE(Opcode.SETTABLE) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      Object table = ops.t.stack[register(f, i)];
+      Object table = ops.t.get(register(f, i));
       Object key = operand(ops, f, Opcode.b(i));
       Object value = operand(ops, f, Opcode.c(i));
       if (table instanceof LuaTable l && l.meta == null) {
@@ -93,7 +80,7 @@ enum Operation {
       LuaTable table = (LuaTable) t.stack[register(f, i)];
       table.growArray(done + count);
       for (int n = count; n > 0; n--) {
-        table.set(done + n, t.stack[first + n - 1]);
+        table.set(done + n, t.get(first + n - 1));
       }
       return 1;
     }
@@ -110,14 +97,14 @@ enum Operation {
   UNM(Opcode.UNM) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      Object x = ops.t.stack[f.base + Opcode.b(i)];
+      Object x = ops.t.get(f.base + Opcode.b(i));
       return store(ops, f, i, ops.arithmetic(Opcode.UNM, x, x, f.closure.proto, pc));
     }
   },
   LEN(Opcode.LEN) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      return store(ops, f, i, ops.length(ops.t.stack[f.base + Opcode.b(i)], f.closure.proto, pc));
+      return store(ops, f, i, ops.length(ops.t.get(f.base + Opcode.b(i)), f.closure.proto, pc));
     }
   },
   CONCAT(Opcode.CONCAT) {
@@ -130,14 +117,14 @@ enum Operation {
   FORPREP(Opcode.FORPREP) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {
-      Object[] s = ops.t.stack;
+      LuaThread t = ops.t;
       int a = register(f, i);
-      Double from = loopNumber(s[a], "initial value");
-      Double to = loopNumber(s[a + 1], "limit");
-      Double step = loopNumber(s[a + 2], "step");
-      s[a] = from - step;
-      s[a + 1] = to;
-      s[a + 2] = step;
+      double from = loopNumber(t, a, "initial value");
+      double to = loopNumber(t, a + 1, "limit");
+      double step = loopNumber(t, a + 2, "step");
+      t.set(a, from - step);
+      t.set(a + 1, to);
+      t.set(a + 2, step);
       return Opcode.jump(i);
     }
   },
@@ -149,9 +136,9 @@ enum Operation {
       int wanted = Opcode.c(i);
       t.ensure(a + 3 + Math.max(3, wanted) + 8);
       Object[] s = t.stack;
-      s[a + 3] = s[a];
-      s[a + 4] = s[a + 1];
-      s[a + 5] = s[a + 2];
+      t.move(a, a + 3);
+      t.move(a + 1, a + 4);
+      t.move(a + 2, a + 5);
       int results = s[a] instanceof Builtin b ? callIterator(t, b, a + 3) : t.call(a + 3, 2);
       s = t.stack;
       for (int n = results; n < wanted; n++) {
@@ -163,7 +150,7 @@ enum Operation {
       if (results == 0 || s[a + 3] == NIL) {
         return 1;
       }
-      s[a + 2] = s[a + 3];
+      t.move(a + 3, a + 2);
       return 0;
     }
   },
@@ -250,21 +237,14 @@ enum Operation {
   private static Object operand(Operators ops, Frame f, int operand) {
     return (operand & Opcode.CONSTANT) != 0
         ? constant(f, operand & Opcode.MAX_BC)
-        : ops.t.stack[f.base + operand];
+        : ops.t.get(f.base + operand);
   }
 
-  private static Object field(Operators ops, Object table, Object name, Frame f, int pc) {
-    if (table instanceof LuaTable l) {
-      Object value = l.getField((LuaString) name);
-      if (value != NIL || l.meta == null) {
-        return value;
-      }
+  private static double loopNumber(LuaThread t, int slot, String role) {
+    if (t.stack[slot] == LuaThread.UNBOXED) {
+      return t.numbers[slot];
     }
-    return ops.index(table, name, f.closure.proto, pc);
-  }
-
-  private static Double loopNumber(Object value, String role) {
-    Double number = Operators.number(value);
+    Double number = Operators.number(t.stack[slot]);
     if (number == null) {
       throw LuaError.runtime("'for' " + role + " must be a number");
     }

@@ -52,6 +52,17 @@ class Operators {
 
   // ---- tables
 
+  /** As {@link #index}, for a name that is a constant of the program. */
+  Object field(Object table, Object name, Proto p, int pc) {
+    if (table instanceof LuaTable l) {
+      Object value = l.getField((LuaString) name);
+      if (value != NIL || l.meta == null) {
+        return value;
+      }
+    }
+    return index(table, name, p, pc);
+  }
+
   /** Indexes a value, with metamethods. */
   Object index(Object table, Object key, @Nullable Proto p, int pc) {
     Object o = table;
@@ -117,13 +128,13 @@ class Operators {
    * @return the number of arguments, which is one more than before
    */
   int insertCallable(int at, int args, @Nullable String name) {
-    Object f = t.stack[at];
+    Object f = t.get(at);
     Object handler = rt.metamethod(f, Metamethods.CALL);
     if (!(handler instanceof LuaFunction)) {
       throw LuaError.of(typeText("call", LuaState.type(f), name));
     }
     t.ensure(at + args + 3);
-    System.arraycopy(t.stack, at, t.stack, at + 1, args + 1);
+    t.move(at, at + 1, args + 1);
     t.stack[at] = handler;
     return args + 1;
   }
@@ -230,9 +241,6 @@ class Operators {
   }
 
   boolean lessOrEqual(Object a, Object b) {
-    if (a instanceof Double x && b instanceof Double y) {
-      return x <= y;
-    }
     if (a instanceof LuaString x && b instanceof LuaString y) {
       return x.compareTo(y) <= 0;
     }
@@ -267,6 +275,7 @@ class Operators {
 
   /** Concatenates the values on the stack from {@code low} to {@code high}, inclusive. */
   Object concat(int low, int high, @Nullable Proto p, int pc) {
+    t.boxed(low, high - low + 1);
     int last = high;
     boolean computed = false;
     while (last > low) {

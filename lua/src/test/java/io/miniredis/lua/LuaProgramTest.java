@@ -3,8 +3,10 @@ package io.miniredis.lua;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lua programs with their expected results or errors. */
 class LuaProgramTest {
@@ -115,5 +117,76 @@ class LuaProgramTest {
       })
   void loadsNoCompiledChunks(String program, String text) {
     assertThat(run(program)).contains(text);
+  }
+
+  /**
+   * A computed number is unboxed on the stack. In each program, {@code @} leaves it another way.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local a = @ local b = a a = 1 return b",
+        "local a = @ return (function() return a end)()",
+        "local a local function f() a = @ end f() return a",
+        "local a local function f() return a end a = @ return f()",
+        "g = @ return g",
+        "local t = {[@] = @, @} return t[7] + t[1] - 7",
+        "local t = {1, 2, 3, 4, 5, 6, 7} return t[@]",
+        "return (function(a, ...) local t = {...} return t[2] end)(0, 1, @)",
+        "return (function(...) return arg[1] end)(@)",
+        "local function f(a, b) return b, a end local function g() return f(1, @) end return (g())",
+        "return select(2, 1, @)",
+        "return select(2, pcall(function() return @ end))",
+        "return select(2, xpcall(function() return @ end, type))",
+        "return (@) .. ''",
+        "return -(@) + 14",
+        "return '0' + (@)",
+        "return setmetatable({}, {__call = function(_, a) return a end})(@)",
+        "return setmetatable({}, {__add = function(_, a) return a end}) + (@)",
+        "return setmetatable({}, {__index = function() return @ end}).x",
+        "return coroutine.wrap(function(a) return coroutine.yield(a) end)(@)",
+        "return select(2, coroutine.resume(coroutine.create(function() return @ end)))",
+        "local c = coroutine.wrap(function() return (coroutine.yield()) end) c() return c(@)",
+        "for a in function(limit, n) return n + limit end, @, 0 * (@) do return a end",
+        "for i = @, @, @ do return i end",
+        "return (@) == 7 and (@) ~= '7' and 6 < (@) and (@) <= (@) and 7",
+        "local function f(n) if n == 0 then return 0 end return (@) + f(n - 1) end return f(500) / 500",
+        "return (('x'):gsub('x', function() return @ end))"
+      })
+  void aComputedNumberKeepsItsValue(String program) {
+    assertThat(run("local three = 3 " + program.replace("@", "three + 4"))).isEqualTo("7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(@)()", "(@).x", "(@):x()", "#(@)", "(@) < {}"})
+  void anErrorNamesTheTypeOfAComputedNumber(String expression) {
+    assertThat(run("local three = 3 return " + expression.replace("@", "three + 4")))
+        .startsWith("error ")
+        .contains("number");
+  }
+
+  /** An empty capture in front keeps the search from skipping any position. */
+  @Test
+  void skippingPositionsFindsTheSameMatches() {
+    assertThat(
+            run(
+                """
+                local items = {'a', 'b', '.', '%d', '%A', '[ab]', '[^a]', '%b()', '%f[a]', '$', '%('}
+                local quantifiers = {'', '', '+', '*', '-', '?'}
+                local function pick(t) return t[math.random(#t)] end
+                for round = 1, 3000 do
+                  local s, p = '', pick(items) .. pick(quantifiers)
+                  for i = 1, math.random(0, 12) do s = s .. pick({'a', 'b', '1', '(', ')', '$'}) end
+                  p = (round % 3 == 0 and '(' .. p .. ')' or p) .. pick({'', pick(items)})
+                  local function all(q)
+                    local n = 0
+                    for _ in s:gmatch(q) do n = n + 1 end
+                    return n .. tostring((s:find(q .. '()'))) .. s:gsub(q, '<%0>')
+                  end
+                  if all(p) ~= all('()' .. p) then return s .. ' ' .. p end
+                end
+                return 'same'
+                """))
+        .isEqualTo("same");
   }
 }
