@@ -67,16 +67,25 @@ enum BitOperation {
     return result;
   }
 
-  /** Adds the further sources to the first, and keeps the bits that only one of them has. */
-  private static void addSingles(byte[] any, int length, Slice[] sources, Recycler recycler) {
+  /**
+   * Adds the further sources to the first, and keeps the bits that only one of them has. That is
+   * their XOR, without the bits in which a source before the last has met an earlier one.
+   */
+  private static void addSingles(byte[] odd, int length, Slice[] sources, Recycler recycler) {
+    int last = sources.length - 1;
     byte[] many = recycler.take(length);
-    Arrays.fill(many, 0, length, (byte) 0);
-    for (int i = 1; i < sources.length; i++) {
+    int filled = 0;
+    for (int i = 1; i <= last; i++) {
       byte[] source = aligned(sources[i]);
-      orCommon(many, any, source, sources[i].length());
-      or(any, source, sources[i].length());
+      int n = sources[i].length();
+      if (i < last) {
+        Arrays.fill(many, Math.min(filled, n), n, (byte) 0);
+        filled = Math.max(filled, n);
+        orCommon(many, odd, source, n);
+      }
+      xor(odd, source, n);
     }
-    clear(any, many, length);
+    clear(odd, many, filled);
     recycler.retire(many);
   }
 
