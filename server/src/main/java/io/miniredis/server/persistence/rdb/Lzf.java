@@ -38,10 +38,10 @@ public final class Lzf {
   private static final int MIN_SLOTS = 64;
   private static final int MAX_SLOTS = 1 << 14;
 
-  /** The step grows with each 32 bytes without a match, as in LZ4: such data rarely compresses. */
-  private static final int SKIP_SHIFT = 5;
+  /** Each saved byte pays for searching this many. The step grows with the unpaid ones. */
+  private static final int PAID_PER_SAVED = 32;
 
-  private static final int MAX_SKIP = 6;
+  private static final int MAX_UNPAID = 32 << 10;
 
   private int[] places = {}; // grows with the blocks: DUMP compresses one short string
   private int base = 1;
@@ -142,15 +142,18 @@ public final class Lzf {
    * @return the end of the output, or 0 if that would exceed {@code outEnd}
    */
   public int compress(byte[] in, int offset, int length, byte[] out, int outOffset, int outEnd) {
-    if (places.length < Math.min(length / 2, MAX_SLOTS) || places.length == 0) {
-      places = new int[MoreMath.clamp(Integer.highestOneBit(length), MIN_SLOTS, MAX_SLOTS)];
+    // Depends on the block alone, so that equal blocks have equal results.
+    int slots = MoreMath.clamp(Integer.highestOneBit(length), MIN_SLOTS, MAX_SLOTS);
+    if (places.length < slots) {
+      places = new int[slots];
     }
     int[] places = this.places;
-    int shift = Integer.numberOfLeadingZeros(places.length - 1);
+    int shift = Integer.numberOfLeadingZeros(slots - 1);
     int first = reservePositions(length); // the number of the block's first position
     int end = offset + length;
     int lastHashable = end - Integer.BYTES;
     int literals = offset; // start of pending literals
+    int paid = offset; // the search up to here has been worth its time
     int distance = 1; // of the last match, tried first: records of one size repeat it
     int to = outOffset;
     int at = offset + 1;
@@ -161,7 +164,7 @@ public final class Lzf {
         int candidate = reachableDistance(at - offset, places[slot] - first);
         places[slot] = at - offset + first;
         if ((int) INT_LE.get(in, at - candidate) != next) {
-          at += 1 + Math.min(at - literals >> SKIP_SHIFT, MAX_SKIP);
+          at += step(at - paid);
           continue;
         }
         distance = candidate;
@@ -174,9 +177,18 @@ public final class Lzf {
       to = writeMatch(out, to, distance - 1, n);
       at += n;
       literals = at;
+      paid =
+          n > MAX_SHORT_FORM_LENGTH
+              ? at
+              : paid + Math.min(at - paid, (n - MAX_TOKEN_LENGTH) * PAID_PER_SAVED);
     }
     to = writeLiterals(in, literals, end, out, to, outEnd);
     return Math.max(0, to);
+  }
+
+  /** Skips more and more of data that hardly compresses, as LZ4 does: soon 6 bytes, later 38. */
+  private static int step(int unpaid) {
+    return 1 + Math.min(unpaid >> 5, 6) + (Math.min(unpaid, MAX_UNPAID) >> 10);
   }
 
   /** Reserves position numbers for a block, even if its compression is discarded. */

@@ -31,6 +31,36 @@ class LzfTest {
   }
 
   @Test
+  void textAfterMuchNoiseIsCompressed() {
+    Random random = new Random(1);
+    String[] words = "the of queue worker a lease is job and not replica each until it".split(" ");
+    byte[] a = new byte[200_000];
+    random.nextBytes(a);
+    for (int at = a.length / 2; at < a.length - 10; ) {
+      byte[] word = (words[random.nextInt(words.length)] + " ").getBytes(StandardCharsets.US_ASCII);
+      System.arraycopy(word, 0, a, at, word.length);
+      at += word.length;
+    }
+    assertThat(roundTrip(a)).isLessThan(160_000);
+  }
+
+  @Test
+  void theResultDoesNotDependOnEarlierBlocks() {
+    Random random = new Random(1);
+    for (int length : new int[] {50_000, 600, 3000, 600, 100}) {
+      byte[] a = new byte[length];
+      for (int i = 0; i < length; i++) {
+        a[i] = (byte) random.nextInt(4);
+      }
+      byte[] reused = new byte[2 * length];
+      byte[] fresh = new byte[2 * length];
+      int end = lzf.compress(a, 0, length, reused, 0, reused.length);
+      assertThat(new Lzf().compress(a, 0, length, fresh, 0, fresh.length)).isEqualTo(end);
+      assertThat(reused).isEqualTo(fresh);
+    }
+  }
+
+  @Test
   void aBlockThatDidNotFitDoesNotAffectTheNext() {
     byte[] a = "abcdefgh-abcdefgh-abcdefgh-".repeat(9).getBytes(StandardCharsets.US_ASCII);
     for (int room = 0; room < 30; room++) {
