@@ -1,5 +1,7 @@
 package io.miniredis.server.persistence;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.rdb.DumpPayload;
@@ -9,14 +11,33 @@ import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.ModuleValue;
-import java.util.function.Consumer;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /** The serialized value that DUMP replies with and MIGRATE sends. */
 public final class KeyDump {
   private static final Slice NO_TEXT = new Slice();
 
+  /** Weak: a thread of the embedding program must not keep the buffers, nor the class loader. */
+  private static final ThreadLocal<Reference<KeyDump>> OF_THREAD =
+      ThreadLocal.withInitial(() -> new WeakReference<>(null));
+
+  // Creating these would cost more than encoding a small value.
+  private final ValueWriter values = new ValueWriter();
+  private final RdbOutput buffer = new RdbOutput(true);
+  private boolean isInUse; // stays set after a failure, which leaves bytes behind
+
   private KeyDump() {}
+
+  private static KeyDump unused() {
+    KeyDump dump = OF_THREAD.get().get();
+    if (dump == null || dump.isInUse) {
+      dump = new KeyDump();
+      OF_THREAD.set(new WeakReference<>(dump));
+    }
+    return dump;
+  }
 
   /**
    * The value of a key, which must exist.
@@ -41,18 +62,26 @@ public final class KeyDump {
   }
 
   private static byte[] of(Call call, int arg, @Nullable Value value, HeapMeter heap) {
-    Slice text = value == null ? call.peekString(arg) : null;
-    Consumer<RdbOutput> content =
-        out -> {
-          out.writeByte(ValueWriter.type(value));
-          new ValueWriter().write(value, text == null ? NO_TEXT : text, out);
-        };
+    Slice text = value == null ? requireNonNull(call.peekString(arg)) : NO_TEXT;
     if (call.metadata().heapBytes(arg) >= MemoryBudget.LARGE) {
-      return DumpPayload.sealLarge(content, ValueWriter.version(value), heap::add);
+      return DumpPayload.sealLarge(
+          out -> write(new ValueWriter(), value, text, out), ValueWriter.version(value), heap::add);
     }
-    RdbOutput out = new RdbOutput(true);
-    content.accept(out);
-    heap.add(out.size());
-    return DumpPayload.seal(out, ValueWriter.version(value));
+    return unused().encode(value, text, heap);
+  }
+
+  private byte[] encode(@Nullable Value value, Slice text, HeapMeter heap) {
+    isInUse = true;
+    write(values, value, text, buffer);
+    heap.add(buffer.size());
+    byte[] payload = DumpPayload.seal(buffer, ValueWriter.version(value));
+    buffer.clear();
+    isInUse = false;
+    return payload;
+  }
+
+  private static void write(ValueWriter values, @Nullable Value value, Slice text, RdbOutput out) {
+    out.writeByte(ValueWriter.type(value));
+    values.write(value, text, out);
   }
 }
