@@ -130,7 +130,7 @@ final class ConnectionInput {
   }
 
   private byte[] acquireArray(int length) {
-    return loop.context().queryArrays.acquire(length, HeapSize.toleratedSurplus(length));
+    return loop.context().takeQueryArray(length);
   }
 
   /**
@@ -151,7 +151,7 @@ final class ConnectionInput {
     byte[] before = b.array();
     b.append(in, missing(), arrays);
     if (b.array() != before && !isRunning) {
-      loop.context().queryArrays.release(before);
+      loop.context().releaseQueryArray(before);
     }
     return true;
   }
@@ -199,7 +199,7 @@ final class ConnectionInput {
       try {
         byte[] outgrown = b.array();
         b.growTo(capacity, arrays);
-        loop.context().queryArrays.release(outgrown);
+        loop.context().releaseQueryArray(outgrown);
       } catch (OutOfMemoryError e) {
         return InputBufferLimiter.Decision.REFUSED; // the host program has taken the heap
       }

@@ -4,7 +4,9 @@ import io.miniredis.protocol.ArrayPool;
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.changelog.Durability;
+import io.miniredis.server.engine.keyspace.SpareArrays;
 import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -31,9 +33,9 @@ final class EventLoopContext {
   final CommandDispatcher dispatcher;
   final CloseQueue closeQueue;
   final LoopLoad load = new LoopLoad();
-  final ArrayPool queryArrays = new ArrayPool();
   @Nullable LoopBalancer balancer; // set before the first connection, if connections may move
   @Nullable StagingBuffer staging; // set before the first connection, if the transport allows it
+  private final ArrayPool queryArrays = new ArrayPool();
   private final Executor loop;
   private final Runnable goOn;
   private @Nullable CommandDispatcher
@@ -154,8 +156,30 @@ final class EventLoopContext {
       queryBuffer.clear();
       spareBacklog = queryBuffer;
     } else {
-      queryArrays.release(queryBuffer.array());
+      releaseQueryArray(queryBuffer.array());
     }
+  }
+
+  /** Returns an array of at least this length. A new one fills its part of the heap. */
+  byte[] takeQueryArray(int length) {
+    byte[] pooled = queryArrays.poll(length, HeapSize.toleratedSurplus(length));
+    if (pooled == null) {
+      return new byte
+          [queryArrays.isPooled(length) ? length + HeapSize.freeSurplus(length) : length];
+    }
+    spareArrays().remove(pooled);
+    return pooled;
+  }
+
+  void releaseQueryArray(byte[] array) {
+    if (queryArrays.isPooled(array.length)) {
+      queryArrays.release(array);
+      spareArrays().add(array);
+    }
+  }
+
+  private SpareArrays spareArrays() {
+    return dispatcher.state().memory().budget().spareArrays();
   }
 
   CommandDecoder takeDecoder() {

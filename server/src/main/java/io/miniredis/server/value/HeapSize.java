@@ -38,14 +38,17 @@ public final class HeapSize {
 
   /**
    * The bytes by which a recycled array may be longer than needed, so that it takes at most an
-   * eighth more heap. That is an eighth of the length, unless such an array would need a larger
-   * part of a region, or the {@link #freeSurplus} is more.
+   * eighth more heap. That is an eighth of the length; less if such an array would need a much
+   * larger part of a region; and at least the {@link #freeSurplus}.
    */
   public static int toleratedSurplus(int length) {
     long heap = ofBytes(length);
-    int eighth = (length / 8) & ~7; // or the alignment alone could exceed the limit
     int free = freeSurplus(length);
-    return ofBytes((long) length + eighth) <= heap + heap / 8 ? Math.max(eighth, free) : free;
+    int surplus = (length / 8) & ~7; // or the alignment alone could exceed the limit
+    while (surplus > free && ofBytes((long) length + surplus) > heap + heap / 8) {
+      surplus /= 2;
+    }
+    return Math.max(surplus, free);
   }
 
   /** The bytes by which an array could be longer without taking more heap. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadSampler {
   private static final int SAMPLE_MILLIS = 100;
+  private static final int ROOM_PER_SPARE_BYTE = 16;
 
   private final Supplier<List<CommandStats>> commandStats;
   private final ServerStats stats;
@@ -60,6 +61,7 @@ public final class LoadSampler {
   /** Returns unused heap to the system, in a JVM that runs nothing but the server. */
   public void purgeHeap() {
     if (heapSizer != null) {
+      memory.spareArrays().tick(0);
       heapSizer.purge();
     }
   }
@@ -76,9 +78,16 @@ public final class LoadSampler {
     memory.recount();
     clientEviction.tick();
     stats.sample(calls, batches, worked, memory.used(), now);
-    if (heapSizer != null && !loading.isOn()) { // the account lacks a value that is being decoded
+    if (heapSizer != null) {
+      sizeHeap(heapSizer);
+    }
+  }
+
+  private void sizeHeap(HeapSizer sizer) {
+    long spare = memory.spareArrays().tick(memory.room() / ROOM_PER_SPARE_BYTE);
+    if (!loading.isOn()) { // the account lacks a value that is being decoded
       long working = memory.hardLimit() - memory.room() - memory.stored();
-      heapSizer.update(memory.stored() + databases.gapBytes(), memory.objects(), working);
+      sizer.update(memory.stored() + databases.gapBytes() + spare, memory.objects(), working);
     }
   }
 }

@@ -1,6 +1,9 @@
 package io.miniredis.server.engine.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.value.HeapSize;
+import io.miniredis.server.value.table.Recycler;
 import java.util.IdentityHashMap;
 
 /**
@@ -12,8 +15,13 @@ import java.util.IdentityHashMap;
 public final class BorrowedArrays {
   private static final long CHANGED = -1;
 
+  private static final class Loan {
+    int borrowers;
+    Recycler recycler = Recycler.NONE; // until the owner retires the array
+  }
+
   private final Shard[] shards;
-  private final IdentityHashMap<byte[], Integer> borrowers = new IdentityHashMap<>();
+  private final IdentityHashMap<byte[], Loan> loans = new IdentityHashMap<>();
   private volatile long bytes;
   private volatile long changesBefore; // of large values, when the first array was borrowed
 
@@ -30,14 +38,40 @@ public final class BorrowedArrays {
     if (!isStored || bytes == 0) {
       changesBefore = isStored ? changes() : CHANGED;
     }
-    if (borrowers.merge(array, 1, Integer::sum) == 1) {
+    Loan loan = loans.get(array);
+    if (loan == null) {
+      loan = new Loan();
+      loans.put(array, loan);
       bytes += HeapSize.ofBytes(array.length);
     }
+    loan.borrowers++;
   }
 
-  public synchronized void giveBack(byte[] array) {
-    if (borrowers.computeIfPresent(array, (same, n) -> n == 1 ? null : n - 1) == null) {
+  /** Ends a reply's use of the array. */
+  public void giveBack(byte[] array) {
+    Loan loan;
+    synchronized (this) {
+      loan = requireNonNull(loans.get(array));
+      if (--loan.borrowers > 0) {
+        return;
+      }
+      loans.remove(array);
       bytes -= HeapSize.ofBytes(array.length);
+    }
+    loan.recycler.retire(array);
+  }
+
+  /** If the array is borrowed, it is retired when it has been given back. Returns whether it is. */
+  boolean defersRetirement(byte[] array, Recycler recycler) {
+    if (bytes == 0) {
+      return false;
+    }
+    synchronized (this) {
+      Loan loan = loans.get(array);
+      if (loan != null) {
+        loan.recycler = recycler;
+      }
+      return loan != null;
     }
   }
 
@@ -46,7 +80,7 @@ public final class BorrowedArrays {
       return false;
     }
     synchronized (this) {
-      return borrowers.containsKey(array);
+      return loans.containsKey(array);
     }
   }
 

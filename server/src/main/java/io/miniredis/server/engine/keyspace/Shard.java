@@ -134,7 +134,7 @@ public final class Shard {
       if (mustFlatten && lock.getHoldCount() == 1) {
         flatten();
       }
-      if (recycler.hasRetired() && lock.getHoldCount() == 1) {
+      if (recycler.hasRetired() && snapshot == null && lock.getHoldCount() == 1) {
         recycler.releaseRetired();
       }
     } finally {

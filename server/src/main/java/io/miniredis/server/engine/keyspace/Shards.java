@@ -19,6 +19,7 @@ public final class Shards {
 
   private final Shard[] shards;
   private final BorrowedArrays borrowed;
+  private final SpareArrays spare = new SpareArrays();
   private final ValuePool pool;
   private final int mask;
   private final long all;
@@ -42,7 +43,7 @@ public final class Shards {
     }
     shards = new Shard[n];
     borrowed = new BorrowedArrays(shards);
-    pool = new ValuePool(borrowed);
+    pool = new ValuePool(borrowed, spare);
     long objectBytes = Flattener.objectBytesFor(hardLimit) / n;
     for (int i = 0; i < n; i++) {
       shards[i] = new Shard(databases, n, listener, limits, objectBytes, pool, timers.apply(i));
@@ -77,6 +78,10 @@ public final class Shards {
   /** The stored arrays that replies are still reading. */
   public BorrowedArrays borrowedArrays() {
     return borrowed;
+  }
+
+  public SpareArrays spareArrays() {
+    return spare;
   }
 
   /** The pool of the values' arrays, for other owners of such bytes. Thread-safe. */

@@ -20,13 +20,13 @@ import java.util.List;
  * under the value's shard lock. The value <i>retires</i> it, and the pool gets it when the shard is
  * unlocked, that is, after the command, transaction or script. Whoever needs bytes for longer must
  * copy them, as search indexes, scripts and the change log do. There are four other kinds of
- * readers, and their arrays are left to the collector:
+ * readers. The pool waits for the first two, and leaves the arrays of the others to the collector:
  *
  * <ul>
- *   <li>A snapshot, which also serves digests, rewrites and replicas. Nothing is retired while one
- *       runs.
+ *   <li>A snapshot, which also serves digests, rewrites and replicas. Retired arrays stay in their
+ *       shard until it is closed.
  *   <li>A reply, which borrows from {@link Slice#LARGE} bytes on. Its array is in {@link
- *       BorrowedArrays}.
+ *       BorrowedArrays} until it is sent.
  *   <li>The undo of a delivery to a blocked client: see {@link OfShard#keepLarge}.
  *   <li>A copy of a list or stream. Neither retires an array with a copy-on-write mark.
  * </ul>
@@ -39,7 +39,7 @@ import java.util.List;
  * <p>Retired and pooled arrays are limited in number and held weakly, so they are ordinary garbage
  * to the memory account. But a young collection that promotes a weak reference also promotes its
  * array. So the pool takes back only as many arrays of a length as it has handed out: those that
- * nobody asks for die young.
+ * nobody asks for die young. {@link SpareArrays} keeps the largest ones for a moment.
  */
 final class ValuePool implements Recycler {
   private static final int MAX_RETIRED = 512; // in a shard
@@ -50,8 +50,10 @@ final class ValuePool implements Recycler {
   private final ArrayPool arrays = new ArrayPool(MIN_LENGTH); // guarded by this
   private final int[] handedOut = new int[Integer.SIZE << RANGE_BITS]; // guarded by this
   private final BorrowedArrays borrowed;
+  private final SpareArrays spare;
 
-  ValuePool(BorrowedArrays borrowed) {
+  ValuePool(BorrowedArrays borrowed, SpareArrays spare) {
+    this.spare = spare;
     this.borrowed = borrowed;
   }
 
@@ -70,6 +72,9 @@ final class ValuePool implements Recycler {
     byte[] recycled;
     synchronized (this) {
       recycled = arrays.poll(shortest, longest - shortest);
+      if (recycled != null) {
+        spare.remove(recycled);
+      }
       int range = rangeOf(recycled == null ? shortest : recycled.length);
       handedOut[range] = Math.min(handedOut[range] + 1, ArrayPool.MAX_ARRAYS);
     }
@@ -77,9 +82,8 @@ final class ValuePool implements Recycler {
   }
 
   private static int longestFor(int length) {
-    return length <= Slice.LARGE
-        ? Math.min(length + length / 8, Slice.LARGE)
-        : length + HeapSize.toleratedSurplus(length);
+    int longest = length + HeapSize.toleratedSurplus(length); // a list or stream trims a longer one
+    return length <= Slice.LARGE ? Math.min(longest, Slice.LARGE) : longest;
   }
 
   /**
@@ -102,7 +106,7 @@ final class ValuePool implements Recycler {
   /** Takes an array back at once. Thread-safe. */
   @Override
   public void retire(byte[] array) {
-    if (!arrays.isPooled(array.length) || borrowed.contains(array)) {
+    if (!arrays.isPooled(array.length) || borrowed.defersRetirement(array, this)) {
       return;
     }
     assert overwrite(array);
@@ -112,6 +116,7 @@ final class ValuePool implements Recycler {
         if (handedOut[range] > 0) {
           handedOut[range]--;
           arrays.release(array);
+          spare.add(array);
         }
       }
     } catch (OutOfMemoryError e) {
@@ -142,13 +147,14 @@ final class ValuePool implements Recycler {
 
     @Override
     public void retire(byte[] array) {
-      if (!arrays.isPooled(array.length)
-          || shard.snapshot != null
-          || retired.size() == MAX_RETIRED) {
+      if (!arrays.isPooled(array.length) || retired.size() == MAX_RETIRED) {
         return;
       }
       try {
         retired.add(new WeakReference<>(array));
+        if (shard.snapshot != null) {
+          spare.add(array);
+        }
       } catch (OutOfMemoryError e) {
         // The key has changed, so its command must complete. The array is ordinary garbage.
       }
@@ -168,7 +174,9 @@ final class ValuePool implements Recycler {
       return !retired.isEmpty();
     }
 
-    /** Passes the retired arrays to the pool. No command may be running in the shard. */
+    /**
+     * Passes the retired arrays to the pool. No command or snapshot may be running in the shard.
+     */
     void releaseRetired() {
       for (int i = 0; i < retired.size(); i++) {
         byte[] array = retired.get(i).get();

@@ -97,7 +97,7 @@ public final class HeapSizer {
   /**
    * Adapts the heap. To be called ten times a second, by one thread at a time.
    *
-   * @param data bytes of all data, with the gaps of arenas
+   * @param data bytes of all data, with the gaps of arenas and the spare arrays of pools
    * @param objects the part of it that the collector must mark and copy
    * @param working bytes of buffers and copies, which count as objects too
    */

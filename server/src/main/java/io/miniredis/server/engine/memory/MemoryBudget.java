@@ -9,6 +9,7 @@ import io.miniredis.server.engine.keyspace.BorrowedArrays;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.keyspace.SpareArrays;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.value.HeapMeter;
@@ -81,6 +82,7 @@ public final class MemoryBudget {
   private volatile HeapLimits limits;
   private final DiskQuota disk;
   final BorrowedArrays borrowed;
+  private final SpareArrays spare;
   private final AtomicBoolean warned = new AtomicBoolean();
   private volatile long configuredMaxmemory;
   private volatile boolean limitsClients;
@@ -108,6 +110,7 @@ public final class MemoryBudget {
     this.limits = limits;
     this.disk = disk;
     this.borrowed = shards.borrowedArrays();
+    this.spare = shards.spareArrays();
     includeWorking(borrowed::workingBytes);
     this.shards = shards.array();
     this.sessionRegistry = sessionRegistry;
@@ -513,6 +516,11 @@ public final class MemoryBudget {
   /** Whether a reply is being sent from this array, so that its bytes must not change. */
   public boolean isBorrowed(byte[] array) {
     return borrowed.contains(array);
+  }
+
+  /** The pooled arrays that are kept for reuse, outside this account. */
+  public SpareArrays spareArrays() {
+    return spare;
   }
 
   /** Logs once that commands are refused though {@code maxmemory} is not set. */

@@ -99,8 +99,7 @@ public final class ReplyMemory implements ReplySizeLimit {
     boolean copyFits =
         budget.roomAbove(kept) >= length + MemoryBudget.LARGE && size + length <= maxSize;
     boolean repeatsElements = size + length > budget.hardLimit();
-    boolean savesTime = mayRefuse && isWorthBorrowing(array, length);
-    if ((copyFits && !savesTime) || repeatsElements) {
+    if ((copyFits && !isWorthBorrowing(array, length)) || repeatsElements) {
       return false;
     }
     // A write may have removed the element, and a command that has reserved it may have made it.

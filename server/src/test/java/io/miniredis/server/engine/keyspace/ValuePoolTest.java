@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.host.CommandReplay;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.server.value.Value;
@@ -105,6 +106,21 @@ class ValuePoolTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"RPUSH # @, RPUSH # v", "XADD # 1 f @, XADD # 2 f v"})
+  void anElementKeepsTheLongestArrayThatThePoolGivesIt(String add, String addNext) {
+    for (int length = 54_000; length < 70_000; length += 500) {
+      for (int longer = length; longer < length * 9 / 8; longer += length / 32) {
+        run("SET # @; DEL #", "other", "x".repeat(longer));
+        run(add, "k", "a".repeat(length));
+        byte[] array = arrayOf("k");
+        run(addNext, "k", "");
+        assertThat(arrayOf("k") == array).as("%d bytes after %d", length, longer).isTrue();
+        run(add + "; DEL k", "holder" + longer + ":" + length, "a".repeat(length));
+      }
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "HSET # f @, HSET # f v",
     "HSET # f @, DEL #",
@@ -142,6 +158,32 @@ class ValuePoolTest {
 
     assertThat(arrayOf("new") == array).isFalse();
     assertThat(isOverwritten(array)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anArrayIsNotReusedBeforeASnapshotHasEnded(Type type) {
+    run(type.add, "k", "a".repeat(LENGTH));
+    byte[] array = arrayOf("k");
+
+    Snapshot<Ignored> snapshot =
+        server.engine().snapshot(SnapshotLimiter.Kind.SAVE, Ignored::new, () -> {});
+    run(type.remove + "; SET new @", "k", "b".repeat(LENGTH));
+    assertThat(arrayOf("new") == array).isFalse();
+    assertThat(isOverwritten(array)).isFalse();
+
+    snapshot.close();
+    assertThat(isOverwritten(array)).isTrue();
+  }
+
+  private static final class Ignored implements Snapshot.Images {
+    @Override
+    public void add(SavedKey key) {}
+
+    @Override
+    public long size() {
+      return 0;
+    }
   }
 
   @ParameterizedTest
@@ -218,16 +260,43 @@ class ValuePoolTest {
 
   @ParameterizedTest
   @EnumSource
-  void anElementThatAReplyHasBorrowedIsLeftAlone(Type type) {
+  void anElementIsLeftAloneUntilTheLastReplyHasGivenItBack(Type type) {
     run(type.add, "k", "a".repeat(Slice.LARGE));
     byte[] array = arrayOf("k");
     BorrowedArrays borrowed = server.engine().shards().borrowedArrays();
     borrowed.borrow(array, true);
+    borrowed.giveBack(array);
+    assertThat(isOverwritten(array)).as("while it is stored").isFalse();
+    borrowed.borrow(array, true);
+    borrowed.borrow(array, true);
 
     run(type.remove, "k", "");
-
-    assertThat(isOverwritten(array)).isFalse();
     borrowed.giveBack(array);
+    assertThat(isOverwritten(array)).isFalse();
+
+    borrowed.giveBack(array);
+    assertThat(isOverwritten(array)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RPUSH # @, LPOP #",
+    "SET # @, GETDEL #",
+    "HSET # f @, HGETDEL # FIELDS 1 f",
+    "Q.PUT # @, Q.GET # LEASE 0"
+  })
+  void aSlowClientGetsTheElementsThatItRemovedWhileOthersRecycleArrays(String add, String remove) {
+    int count = 12;
+    TestClient slow = server.client();
+    for (int i = 0; i < count; i++) {
+      run(add, "k" + i, Character.toString('a' + i).repeat(1_000_000));
+      slow.write(remove.replace("#", "k" + i).split(" "));
+    }
+
+    for (int i = 0; i < count; i++) {
+      run("SET # @; DEL #", "other", "!".repeat(1_000_000));
+      assertThat(slow.read().contains(Character.toString('a' + i).repeat(1_000_000))).isTrue();
+    }
   }
 
   @ParameterizedTest
