@@ -18,6 +18,7 @@ import io.miniredis.server.persistence.digest.DigestSnapshot;
 import io.miniredis.server.scripting.LazyScripting;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.HashSlot;
+import io.miniredis.server.value.table.Recycler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -59,6 +60,14 @@ public final class ReplicatedKeyspace {
   /** Whether there is no key. Needs no lock. */
   public boolean isEmpty() {
     return engine.keyCounts().isEmpty();
+  }
+
+  Recycler arrayPool() {
+    return engine.shards().arrayPool();
+  }
+
+  Recycler poolOfRetained() {
+    return engine.changeLog().poolOfRetained();
   }
 
   AtomicLong slowWriteNanos() {
@@ -105,9 +114,7 @@ public final class ReplicatedKeyspace {
     engine
         .databases()
         .forEach(
-            0,
-            Call.REPLAY_TIME,
-            (key, type) -> SlotLinks.requireSameSlot(key, reader.open(key).peek(1)));
+            0, Call.REPLAY_TIME, key -> SlotLinks.requireSameSlot(key, reader.open(key).peek(1)));
   }
 
   /**
@@ -126,7 +133,7 @@ public final class ReplicatedKeyspace {
           .forEach(
               database,
               Call.REPLAY_TIME,
-              (key, type) -> {
+              key -> {
                 Call call = reader.open(key);
                 call.useDatabase(number);
                 Value value = call.peek(1);
@@ -146,7 +153,7 @@ public final class ReplicatedKeyspace {
         .forEach(
             0,
             Call.REPLAY_TIME,
-            (key, type) -> {
+            key -> {
               if (!slots.test(HashSlot.of(key))) {
                 throw CommandError.of(
                     "the key '"

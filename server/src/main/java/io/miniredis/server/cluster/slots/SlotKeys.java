@@ -97,7 +97,7 @@ public final class SlotKeys {
     }
     Window next = new Window(slot / WINDOW_SLOTS, new ConcurrentHashMap<>());
     databases.forEach(
-        0, Call.REPLAY_TIME, (key, type) -> next.add(key.array(), key.offset(), key.length()));
+        0, Call.REPLAY_TIME, key -> next.add(key.array(), key.offset(), key.length()));
     window = next;
     return next;
   }
@@ -105,7 +105,7 @@ public final class SlotKeys {
   /** The number of keys, by slot. */
   public long[] counts() {
     long[] counts = new long[HashSlot.COUNT];
-    databases.forEach(0, Call.REPLAY_TIME, (key, type) -> counts[HashSlot.of(key)]++);
+    databases.forEach(0, Call.REPLAY_TIME, key -> counts[HashSlot.of(key)]++);
     return counts;
   }
 
@@ -115,7 +115,7 @@ public final class SlotKeys {
     databases.forEach(
         0,
         Call.REPLAY_TIME,
-        (key, type) -> bytes[HashSlot.of(key)] += reader.open(key).metadata().heapBytes(1));
+        key -> bytes[HashSlot.of(key)] += reader.open(key).metadata().heapBytes(1));
     return bytes;
   }
 

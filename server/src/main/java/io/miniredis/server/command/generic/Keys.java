@@ -69,7 +69,7 @@ final class Keys implements Command {
         .forEach(
             call.database(),
             call.now(),
-            (key, type) -> {
+            key -> {
               if (GlobPattern.matches(pattern, key) && visible.test(key)) {
                 action.accept(key);
               }

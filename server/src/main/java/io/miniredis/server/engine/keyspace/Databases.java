@@ -8,6 +8,7 @@ import io.miniredis.server.value.table.PackedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
@@ -252,13 +253,18 @@ public final class Databases {
     shards[0].changes++;
   }
 
-  /** Visits all keys of a database that have not expired. */
-  public void forEach(int database, long now, KeyVisitor visitor) {
+  /** Visits all keys of a database that have not expired. A key is valid only during its visit. */
+  public void forEach(int database, long now, Consumer<Slice> visitor) {
     Slice key = new Slice();
     for (Shard shard : shards) {
       DatabaseShard k = shard.databaseIfAny(database);
       if (k != null) {
-        k.records.forEach(address -> show(k.records, address, now, key, visitor));
+        k.records.forEach(
+            address -> {
+              if (!k.records.isExpired(address, now)) {
+                visitor.accept(k.records.key(address, key));
+              }
+            });
       }
     }
   }
@@ -443,7 +449,7 @@ public final class Databases {
     forEach(
         database,
         now,
-        (key, type) -> {
+        key -> {
           if (found[0] == null && visible.test(key)) {
             found[0] = key.toBytes();
           }
