@@ -122,11 +122,16 @@ final class Segment {
 
   byte[] read(SeekableByteChannel in, long index) throws IOException {
     int i = (int) (index - firstIndex);
-    byte[] payload = payload(readFully(in, offsets[i], offsets[i + 1] - offsets[i]), 0);
-    if (payload == null) {
-      throw damagedAt(offsets[i]);
+    ByteBuffer header = readFully(in, offsets[i], HEADER_BYTES);
+    int start = offsets[i] + HEADER_BYTES;
+    int length = length(header, 0);
+    if (length >= 0 && length <= offsets[i + 1] - start) {
+      ByteBuffer payload = readFully(in, start, length);
+      if (crc(payload) == header.getInt(PAYLOAD_CRC_AT)) {
+        return payload.array();
+      }
     }
-    return payload;
+    throw damagedAt(offsets[i]);
   }
 
   /**

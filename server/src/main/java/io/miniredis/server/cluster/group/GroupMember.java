@@ -349,7 +349,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (current == null) {
       set(Flag.DIRTY, true);
     } else {
-      current.append(bytes, offset, length);
+      current.append(bytes, offset, length, data.poolOfRetained());
       memory.disk().log(length);
     }
   }

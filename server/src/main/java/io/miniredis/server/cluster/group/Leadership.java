@@ -5,6 +5,7 @@ import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.metrics.DurationHistogram;
+import io.miniredis.server.value.table.Recycler;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,8 +58,17 @@ public final class Leadership implements CommitBarrier {
     boolean unconfirmed;
   }
 
-  /** An entry that has not been proposed to the log yet, with the heap that it uses meanwhile. */
-  private record Unsent(Supplier<byte[]> bytes, int heapBytes) {}
+  /** The heap that holds an entry's bytes until it is proposed, and what releases it then. */
+  private record Source(int heapBytes, Runnable release) {
+    static final Source NONE = of(0);
+
+    static Source of(int heapBytes) {
+      return new Source(heapBytes, () -> {});
+    }
+  }
+
+  /** An entry that has not been proposed to the log yet. */
+  private record Unsent(Supplier<byte[]> bytes, Source source) {}
 
   private final long id;
   private final ControlLoop loop;
@@ -134,13 +144,16 @@ public final class Leadership implements CommitBarrier {
   /**
    * Adds the effects of one command or transaction to the batch that will become the next Raft
    * entry. Followers apply them atomically.
+   *
+   * @param pool gets the array in the end, if the effects take several entries
    */
-  synchronized void append(byte[] bytes, int offset, int size) {
+  synchronized void append(byte[] bytes, int offset, int size, Recycler pool) {
     if (size > MAX_PAYLOAD) {
       // The caller never changes this large array again, so it is not copied; a copy might not fit
       // in the heap.
       Dataset unit = (from, to) -> ByteBuffer.wrap(bytes, offset + (int) from, (int) (to - from));
-      proposePieces(size, unit, Kind.PART, Kind.EFFECTS, bytes.length).proposedNanos = loop.nanos();
+      Source source = new Source(bytes.length, () -> pool.retire(bytes));
+      proposePieces(size, unit, Kind.PART, Kind.EFFECTS, source).proposedNanos = loop.nanos();
       send();
       return;
     }
@@ -191,7 +204,7 @@ public final class Leadership implements CommitBarrier {
    * @param source is closed after the last entry is sent, or when the leadership ends
    */
   synchronized void proposeDataset(long size, Dataset file, Closeable source) {
-    proposePieces(size, file, Kind.DATASET_PART, Kind.DATASET, 0);
+    proposePieces(size, file, Kind.DATASET_PART, Kind.DATASET, Source.NONE);
     sources.add(source);
     send();
   }
@@ -200,9 +213,9 @@ public final class Leadership implements CommitBarrier {
    * Queues a payload of any size as consecutive log entries, whose bytes are read only when they
    * are sent. Returns the batch that completes when the last one is committed.
    *
-   * @param heapBytes the heap that the source uses until the last entry is sent
+   * @param source is held until the last entry is sent
    */
-  private Round proposePieces(long size, Dataset source, Kind part, Kind last, int heapBytes) {
+  private Round proposePieces(long size, Dataset payload, Kind part, Kind last, Source source) {
     if (length > 0) {
       closeRound(Kind.EFFECTS);
     }
@@ -214,10 +227,10 @@ public final class Leadership implements CommitBarrier {
       long sequence = ++created;
       unsent.add(
           new Unsent(
-              () -> new ReplicationEntry(kind, id, sequence, read(source, from, to)).toBytes(),
-              to < size ? 0 : heapBytes));
+              () -> new ReplicationEntry(kind, id, sequence, read(payload, from, to)).toBytes(),
+              to < size ? Source.NONE : source));
     }
-    unsentBytes += heapBytes;
+    unsentBytes += source.heapBytes;
     lastChange = created;
     return takeOpenRound();
   }
@@ -260,7 +273,7 @@ public final class Leadership implements CommitBarrier {
   private void createEntry(Kind kind) {
     byte[] entry =
         new ReplicationEntry(kind, id, ++created, ByteBuffer.wrap(buffer, 0, length)).toBytes();
-    unsent.add(new Unsent(() -> entry, entry.length));
+    unsent.add(new Unsent(() -> entry, Source.of(entry.length)));
     unsentBytes += entry.length;
     lastChange = length > 0 ? created : lastChange;
     length = 0;
@@ -292,7 +305,9 @@ public final class Leadership implements CommitBarrier {
         break;
       }
       proposed++;
-      unsentBytes -= unsent.remove().heapBytes;
+      Source source = unsent.remove().source;
+      unsentBytes -= source.heapBytes;
+      source.release.run();
       log.propose(term, entry, this::fail);
     }
     if (ended || unsent.isEmpty()) {

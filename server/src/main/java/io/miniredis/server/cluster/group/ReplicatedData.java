@@ -13,6 +13,7 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.InitialData;
+import io.miniredis.server.value.table.Recycler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -77,6 +78,11 @@ public final class ReplicatedData implements CommittedEntry.History {
     return offset.get();
   }
 
+  /** Where the leader returns the array of a large change. Valid while that change is logged. */
+  Recycler poolOfRetained() {
+    return keyspace.poolOfRetained();
+  }
+
   SnapshotHistory history() {
     return history;
   }
@@ -135,12 +141,19 @@ public final class ReplicatedData implements CommittedEntry.History {
       case START, SNAPSHOT -> dropUnfinished();
       case DIGEST, REPAIR -> {}
       case PART -> addPart(payload);
-      case EFFECTS -> keyspace.replay(withParts(payload), state.memoryLimit());
-      case STATE -> state.apply(new WireReader(withParts(payload)));
+      case EFFECTS -> replay(payload);
+      case STATE -> state.apply(new WireReader(withParts(payload, Recycler.NONE)));
       case DATASET_PART -> dataset.write(payload);
       case DATASET -> loadDataset(payload);
     }
     return true;
+  }
+
+  private void replay(ByteBuffer last) throws IOException {
+    Recycler pool = parts.isEmpty() ? Recycler.NONE : keyspace.arrayPool();
+    ByteBuffer effects = withParts(last, pool);
+    keyspace.replay(effects, state.memoryLimit());
+    pool.retire(effects.array());
   }
 
   private void loadDataset(ByteBuffer end) throws IOException {
@@ -175,12 +188,13 @@ public final class ReplicatedData implements CommittedEntry.History {
     return 2 * partBytes.get();
   }
 
-  private ByteBuffer withParts(ByteBuffer last) {
+  private ByteBuffer withParts(ByteBuffer last, Recycler pool) {
     if (parts.isEmpty()) {
       return last;
     }
     parts.add(last);
-    ByteBuffer whole = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
+    ByteBuffer whole =
+        ByteBuffer.wrap(pool.take(parts.stream().mapToInt(ByteBuffer::remaining).sum()));
     parts.forEach(whole::put);
     clearParts();
     return whole.flip();

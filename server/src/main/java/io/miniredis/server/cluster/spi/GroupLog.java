@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface GroupLog extends AutoCloseable {
   /**
-   * The maximum size of an entry, in bytes. It is small enough that G1 does not treat a copy as a
-   * humongous object.
+   * The maximum size of an entry, in bytes. Four copies fit a region of G1, with their headers, and
+   * none is a humongous object.
    */
-  int MAX_ENTRY_BYTES = 256 << 10;
+  int MAX_ENTRY_BYTES = (256 << 10) - 128;
 
   /**
    * Joins the group. The state machine receives the last snapshot, and then the committed entries
