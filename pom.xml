@@ -88,24 +88,13 @@
     <!-- The modules with a stable API set this to false. -->
     <japicmp.skip>true</japicmp.skip>
 
+    <!-- The versions that several modules use. The others are in the POM of their module. -->
     <netty.version>4.2.22.Final</netty.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The one that this Micrometer is built with. -->
     <prometheus.version>1.10.0</prometheus.version>
-    <!-- CVE-2026-22028 affects 10.26.5 to 10.28.1, and there is no newer WebJar. -->
-    <preact.version>10.26.4</preact.version>
-    <uplot.version>1.6.30</uplot.version>
     <lucene.version>10.6.1</lucene.version>
     <commons-codec.version>1.23.0</commons-codec.version>
-    <jts.version>1.20.0</jts.version>
-    <!-- SOFAJRaft and its libraries. Its generated code warns with a newer protobuf, and needs Disruptor 3. -->
-    <jraft.version>1.4.1</jraft.version>
-    <jraft-protobuf.version>3.25.5</jraft-protobuf.version>
-    <disruptor.version>3.4.4</disruptor.version>
-    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
-    <commons-lang3.version>3.22.0</commons-lang3.version>
-    <commons-io.version>2.22.0</commons-io.version>
-    <asm.version>9.11.1</asm.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.54.0</errorprone.version>
@@ -113,60 +102,25 @@
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <junit.version>5.14.5</junit.version>
-    <!-- Our extension is also tested with it. Spring Boot 4 brings its own, by its BOM. -->
-    <junit6.version>6.1.3</junit6.version>
-    <!-- What the modules for JUnit and Spring Boot are tested with beside the newest ones. -->
-    <junit-baseline.version>5.12.2</junit-baseline.version>
-    <!-- The platform of JUnit 5.10. -->
-    <junit-older.version>1.10.3</junit-older.version>
-    <netty41.version>4.1.142.Final</netty41.version>
-    <lettuce6.version>6.6.0.RELEASE</lettuce6.version>
     <!-- The other lines of Spring Boot 4 are in integration-tests/spring-boot-boms. -->
     <spring-boot4.version>4.1.3</spring-boot4.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <jedis6.version>6.0.0</jedis6.version>
     <spring6.version>6.2.19</spring6.version>
-    <opentest4j.version>1.3.0</opentest4j.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <lincheck.version>3.7</lincheck.version>
-    <archunit.version>1.5.1</archunit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson3.version>3.3.1</jackson3.version>
-    <spring-data-redis.version>4.2.1</spring-data-redis.version>
-    <spring-session.version>4.2.0</spring-session.version>
     <jedis.version>8.0.2</jedis.version>
-    <!-- Redis OM and LangChain4j are built on Jedis 7. -->
-    <jedis7.version>7.5.3</jedis7.version>
-    <redis-om.version>2.0.7</redis-om.version>
-    <!-- With Spring Data Redis 4.1, saveAll of Redis OM finds no Jedis connection. -->
-    <redis-om-spring-boot.version>4.0.0</redis-om-spring-boot.version>
-    <langchain4j-redis.version>1.13.0-beta23</langchain4j-redis.version>
     <redisson.version>4.8.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
     <reactor.version>3.8.7</reactor.version>
-    <!-- What the modules for Quarkus and Micronaut are compiled against. -->
-    <quarkus.version>3.33.2</quarkus.version>
-    <smallrye-config.version>3.16.0</smallrye-config.version>
-    <microprofile-config.version>3.1</microprofile-config.version>
-    <micronaut.version>4.10.15</micronaut.version>
-    <micronaut-test.version>4.10.2</micronaut-test.version>
-    <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>
     <kotlin.version>2.5.0</kotlin.version>
     <testng.version>7.13.0</testng.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jedis-mock.version>1.1.18</jedis-mock.version>
-    <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
-    <!-- Peers in the benchmarks, and their libraries. -->
-    <amqp-client.version>5.39.0</amqp-client.version>
-    <db-scheduler.version>16.12.0</db-scheduler.version>
-    <postgresql.version>42.7.15</postgresql.version>
-    <hikari.version>7.1.0</hikari.version>
-    <jmh.version>1.37</jmh.version>
 
     <!--
       Error Prone's own errors, and those of its warnings that have found bugs in code like this. The
@@ -258,26 +212,6 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>preact</artifactId>
-        <version>${preact.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>uplot</artifactId>
-        <version>${uplot.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.seleniumhq.selenium</groupId>
-        <artifactId>selenium-chrome-driver</artifactId>
-        <version>${selenium.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.deque.html.axe-core</groupId>
-        <artifactId>selenium</artifactId>
-        <version>${axe.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-search</artifactId>
         <version>${project.version}</version>
@@ -296,11 +230,6 @@
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
         <version>${commons-codec.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.locationtech.jts</groupId>
-        <artifactId>jts-core</artifactId>
-        <version>${jts.version}</version>
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
@@ -441,16 +370,6 @@
         <version>${jazzer.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jetbrains.lincheck</groupId>
-        <artifactId>lincheck</artifactId>
-        <version>${lincheck.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.lettuce</groupId>
         <artifactId>lettuce-core</artifactId>
         <version>${lettuce.version}</version>
@@ -489,11 +408,6 @@
         <groupId>com.google.code.findbugs</groupId>
         <artifactId>jsr305</artifactId>
         <version>3.0.2</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -8,7 +8,7 @@ updates:
       patches:
         update-types: [patch]
     ignore:
-      # Tests pin older lines of these on purpose: see the properties of pom.xml.
+      # Tests pin older lines of these on purpose: see the properties of the POMs.
       - dependency-name: 'org.junit*'
         update-types: ['version-update:semver-major', 'version-update:semver-minor']
       - dependency-name: 'org.springframework*'
@@ -27,7 +27,7 @@ updates:
       # SOFAJRaft needs this line.
       - dependency-name: 'com.lmax:disruptor'
         update-types: ['version-update:semver-major']
-  # The checks of the console's JavaScript. The libraries that it serves are WebJars, in pom.xml.
+  # The checks of the console's JavaScript. The libraries that it serves are WebJars, in its pom.xml.
   - package-ecosystem: npm
     directory: /extensions/console
     schedule:

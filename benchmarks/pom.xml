@@ -18,6 +18,8 @@
     <java21.phase>validate</java21.phase>
     <!-- Programs to run, not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+
+    <jmh.version>1.37</jmh.version>
   </properties>
 
   <dependencies>
@@ -62,6 +64,7 @@
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
+      <version>${jmh.version}</version>
     </dependency>
   </dependencies>
 

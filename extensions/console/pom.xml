@@ -14,6 +14,12 @@
   <name>Mini-Redis console</name>
   <description>The server's console in a browser: keys, queues, indexes and a command line.</description>
 
+  <properties>
+    <!-- CVE-2026-22028 affects 10.26.5 to 10.28.1, and there is no newer WebJar. -->
+    <preact.version>10.26.4</preact.version>
+    <uplot.version>1.6.30</uplot.version>
+  </properties>
+
   <dependencies>
     <!-- The program brings the server: this one, or mini-redis-embedded. -->
     <dependency>
@@ -28,11 +34,13 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
+      <version>${preact.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
+      <version>${uplot.version}</version>
       <scope>runtime</scope>
     </dependency>
 

@@ -17,6 +17,8 @@
   <properties>
     <!-- The classes of Lucene are Java 21. -->
     <java21.phase>validate</java21.phase>
+
+    <jts.version>1.20.0</jts.version>
   </properties>
 
   <dependencies>
@@ -49,6 +51,7 @@
     <dependency>
       <groupId>org.locationtech.jts</groupId>
       <artifactId>jts-core</artifactId>
+      <version>${jts.version}</version>
     </dependency>
 
     <dependency>

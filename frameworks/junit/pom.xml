@@ -21,6 +21,15 @@
     <japicmp.skip>false</japicmp.skip>
     <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
     <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
+
+    <!-- Our extension is also tested with it. Spring Boot 4 brings its own, by its BOM. -->
+    <junit6.version>6.1.3</junit6.version>
+    <!-- What this module is tested with beside the newest ones. -->
+    <junit-baseline.version>5.12.2</junit-baseline.version>
+    <!-- The platform of JUnit 5.10. -->
+    <junit-older.version>1.10.3</junit-older.version>
+    <netty41.version>4.1.142.Final</netty41.version>
+    <lettuce6.version>6.6.0.RELEASE</lettuce6.version>
   </properties>
 
   <dependencyManagement>

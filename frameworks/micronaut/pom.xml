@@ -18,6 +18,11 @@
     <!-- Its tests are in integration-tests/applications/micronaut. -->
     <slow-and-external.phase>none</slow-and-external.phase>
     <japicmp.skip>false</japicmp.skip>
+
+    <!-- What this module is compiled against. -->
+    <micronaut.version>4.10.15</micronaut.version>
+    <micronaut-test.version>4.10.2</micronaut-test.version>
+    <jakarta-inject.version>2.0.1</jakarta-inject.version>
   </properties>
 
   <dependencies>

@@ -18,6 +18,11 @@
     <!-- Its tests are in integration-tests/applications/quarkus. -->
     <slow-and-external.phase>none</slow-and-external.phase>
     <japicmp.skip>false</japicmp.skip>
+
+    <!-- What this module is compiled against. -->
+    <quarkus.version>3.33.2</quarkus.version>
+    <smallrye-config.version>3.16.0</smallrye-config.version>
+    <microprofile-config.version>3.1</microprofile-config.version>
   </properties>
 
   <dependencies>

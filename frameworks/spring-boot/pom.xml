@@ -22,6 +22,8 @@
     <japicmp.skip>false</japicmp.skip>
     <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
     <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
+
+    <jedis6.version>6.0.0</jedis6.version>
   </properties>
 
   <dependencyManagement>

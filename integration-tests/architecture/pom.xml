@@ -18,6 +18,8 @@
     <!-- Only tests live here. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+
+    <archunit.version>1.5.1</archunit.version>
   </properties>
 
   <dependencies>
@@ -125,6 +127,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -18,6 +18,8 @@
     <!-- Only tests live here. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
   </properties>
 
   <dependencies>

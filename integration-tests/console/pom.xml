@@ -18,6 +18,9 @@
     <!-- Only tests live here. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+
+    <selenium.version>4.55.0</selenium.version>
+    <axe.version>4.11.1</axe.version>
   </properties>
 
   <dependencies>
@@ -70,12 +73,14 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
+      <version>${selenium.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Only for its copy of axe.min.js. -->
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
+      <version>${axe.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

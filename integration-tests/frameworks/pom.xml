@@ -20,6 +20,13 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- LangChain4j writes the numbers of a query in the default locale. -->
     <hostile-locale.flags />
+
+    <!-- Redis OM and LangChain4j are built on Jedis 7. -->
+    <jedis7.version>7.5.3</jedis7.version>
+    <redis-om.version>2.0.7</redis-om.version>
+    <!-- With Spring Data Redis 4.1, saveAll of Redis OM finds no Jedis connection. -->
+    <redis-om-spring-boot.version>4.0.0</redis-om-spring-boot.version>
+    <langchain4j-redis.version>1.13.0-beta23</langchain4j-redis.version>
   </properties>
 
   <dependencyManagement>

@@ -22,6 +22,8 @@
     <reuseForks>false</reuseForks>
     <!-- For Protocol Buffers, and for Lincheck, whose threads spin if they see several processors. -->
     <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow -XX:+EnableDynamicAgentLoading -XX:ActiveProcessorCount=1</module.jvm.flags>
+
+    <lincheck.version>3.7</lincheck.version>
   </properties>
 
   <dependencies>
@@ -83,6 +85,7 @@
     <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
       <artifactId>lincheck</artifactId>
+      <version>${lincheck.version}</version>
       <scope>test</scope>
       <!-- It brings several versions of these, or others than the server has. -->
       <exclusions>

@@ -17,6 +17,8 @@
   <!-- The tests of all modules may use this one, so it must depend on none of them. -->
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+
+    <opentest4j.version>1.3.0</opentest4j.version>
   </properties>
 
   <dependencies>

@@ -15,6 +15,10 @@
   <packaging>pom</packaging>
   <description>The libraries of Applications.java.</description>
 
+  <properties>
+    <spring-session.version>4.2.0</spring-session.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.redisson</groupId>

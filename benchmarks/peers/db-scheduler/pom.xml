@@ -15,6 +15,12 @@
   <packaging>pom</packaging>
   <description>db-scheduler, with a connection pool and the driver of PostgreSQL.</description>
 
+  <properties>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <hikari.version>7.1.0</hikari.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.github.kagkarlsson</groupId>

@@ -15,6 +15,10 @@
   <packaging>pom</packaging>
   <description>The Java client of RabbitMQ.</description>
 
+  <properties>
+    <amqp-client.version>5.39.0</amqp-client.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.rabbitmq</groupId>
