@@ -94,6 +94,7 @@
     <!-- The one that this Micrometer is built with. -->
     <prometheus.version>1.10.0</prometheus.version>
     <lucene.version>10.6.1</lucene.version>
+    <!-- Search uses it, and the libraries of some tests bring older versions. -->
     <commons-codec.version>1.23.0</commons-codec.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -122,47 +123,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <jedis-mock.version>1.1.18</jedis-mock.version>
 
-    <!--
-      Error Prone's own errors, and those of its warnings that have found bugs in code like this. The
-      rest of its warnings is off, so that nothing scrolls by that nobody acts on.
-    -->
-    <errorprone.flags>
-      -XepExcludedPaths:.*/generated-sources/.* -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode
-      -Xep:AmbiguousMethodReference:ERROR -Xep:ArgumentSelectionDefectChecker:ERROR
-      -Xep:ArrayAsKeyOfSetOrMap:ERROR -Xep:AssertEqualsArgumentOrderChecker:ERROR
-      -Xep:AssertionFailureIgnored:ERROR -Xep:BadComparable:ERROR
-      -Xep:BigDecimalEquals:ERROR -Xep:BoxedPrimitiveConstructor:ERROR
-      -Xep:BoxedPrimitiveEquality:ERROR -Xep:ByteBufferBackingArray:ERROR
-      -Xep:CatchAndPrintStackTrace:ERROR -Xep:CatchFail:ERROR -Xep:ClassCanBeStatic:ERROR
-      -Xep:ClassNewInstance:ERROR -Xep:CollectionUndefinedEquality:ERROR -Xep:DefaultCharset:ERROR
-      -Xep:DoubleCheckedLocking:ERROR -Xep:EmptyBlockTag:ERROR -Xep:EmptyCatch:ERROR
-      -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:EqualsUsingHashCode:ERROR
-      -Xep:FallThrough:ERROR -Xep:Finalize:ERROR -Xep:Finally:ERROR -Xep:FloatCast:ERROR
-      -Xep:FloatingPointLiteralPrecision:ERROR -Xep:FutureTransformAsync:ERROR
-      -Xep:InconsistentHashCode:ERROR -Xep:IncrementInForLoopAndHeader:ERROR
-      -Xep:InputStreamSlowMultibyteRead:ERROR -Xep:InstanceOfAndCastMatchWrongType:ERROR
-      -Xep:InvalidBlockTag:ERROR -Xep:InvalidInlineTag:ERROR
-      -Xep:InvalidLink:ERROR -Xep:InvalidParam:ERROR -Xep:InvalidThrows:ERROR
-      -Xep:InvalidThrowsLink:ERROR -Xep:IterableAndIterator:ERROR -Xep:LockNotBeforeTry:ERROR
-      -Xep:LockOnNonEnclosingClassLiteral:ERROR -Xep:LogicalAssignment:ERROR
-      -Xep:MathAbsoluteNegative:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingFail:ERROR
-      -Xep:MissingOverride:ERROR -Xep:ModifiedButNotUsed:ERROR
-      -Xep:ModifyCollectionInEnhancedForLoop:ERROR -Xep:MultipleUnaryOperatorsInMethodCall:ERROR
-      -Xep:NarrowCalculation:ERROR
-      -Xep:NonOverridingEquals:ERROR -Xep:NullOptional:ERROR -Xep:NullableConstructor:ERROR
-      -Xep:NullablePrimitive:ERROR -Xep:ObjectToString:ERROR
-      -Xep:OptionalNotPresent:ERROR -Xep:OverrideThrowableToString:ERROR -Xep:Overrides:ERROR
-      -Xep:ProtectedMembersInFinalClass:ERROR -Xep:ReachabilityFenceUsage:ERROR
-      -Xep:ReturnFromVoid:ERROR -Xep:SameNameButDifferent:ERROR
-      -Xep:StaticAssignmentInConstructor:ERROR -Xep:StaticGuardedByInstance:ERROR
-      -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR
-      -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreeLetterTimeZoneID:ERROR
-      -Xep:ToStringReturnsNull:ERROR -Xep:TypeParameterShadowing:ERROR -Xep:UndefinedEquals:ERROR
-      -Xep:UnescapedEntity:ERROR -Xep:UnrecognisedJavadocTag:ERROR -Xep:UnsafeFinalization:ERROR
-      -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:UnusedMethod:ERROR
-      -Xep:UnusedNestedClass:ERROR -Xep:UnusedVariable:ERROR -Xep:VariableNameSameAsType:ERROR
-      -Xep:WaitNotInLoop:ERROR
-    </errorprone.flags>
+    <!-- The profile full reads errorprone.flags from .mvn/errorprone.properties. -->
     <errorprone.test.flags>${errorprone.flags}</errorprone.test.flags>
     <nullaway.flags>
       -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.miniredis
@@ -799,6 +760,25 @@
           </plugins>
         </pluginManagement>
         <plugins>
+          <!-- Not an @file of Error Prone: javac splits a plugin's arguments at the spaces of a path. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <configuration>
+              <files>
+                <file>${maven.multiModuleProjectDirectory}/.mvn/errorprone.properties</file>
+              </files>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-clean-plugin</artifactId>
             <executions>
