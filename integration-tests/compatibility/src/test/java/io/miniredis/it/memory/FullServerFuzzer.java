@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
  * ordinary client is disconnected, or two rewrites in a row do not succeed.
  */
 final class FullServerFuzzer {
-  /** The longest wait for memory that docs/reference/memory.md allows. */
+  /** The longest wait for memory that docs/guides/memory.md allows. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);
