@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests docs/guides/cluster-unequal-members.md with members that have their own heaps and clocks.
+ * Tests what docs/guides/members.md and high-availability.md promise about members that have their
+ * own heaps and clocks.
  */
 @Tag("slow")
 class UnequalMembersTest {

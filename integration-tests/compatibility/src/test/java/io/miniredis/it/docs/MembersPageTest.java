@@ -49,10 +49,12 @@ class MembersPageTest {
             "The example",
             "List the members",
             "Choose the leader",
-            "Replace a member",
             "Replace a disk",
+            "Replace a member",
             "Add members",
-            "Remove members");
+            "Remove members",
+            "Members with unequal memory", // these two: UnequalMembersPageTest
+            "Change the heap");
   }
 
   @Test

@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of {@code docs/guides/cluster-unequal-members.md}. */
+/** The procedures for unequal memory of {@code docs/guides/members.md}. */
 @Tag("external")
 class UnequalMembersPageTest {
-  private static final DocPage PAGE = DocPage.of("guides/cluster-unequal-members.md");
+  private static final DocPage PAGE = DocPage.of("guides/members.md");
 
   @TempDir Path directory;
 
   @Test
   void theLimitOfTheGroupRisesWithTheHeapOfItsSmallestMember() {
     try (PageShell shell = new PageShell(directory)) {
-      String start = shell.run(PAGE.blocks("Memory").get(0));
+      String start = shell.run(PAGE.block("Members with unequal memory"));
       long small = field(shell, 7002, "jvm_heap_limit");
       assertThat(start).contains("cluster_memory_limit:" + small);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that all members of a group use the same time, as docs/guides/cluster-unequal-members.md
+ * Tests that all members of a group use the same time, as docs/guides/high-availability.md
  * describes.
  */
 @Tag("slow")
