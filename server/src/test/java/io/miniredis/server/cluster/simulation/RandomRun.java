@@ -24,6 +24,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * The run of one seed: clients, an operator and faults act concurrently, followed by the recovery
  * and the final checks.
+ *
+ * <p>The checks make these exemptions:
+ *
+ * <ul>
+ *   <li>A command without a reply, or whose error says that the outcome is unknown, may or may not
+ *       take effect. A client cannot know either.
+ *   <li>During the faults, any command may fail or wait. Progress is checked afterwards, and under
+ *       single faults. Overlapping faults can cost the majority.
+ *   <li>A node that is cut off may accept a revoked password, and another shard may then serve
+ *       data. It cannot know of the revocation. It must disconnect those clients later.
+ *   <li>A member with an empty disk accepts the users of its files until it has caught up. It has
+ *       no others, and serves no data.
+ *   <li>Files do not change and no disk is wiped before the bootstrap. The first start needs all
+ *       members, with the same users.
+ *   <li>Only one clock is wrong at a time. The majority's time is right by definition.
+ *   <li>Leases, delays and timeouts may be off by 5 ms, or by a second once a clock has been wrong.
+ *       Clocks that differ by less count as agreeing.
+ *   <li>Where timers change keys, only a state that has lasted is compared. Two members are not
+ *       read at the same instant.
+ *   <li>A group's data is corrupted at most once, and the run overwrites that key if no majority
+ *       agrees with the leader. The server leaves that decision to the operator.
+ *   <li>A group that has shrunk to two members gets a third before the checks of failover. Two
+ *       members tolerate no fault.
+ *   <li>A deposed leader may still claim a slot. It can commit nothing.
+ *   <li>The alarms {@code stalled} and {@code unreachable} may be logged at any time, and other
+ *       alarms from the first fault or removal that explains them. Most faults can cause these two.
+ *       No alarm may remain after the recovery.
+ * </ul>
  */
 final class RandomRun {
   private static final int FAULTS_MILLIS = 45_000;
