@@ -5,10 +5,13 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sees each put of a client before it is sent, and may change or refuse it, for example to add a
- * tenant or a trace. It also sees the {@linkplain Put#isGather children of a gather}.
+ * tenant or a trace. It also sees the {@linkplain Put#isGather children of a gather}. For those it
+ * may set the group, the priority and headers; any other option makes the parent dead. If it sets
+ * the parent's own group, the children inherit that as usual, so it does not make them run one by
+ * one.
  *
  * <pre>{@code
- * queues.interceptPuts(put -> put.withOptions(put.options().header("tenant", tenant())).send());
+ * queues.interceptPuts(put -> put.withOptions(put.options().withHeader("tenant", tenant())).send());
  * }</pre>
  *
  * <p>The interceptors of a client form a chain, in the order in which they were added.

@@ -120,7 +120,13 @@ public final class QueueOptions {
   /**
    * Sets the number of jobs of one {@linkplain PutOptions#withGroup(String) job group} above which
    * its puts wait, while those of other groups go on. A job's puts into its own group, and the
-   * children of a gather, count but never wait.
+   * children of a gather, count but never wait. A put is the job's own if it is made in the thread
+   * of its handler, in its steps, or in the thread that has last fetched it with {@code get}.
+   *
+   * <p>To keep their order, a client sends the puts of a group one at a time. It reads the limit
+   * with Q.INFO; without that permission, concurrent puts can overtake each other when a group
+   * first fills up. Up to eight full groups wait on a connection each. Any others poll, twice a
+   * second or, with more than 500 of them, less often.
    *
    * @param jobs 0 for no limit
    */

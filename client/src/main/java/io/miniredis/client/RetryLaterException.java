@@ -46,7 +46,8 @@ public class RetryLaterException extends RuntimeException {
    * Returns an exception that also pauses the job's queue for all workers, as after an HTTP 429.
    * This worker starts no further job of the queue: those that it has fetched go back without using
    * an attempt, unless the queue has no lease. Running jobs finish, and the workers of other
-   * clients may still start those that they have fetched.
+   * clients may still start those that they have fetched. The same holds for a pause through {@link
+   * QueueAdmin} of the same client, from any thread.
    *
    * @param duration in whole milliseconds; at most 100 years. Unless it is positive, nothing is
    *     paused

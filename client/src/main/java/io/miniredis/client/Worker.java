@@ -64,6 +64,15 @@ public interface Worker extends AutoCloseable {
    * handler. The handler is interrupted only when all of its jobs are cancelled, lost or out of
    * time.
    *
+   * <p>The worker's time limit applies to each call. That of the queue or the job also includes the
+   * wait for the batch, and repeated calls. Leases are renewed while a batch fills and runs. Job
+   * groups and the queue's limits count jobs; if they keep a batch from filling, it starts after
+   * {@code maxWait}. Jobs that were fetched before a pause still run, unless this client has paused
+   * the queue. Without a lease, a batch that throws is not repeated.
+   *
+   * <p>{@link WorkerBuilder#onDead} is called for each dead job, after its batch. In the metrics,
+   * each job counts once, with the duration of its batch.
+   *
    * @param maxSize the maximum number of jobs in a call, from 1 to 10,000
    * @param maxWait from zero to 30 minutes; it counts toward the time limit of the queue
    * @throws IllegalStateException if the client has a {@link JobInterceptor} that is no {@link

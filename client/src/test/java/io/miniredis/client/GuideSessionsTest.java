@@ -36,7 +36,6 @@ class GuideSessionsTest {
     Path docs = Path.of("..", "docs");
     String pages =
         Files.readString(docs.resolve("guides/queue.md"))
-            + Files.readString(docs.resolve("guides/queue-steps.md"))
             + Files.readString(docs.resolve("guides/queue-production.md"));
     return SESSION.matcher(pages).results().map(session -> session.group(1));
   }

@@ -44,7 +44,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *       for the last callback, after which their work gets its {@link Fate}. A put that has no
  *       order to keep does not wait: it is sent directly, if the server takes it promptly. Nor does
  *       a value, whose caller must learn of a failure: it is sent as without the outbox.
- *   <li>If that fate is unknown, the put is sent as without the outbox.
+ *   <li>If that fate is unknown, the put is sent as without the outbox, after the rows that its
+ *       transaction has stored for the same job group or job. With auto-commit on, the statements
+ *       commit. With it off, Hikari is known to roll them back, also behind lazy connections or a
+ *       routing DataSource. The fate is unknown with another pool or wrapper, an unknown
+ *       transaction manager or version of Spring, open-in-view, and on H2 with JPA or a
+ *       transaction's own isolation level.
  * </ul>
  *
  * <p>After a transaction in another database, a put is also sent directly. If that fails and the
