@@ -37,6 +37,27 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *
  * <p>Only JUnit Jupiter runs this annotation. On a class of another engine, such as a Kotest spec,
  * it fails the test run.
+ *
+ * <h2>Lifecycle</h2>
+ *
+ * <ul>
+ *   <li>A server that a test has taken down is brought up for the next test. A stopped one is
+ *       replaced by a new {@code MiniRedis} on the same port.
+ *   <li>Without {@code PER_CLASS}, the constructor runs after the reset, and with {@code scope =
+ *       METHOD} it receives its test's server. Both require JUnit 5.12 and no Spring context;
+ *       otherwise use {@code @BeforeEach}.
+ *   <li>{@code @AfterAll} finds the baseline of its class, with an empty journal.
+ *   <li>A baseline that a test sets ends with that test. One from {@code @BeforeAll} also holds for
+ *       later classes on that server.
+ *   <li>A {@link MiniRedisExtension} in an instance field starts after the constructor. In Kotlin,
+ *       a static field is a {@code @JvmField} in the companion object.
+ *   <li>A {@code @Nested} class with a different Spring context has a different server, without the
+ *       data from the enclosing {@code @BeforeAll}. Spring Boot 4.2 also does this under
+ *       {@code @SpringBootTest(classes = ...)}.
+ *   <li>After {@code @DirtiesContext}, the new context has a new server and baseline. A running
+ *       class keeps its own baseline only if it has a {@code @BeforeAll} method that takes
+ *       parameters or is not static.
+ * </ul>
  */
 @Target({ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

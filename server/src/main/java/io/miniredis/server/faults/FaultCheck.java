@@ -17,6 +17,13 @@ package io.miniredis.server.faults;
  *
  * <p>A fault need not fire if it is {@linkplain FaultScope#optional optional} or has a {@linkplain
  * FaultScope#probability probability} below 1, or if its {@link Fault#hits} have been read.
+ *
+ * <p>The integrations close their check after {@code @AfterEach}. If the test has already failed or
+ * was aborted, it only adds a suppressed exception. It does not cover faults from {@code
+ * TEST.FAULT}, a fault from {@code @BeforeAll} that stays active because of {@code reset = false},
+ * or one that another thread sets while several tests use the server at once. Under Spring,
+ * {@code @TestExecutionListeners} without {@code MERGE_WITH_DEFAULTS} turns it off for classes
+ * without {@code @MiniRedisTest}.
  */
 public interface FaultCheck extends AutoCloseable {
   /**

@@ -3,12 +3,9 @@ package io.miniredis.junit.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisClient;
-import io.miniredis.junit.MiniRedisClusterExtension;
 import io.miniredis.junit.MiniRedisExtension;
-import io.miniredis.junit.MiniRedisReplicationGroupExtension;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
 import org.junit.jupiter.api.AfterAll;
@@ -22,8 +19,8 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /**
- * The examples of docs/getting-started/switching.md. Those with fixed ports are compiled, but do
- * not run.
+ * The recipes of docs/getting-started/switching.md. Those with fixed ports are compiled, but do not
+ * run.
  */
 class SwitchingTest {
   @RegisterExtension
@@ -110,34 +107,4 @@ class SwitchingTest {
 
   @MiniRedisTest(port = 6379, config = "maxmemory 128M")
   abstract static class FromEmbeddedRedisWithTheAnnotation {}
-
-  abstract static class OnFixedPorts {
-    @RegisterExtension
-    static final MiniRedisClusterExtension cluster =
-        MiniRedisClusterExtension.builder().masters(3).ports(7000, 7001, 7002).build();
-
-    @RegisterExtension
-    static final MiniRedisReplicationGroupExtension sentinels =
-        MiniRedisReplicationGroupExtension.builder().sentinelPorts(26379, 26380, 26381).build();
-
-    abstract void runTests();
-
-    void cluster() {
-      try (EmbeddedCluster cluster =
-          MiniRedis.cluster(3).replicas(1).ports(7000, 7001, 7002, 7003, 7004, 7005).start()) {
-        runTests(); // the masters are on 7000 to 7002
-      }
-    }
-
-    void replicationGroup() {
-      try (EmbeddedReplicationGroup group =
-          MiniRedis.replicationGroup(3)
-              .ports(6379, 6380, 6381)
-              .sentinelPorts(26379, 26380, 26381)
-              .masterName("mymaster")
-              .start()) {
-        runTests(); // the master is on 6379
-      }
-    }
-  }
 }
