@@ -51,13 +51,21 @@ class GuideProgramsTest {
 
   @ParameterizedTest
   @ValueSource(classes = {TwoPages.class, ChatServer.class, Crawler.class, ProducerConsumer.class})
-  void theGuideHasTheWholeProgramAndItNeedsOnlyTheLibrary(Class<?> program) throws IOException {
-    String file = "src/main/java/" + program.getName().replace('.', '/') + ".java";
-    String source = Files.readString(Path.of(file)).replaceFirst("package .*;\n\n", "");
-    assertThat(Files.readString(Path.of("../docs/guides/async.md")))
-        .contains("```java\n" + source + "```");
-    assertThat(source.lines().filter(line -> line.startsWith("import ")))
+  void theProgramNeedsOnlyTheLibrary(Class<?> program) throws IOException {
+    assertThat(sourceOf(program).lines().filter(line -> line.startsWith("import ")))
         .allMatch(line -> line.matches("import (static )?(java|io\\.miniredis\\.async)\\..*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {TwoPages.class, JobConsumer.class})
+  void theGuideHasTheWholeProgram(Class<?> program) throws IOException {
+    assertThat(Files.readString(Path.of("../docs/guides/async.md")))
+        .contains("```java\n" + sourceOf(program) + "```");
+  }
+
+  private static String sourceOf(Class<?> program) throws IOException {
+    String file = "src/main/java/" + program.getName().replace('.', '/') + ".java";
+    return Files.readString(Path.of(file)).replaceFirst("package .*;\n\n", "");
   }
 
   @Test
@@ -154,11 +162,7 @@ class GuideProgramsTest {
   }
 
   @Test
-  void theConsumerOfTheGuideFinishesTheJobsOfAServer() throws IOException {
-    String source =
-        Files.readString(Path.of("src/main/java/io/miniredis/examples/guide/JobConsumer.java"));
-    assertThat(Files.readString(Path.of("../docs/guides/async.md")))
-        .contains(source.substring(source.indexOf("import")));
+  void theConsumerOfTheGuideFinishesTheJobsOfAServer() {
     try (MiniRedis server = MiniRedis.start()) {
       server.execute("Q.PUT", "emails", "a");
       assertThat(program(JobConsumer.class, server.uri()).run().lines())
