@@ -16,7 +16,7 @@ PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "durable", 
              "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup", "startup")
 IDLE_SECONDS = 3
-PAGES, CHARTS = "docs/*/*.md", ROOT / "docs/images/charts"
+PAGES, CHARTS = ("README.md", "docs/*/*.md"), ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)
 
 
@@ -142,11 +142,15 @@ def publish(benchmark, figures):
     require_markers(marked)
     if hasattr(benchmark.module, "CHART"):
         charts.draw(benchmark.module.CHART, figures, CHARTS / f"{benchmark.name}.svg")
-    for page in ROOT.glob(PAGES):
+    for page in pages():
         old = page.read_text()
         new = MARKED.sub(lambda match: match[1] + marked[match[2]] + match[3] if match[2] in marked else match[0], old)
         if new != old:
             page.write_text(new)
+
+
+def pages():
+    return [page for pattern in PAGES for page in ROOT.glob(pattern)]
 
 
 def gallery():
@@ -157,5 +161,5 @@ def gallery():
 
 
 def require_markers(names):
-    if unplaced := set(names) - {match[2] for page in ROOT.glob(PAGES) for match in MARKED.finditer(page.read_text())}:
+    if unplaced := set(names) - {match[2] for page in pages() for match in MARKED.finditer(page.read_text())}:
         raise Failure(f"no page has a marker for {', '.join(unplaced)}")
