@@ -26,9 +26,28 @@ import org.jspecify.annotations.Nullable;
  * ticks, and 0 stands for none. The queue is that of argument 1, unless {@code apply} takes the
  * index of a {@code key}.
  *
- * <p>To add an operation, register a constant here. One whose arguments are a job, a job and a
- * time, or a number takes a single statement; any other needs a subclass of {@link QueueOperation}.
- * docs/internals/queue.md has an example, and {@link CommandOperations} the changes that are not
+ * <p>To add an operation, write the change as a package-private method of {@link QueueValue}, and
+ * register a constant here, whose usage names the arguments in the log. One whose arguments are a
+ * job, a job and a time, a group or a number takes a single statement, as {@link #EXTEND} does. Any
+ * other needs a subclass of {@link QueueOperation}, such as {@link Progress}.
+ *
+ * <ul>
+ *   <li>The result must depend only on the queue and the logged arguments. The parameter {@code
+ *       now} is each server's own tick: pass it on to the timer wheel, but never compute a due time
+ *       from it, or store it. If a job becomes ready or dead, get it from {@code loggedNow}.
+ *   <li>Call {@code jobs.beforeChange(job)} before you set a field of a job, so that a running
+ *       snapshot saves the job first. Leaving a list includes that.
+ *   <li>New state must be saved. Make it a {@link JobAttribute} of a job or a {@link QueueEntry} of
+ *       the queue, pass it to the visitor in {@code show} and {@code walk}, and restore it in
+ *       {@code QueueJobs.attribute} or {@code QueueBuilder.entry}. If it contains a tick, shift
+ *       that in {@link ShiftedQueueBuilder}. Count its heap in {@code bytes}. Add a row to
+ *       QueueDigestTest, and a command to the fixtures' dataset.redis.
+ *   <li>It needs a feature version: override {@code featureVersion}, apply it only if {@code
+ *       call.hasFeatures}, and write shared-formats.tsv again. {@link GroupOperations} has
+ *       examples. Never change what an existing operation does, since old logs have it.
+ * </ul>
+ *
+ * <p>docs/internals/queue.md has the design, and {@link CommandOperations} the changes that are not
  * logged as {@code Q.APPLY}.
  */
 public final class QueueOperations {
