@@ -10,6 +10,9 @@ and the range of these rounds. The CPU time is that of the whole process, with c
 Resident memory is read after the last round.
 
 Needs node, npm and Maven, which install the clients once. All programs together take about 10 minutes; --programs runs fewer.
+
+A server counts as warm after 64,000 to 400,000 operations, depending on the program. On Lettuce, the threads share a
+connection, which pipelines their commands.
 """
 import contextlib, statistics, typing
 

@@ -10,6 +10,9 @@ and acknowledged in three round trips, on Redis in a stream. The groups take tur
 with the kernel, garbage collection, snapshots and rewrites, but without JIT compilation.
 
 Before that, one client writes 100 bytes to each new group from the moment when it has a leader, to show how it warms up.
+
+The CPU time is the mean of the rounds, and includes work that follows a round, such as a snapshot. The percentiles of jobs
+are those of one command. Values of 1 MB are not measured with 500 clients. Of etcd's settings, only the storage quota is raised.
 """
 import contextlib, random, re, statistics, time
 

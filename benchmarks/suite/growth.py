@@ -4,6 +4,8 @@ One server at a time is filled to each size, with strings of 50 bytes to 7.5 KB 
 At each size, one client sends pipelines of each command to other keys, and a second one reads a key every 2 ms to
 find the longest stall. The CPU times of commands include the collector, but not the JIT compiler. The server is then stopped with a
 final snapshot, and started from it. 8 GiB need 14 GiB of memory, and 9 GiB of disk space.
+
+The script builds a hundred small tables, a job is put, taken and acknowledged, and the values of 50 KB expire after 100 ms.
 """
 import contextlib, itertools, multiprocessing, os, pathlib, tempfile, time
 

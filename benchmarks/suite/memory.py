@@ -3,6 +3,8 @@
 A key's bytes are the growth of the live heap after a full collection in Mini-Redis, and of used_memory in Redis.
 Strings have 32 bytes, and their keys 10. Hashes have five fields with values of 10 bytes. Resident memory is read
 before any forced collection, so it includes the JVM itself and uncollected garbage.
+
+Resident memory understates a connection as far as that fits into heap that is resident already.
 """
 from harness import OURS, REDIS
 from harness.builds import programs

@@ -13,6 +13,8 @@ time includes the put of the children, as it does for BullMQ's FlowProducer. Res
 The rows of one large parent are the server's own time for a command, during which it holds the locks of the queues.
 
 Payloads have 100 bytes. Needs node and npm; BullMQ is installed once, as peers/bullmq/package-lock.json lists it.
+
+Streams have no command for a batch, so theirs is a pipeline of XADD.
 """
 import contextlib, json, re, subprocess
 

@@ -11,6 +11,8 @@ Spring AMQP's default prefetch of 250. The build of --before runs its own client
 Our worker fetches and acknowledges jobs in batches. Their mean size is read from the server's count of commands.
 
 BullMQ needs node and npm, db-scheduler needs PostgreSQL, and RabbitMQ needs rabbitmq-server with Erlang's epmd on the PATH.
+
+A job's time includes its fetch, its handler and its acknowledgement. We keep the history of finished jobs; BullMQ removes them.
 """
 import contextlib, re
 

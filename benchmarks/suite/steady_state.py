@@ -7,6 +7,9 @@ reads a key every 2 ms. The collector's figures come from its log, and include t
 It fails after a full collection or an election, if resident memory exceeds twice the data plus 150 MiB, and with
 --snapshots if a single server cannot load its data again. Times never fail it. The peak of the cache varies by a tenth
 with the timing of the collector, so it runs five times, and its median counts.
+
+Sessions have five values of 120 bytes, and the values of the cache shift between 200 bytes and 100 KB.
+`--limit 256 --data 0 --snapshots 1` checks a row of the capacity table in docs/guides/memory.md.
 """
 import concurrent.futures, contextlib, itertools, json, multiprocessing, os, pathlib, random, re, tempfile, time, typing
 

@@ -12,6 +12,9 @@ garbage collection, but without the threads of the JIT compiler. If Mini-Redis a
 A workload is not measured on a server that answers any of its commands with an error, hangs or exits; the last two are
 restarted. The results name each such workload. Each result is saved at once, so --resume can complete a run that was
 interrupted. It also repeats what has failed on Mini-Redis or Redis, and what was measured on a busy machine.
+
+An operation is one command, or one script. The selection omits variants that differ only in size or pipeline depth. Valkey
+is left out where it rejects Redis's dump format, or where a third copy of the data would not fit in memory.
 """
 import concurrent.futures, contextlib, functools, json, os, pathlib, re, shutil, statistics, time
 
