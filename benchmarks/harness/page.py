@@ -1,6 +1,6 @@
 """Measures the published benchmarks, and rewrites their tables and charts in docs/.
 
-All of them take about 90 minutes on 2 idle cores, once everything is built. Each is saved to
+All of them take about 105 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
 Nothing is published from a busy machine, or from a clone with uncommitted changes of its code.
 The build of --before runs in cpu-per-op, embedded-startup and startup, and a server with --before-settings in all
@@ -13,7 +13,7 @@ from .figures import Figures
 
 # The most important ones come first, in case the time runs out.
 PUBLISHED = ("workloads", "applications", "cpu-per-op", "first-try", "durable", "embedded-startup", "memory", "steady-state", "growth", "queue", "queue-durable", "tenants",
-             "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values")
+             "outbox", "outbox-outage", "latency", "startup", "group", "group-distance", "large-values", "wide")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup", "startup")
 IDLE_SECONDS = 3
 PAGES, CHARTS = ("README.md", "docs/*/*.md"), ROOT / "docs/images/charts"

@@ -185,3 +185,9 @@ def tables(figures: Figures) -> str:
                        f"{sum(ratio > 1.5 for ratio in ratios.values())} are above 1.5."),
                       worst_rows(figures, ratios, "The worst rows")]
     return "\n\n".join(parts)
+
+
+def phrases(figures: Figures) -> dict[str, str]:
+    """For the conclusions: the mean and the highest of the multiples for the same commands."""
+    ratios = multiples(figures, of_features=False).values()
+    return {"mean": f"{statistics.geometric_mean(ratios):.2f}", "worst": f"{max(ratios):.1f}"} if ratios else {}
