@@ -277,7 +277,7 @@ public final class LuaState {
   /** The metamethod of a value, or nil. */
   Object metamethod(Object value, LuaString event) {
     LuaTable meta = metatable(value);
-    return meta == null ? NIL : meta.get(event);
+    return meta == null ? NIL : meta.getField(event);
   }
 
   /** The name of a value's type. */

@@ -7,12 +7,23 @@ import java.util.Arrays;
 public final class LuaString implements Comparable<LuaString> {
   public static final LuaString EMPTY = new LuaString(new byte[0]);
 
+  private static final LuaString[] OF_ONE_BYTE = ofOneByte();
+
   final byte[] bytes;
   private int hash;
   private boolean hashed;
 
   private LuaString(byte[] bytes) {
     this.bytes = bytes;
+  }
+
+  private static LuaString[] ofOneByte() {
+    LuaString[] all = new LuaString[1 << Byte.SIZE];
+    for (int b = 0; b < all.length; b++) {
+      all[b] = new LuaString(new byte[] {(byte) b});
+      all[b].luaHash(); // now, since all threads share them
+    }
+    return all;
   }
 
   /** Wraps an array, which must not be changed afterwards. */
@@ -44,6 +55,9 @@ public final class LuaString implements Comparable<LuaString> {
   }
 
   LuaString sub(int from, int to) {
+    if (to - from == 1) {
+      return OF_ONE_BYTE[at(from)];
+    }
     return from == 0 && to == bytes.length ? this : of(bytes, from, to - from);
   }
 

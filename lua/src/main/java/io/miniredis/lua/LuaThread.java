@@ -383,6 +383,10 @@ public final class LuaThread {
     stack[function + i] = value;
   }
 
+  void result(int i, double number) {
+    set(function + i, number);
+  }
+
   // ---- arguments of a type
 
   /** Returns the error about an argument of the wrong type. */
@@ -439,7 +443,7 @@ public final class LuaThread {
   }
 
   public long integer(int i, long otherwise) {
-    return arg(i) == NIL ? otherwise : integer(i);
+    return i > count || stack[function + i] == NIL ? otherwise : integer(i);
   }
 
   public LuaString string(int i) {

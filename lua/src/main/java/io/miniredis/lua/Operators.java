@@ -54,7 +54,8 @@ class Operators {
 
   /** As {@link #index}, for a name that is a constant of the program. */
   Object field(Object table, Object name, Proto p, int pc) {
-    if (table instanceof LuaTable l) {
+    Object holder = table instanceof LuaString ? rt.metamethod(table, Metamethods.INDEX) : table;
+    if (holder instanceof LuaTable l) {
       Object value = l.getField((LuaString) name);
       if (value != NIL || l.meta == null) {
         return value;
