@@ -546,9 +546,10 @@ public final class ListValue extends Value {
 
   /** Gives a node that has no array yet a recycled one, if its first element is long enough. */
   private void reserveIfLong(QuicklistNode node, Slice element) {
-    if (node.bytes.length == 0 && element.length() >= Recycler.MIN_LENGTH) {
+    if (node.count == 0 && element.length() >= Math.max(node.bytes.length, Recycler.MIN_LENGTH)) {
+      long before = node.contentBytes();
       node.reserve(Listpack.sizeOf(element), recycler);
-      heapBytes += node.contentBytes();
+      heapBytes += node.contentBytes() - before;
     }
   }
 
@@ -556,7 +557,7 @@ public final class ListValue extends Value {
     found = null;
     reserveIfLong(node, element);
     long before = node.contentBytes();
-    node.insert(position, element, roomyCapacity());
+    node.insert(node.count == 0 ? node.from : position, element, roomyCapacity());
     heapBytes += node.contentBytes() - before;
     size++;
   }

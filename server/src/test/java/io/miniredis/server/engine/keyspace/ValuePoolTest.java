@@ -233,6 +233,18 @@ class ValuePoolTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"RPUSH # v; LSET # 0 @", "RPUSH # v; LINSERT # BEFORE v @", "SET s @; COPY s #"})
+  void otherWritesTakeItToo(String write) {
+    run("SET # @; SET second @", "other", "a".repeat(LENGTH));
+    List<byte[]> arrays = List.of(arrayOf("other"), arrayOf("second"));
+    run("DEL other second", "", "");
+
+    run(write, "k", "b".repeat(LENGTH - 1000));
+
+    assertThat(arrays.contains(arrayOf("k"))).isTrue();
+  }
+
   @Test
   void aTransactionReturnsTheArraysOfItsArguments() {
     run("SET # @", "k", "a".repeat(LENGTH));
