@@ -74,6 +74,14 @@ def peer_class_path(name):
     return file.read_text()
 
 
+@functools.cache
+def starter_class_path(build):
+    """The class path of a Spring Boot application with the queue's starter of a build."""
+    modules = "client", "frameworks/queue-spring-boot-starter"
+    subprocess.run([build / "bin/build", modules[-1]], check=True)
+    return ":".join([*(str(build / module / "target/classes") for module in modules), peer_class_path("shop")])
+
+
 def library(title, artifact, class_path):
     """The title of a library with its version on a class path, which is text or a list: "Lettuce 7.9.0"."""
     return f"{title} " + re.search(rf"/{artifact}-(\d[\w.-]*?)(\.RELEASE)?\.jar", str(class_path))[1]

@@ -3,6 +3,7 @@ import os, subprocess, time
 
 from . import Failure
 from .builds import output, redis_tool
+from .servers import Process
 
 STRING_SET = b"*3\r\n$3\r\nSET\r\n$10\r\n%010d\r\n$32\r\n" + b"v" * 32 + b"\r\n"
 
@@ -40,7 +41,7 @@ def paced(connection, batch, seconds):
     return times
 
 
-class Driver:
+class Driver(Process):
     """A load generator in another language. It reads a line for each round, and prints operations and seconds."""
 
     def __init__(self, program):

@@ -9,7 +9,29 @@ START_SECONDS = 120
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-class Server:
+class Process:
+    """The CPU time of the program in `self.process`."""
+
+    def cpu(self):
+        """The user and system time of all threads in seconds, from the clock of clock_getcpuclockid(3)."""
+        return time.clock_gettime(~self.process.pid << 3 | 2)
+
+    def warm_cpu(self):
+        """As `cpu`, without JIT compilation, and with the child processes that have ended, such as a rewrite's."""
+        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
+        return self.cpu() - self.compiler_cpu() + (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+
+    def compiler_cpu(self):
+        """The seconds of `cpu` that the current threads of a JVM's JIT compiler have taken."""
+        nanoseconds = 0
+        for thread in pathlib.Path(f"/proc/{self.process.pid}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has just ended
+                if re.match(r"C[12] Compiler", (thread / "comm").read_text()):
+                    nanoseconds += int((thread / "schedstat").read_text().split()[0])
+        return nanoseconds / 1e9
+
+
+class Server(Process):
     """A server process. `with` starts it, waits until it has loaded its data, and kills it at the end."""
 
     def __init__(self, name, program, *settings, port=None, folder=None, patience=START_SECONDS):
@@ -74,24 +96,6 @@ class Server:
     def info(self, field):
         """A field of INFO, as text."""
         return self.client.info(field)
-
-    def cpu(self):
-        """The user and system time of all threads in seconds, from the clock of clock_getcpuclockid(3)."""
-        return time.clock_gettime(~self.process.pid << 3 | 2)
-
-    def warm_cpu(self):
-        """As `cpu`, without JIT compilation, and with the child processes that have ended, such as a rewrite's."""
-        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
-        return self.cpu() - self.compiler_cpu() + (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
-
-    def compiler_cpu(self):
-        """The seconds of `cpu` that the current threads of a JVM's JIT compiler have taken."""
-        nanoseconds = 0
-        for thread in pathlib.Path(f"/proc/{self.process.pid}/task").iterdir():
-            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has just ended
-                if re.match(r"C[12] Compiler", (thread / "comm").read_text()):
-                    nanoseconds += int((thread / "schedstat").read_text().split()[0])
-        return nanoseconds / 1e9
 
     def resident(self, field="VmRSS"):
         """The resident memory in bytes; its peak for "VmHWM"."""

@@ -11,10 +11,10 @@ from its arrival. The build of --before runs its own starter, with the outbox.
 
 Needs PostgreSQL and Maven.
 """
-import contextlib, functools, subprocess, tempfile
+import contextlib, tempfile
 
 from harness import BEFORE, OURS, REDIS, ROOT, conditions, postgres
-from harness.builds import builds, jdk_tool, library, peer_class_path, programs
+from harness.builds import builds, jdk_tool, library, peer_class_path, programs, starter_class_path
 from harness.load import Driver
 from harness.servers import Server
 
@@ -26,7 +26,6 @@ OPTIONS = {
 }
 USES_DISK = True
 DURABLE = "--appendonly", "yes", "--appendfsync", "always"
-MODULES = "client", "frameworks/queue-spring-boot-starter"
 POOLS = {1: 70, 2: 70, 3: 80, 10: 90}  # the load in percent, by the number of connections
 OUTBOX, NO_OUTBOX, WOKEN, IDLE = "with the outbox", "without it", "db-scheduler, woken", "db-scheduler, idle"
 SETTINGS = {
@@ -38,10 +37,8 @@ SETTINGS = {
 SETTINGS[OURS] = SETTINGS[BEFORE] = SETTINGS[OUTBOX]
 
 
-@functools.cache
 def class_path(build):
-    subprocess.run([build / "bin/build", MODULES[-1]], check=True)
-    return ":".join([*(str(build / module / "target/classes") for module in MODULES), peer_class_path("db-scheduler"), peer_class_path("shop")])
+    return f"{starter_class_path(build)}:{peer_class_path('db-scheduler')}"
 
 
 def prepare(options):

@@ -13,7 +13,7 @@
 
   <artifactId>mini-redis-benchmark-shop</artifactId>
   <packaging>pom</packaging>
-  <description>The libraries of Shop.java, beside those of db-scheduler and our own.</description>
+  <description>The libraries of Shop.java and SpringCalls.java, beside those of db-scheduler and our own.</description>
 
   <dependencies>
     <dependency>

@@ -278,7 +278,7 @@ public final class JobLoad {
     }
   }
 
-  private static byte[] command(String... words) {
+  static byte[] command(String... words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(text("*" + words.length + "\r\n"));
     words(out, bytes(words));
