@@ -2,8 +2,10 @@
 
 import asyncio
 import contextvars
+import gc
 import signal
 import threading
+import weakref
 from pathlib import Path
 
 import pytest
@@ -391,3 +393,64 @@ async def test_the_users_of_the_security_guide_run_a_flow(server):
         assert await reports.result(await reports.put("job")) == ["done", "dead"]
     assert server.send("Q.LEN jobs:dead") == 1
     assert server.redis.acl_log() == []
+
+
+async def test_jobs_that_end_together_share_one_acknowledgement(server):
+    queue = server.queue()
+    await queue.put_all(range(100))
+    queue.shutdown()
+
+    async def handle(job):
+        return "a result" if job.payload == 7 else None
+
+    server.send("CONFIG RESETSTAT")
+    await Worker(queue, handle, concurrency=100).run()
+
+    stats = server.redis.info("commandstats")
+    assert stats["cmdstat_q.done"]["calls"] == 2
+    assert [await queue.result(id) for id in "789"] == [None, "a result", None]
+
+
+async def test_a_lost_job_does_not_fail_the_acknowledgement_of_the_others(server, caplog):
+    queue = server.queue()
+    await queue.put_all(range(3))
+    for job in [await queue.get_job() for _ in range(3)]:
+        job.done()
+    server.send("Q.CANCEL jobs 2")
+
+    await queue.join()
+
+    assert [await queue.result(id) for id in "13"] == [None, None]
+    assert all("job 2 " in message for message in caplog.messages)
+    assert "may run again" in caplog.text
+
+
+@pytest.mark.parametrize("error", ["OOM full", "READONLY replica"])
+async def test_a_shared_acknowledgement_outlasts_refusals(server, mini_redis, caplog, error):
+    queue = server.queue()
+    await queue.put_all(range(3))
+    jobs = [await queue.get_job() for _ in range(3)]
+    with mini_redis.faults.on("Q.DONE").error(error):
+        for job in jobs:
+            job.done()
+        await server.until(lambda: caplog.text.count("until the server takes it") == 3)
+
+    await queue.join()
+
+    assert [(await queue.job(id))["deliveries"] for id in "123"] == [1, 1, 1]
+
+
+async def test_a_finished_job_is_freed_without_the_collector(server):
+    queue, leases = server.queue(), weakref.WeakSet()
+    await queue.put_all(range(100))
+
+    async def handle(job):
+        leases.add(job._lease)
+
+    gc.disable()
+    try:
+        async with Worker(queue, handle):
+            await queue.join()
+        assert len(leases) < 50  # a sleeping check may still have the first ones
+    finally:
+        gc.enable()

@@ -97,7 +97,7 @@ class Job(Generic[T]):
                 " the step, and do not keep its suspension from ending the handler, as `except"
                 " BaseException` and return_exceptions=True do"
             )
-        self._lease.end((*self._lease.command("Q.DONE", *result), "REPEATABLE"))
+        self._lease.end(self._lease.done_command(*result))
 
     def _interrupted(self, error: BaseException) -> None:
         """Releases the job, but fails it after asyncio.timeout: it might time out forever."""

@@ -8,6 +8,7 @@ of the worker. docs/reference/worker-rules.md has the rules.
 
 import asyncio
 import contextlib
+import functools
 import math
 import random
 from collections.abc import Callable, Container
@@ -83,6 +84,7 @@ class Leases:
         #: The leases of the handlers that have closed the queue.
         self.closers: set[Lease] = set()
         self._watching = False
+        self._next_batch: list[Lease] = []
 
     def give_back(self, but: Container["Lease"] = ()) -> None:
         """Returns the jobs that have no outcome to the queue, and interrupts their handlers."""
@@ -96,6 +98,36 @@ class Leases:
         if not self._watching:
             self._watching = True
             self.link.background(self._watch)
+
+    def acknowledge(self, lease: "Lease") -> None:
+        """Sends one Q.DONE for all jobs that end without a result in this turn of the loop."""
+        batch = self._next_batch
+        if not batch:
+            self.link.background(lambda: self._send_batch(batch))
+        batch.append(lease)
+
+    async def _send_batch(self, batch: list["Lease"]) -> None:
+        """Makes one attempt. An error may concern any of the jobs, so each then goes on alone."""
+        if batch is self._next_batch:  # it starts again if it is cancelled
+            self._next_batch = []
+        if len(batch) == 1:
+            return await batch[0].finish(batch[0].done_command())
+        ready = [lease for lease in batch if lease.has_nothing_pending()]
+        ids, deliveries = [lease.id for lease in ready], [lease.delivery for lease in ready]
+        command = ("Q.DONE", self.queue, *ids, "DELIVERY", *deliveries, "REPEATABLE")
+        for lease in ready:
+            lease.is_sending = True
+        try:
+            if ready:
+                await self.link.call(*command, patience=0)
+        except Exception:
+            ready = []
+        for lease in ready:
+            lease.drop()
+        for lease in batch:
+            lease.is_sending = False
+            if not lease.ended.done():
+                self.link.background(functools.partial(lease.finish, lease.done_command()))
 
     async def _watch(self) -> None:
         has_warned = False
@@ -149,7 +181,8 @@ class Lease:
         self._no_time = self.link.loop.create_future()  # with the reason not to repeat a store
         self._unwanted = self.link.loop.create_future()  # the outcome no longer waits for work
         self._sent: asyncio.Future[None] | None = None  # what later commands of the queue wait for
-        self._is_sending = False  # its outcome, so the server may know no lease
+        #: Whether its outcome is on the way, so that the server may know no lease.
+        self.is_sending = False
         if millis:
             leases.add(self)
             self._renew_later()
@@ -170,6 +203,13 @@ class Lease:
 
     def command(self, name: str, *words: Any) -> Command:
         return (name, self.queue, self.id, *words, "DELIVERY", self.delivery)
+
+    def done_command(self, *result: Any) -> Command:
+        return (*self.command("Q.DONE", *result), "REPEATABLE")
+
+    def has_nothing_pending(self) -> bool:
+        """Whether `finish` would send an acknowledgement at once, and unchanged."""
+        return not any((self.work, self._stores, self.failed_step, self.fatal, self.ended.done()))
 
     def may_have_expired(self) -> bool:
         return 0 < self.millis <= 1000 * (self.link.loop.time() - self._renewed)
@@ -232,7 +272,10 @@ class Lease:
             self.is_open = False
             if not self.work:
                 self._sent = self.link.expect(barrier)
-            self.link.background(lambda: self._finish(command))
+            if command == self.done_command():
+                self._leases.acknowledge(self)
+            else:
+                self.link.background(lambda: self.finish(command))
 
     def fail(
         self, error: BaseException | str, step: str | None = None, summary: str | None = None
@@ -268,7 +311,7 @@ class Lease:
         self.interrupt(reason)
 
     def lose(self) -> None:
-        if not self.ended.done() and not self._is_sending:
+        if not self.ended.done() and not self.is_sending:
             LOG.warning("%s was cancelled, or has lost its lease", self)
             self.drop()
             self.interrupt("the lease is lost")
@@ -282,7 +325,7 @@ class Lease:
         _resolve(self._sent)
         _resolve(self.ended)
 
-    async def _finish(self, outcome: Command | Callable[[], Command]) -> None:
+    async def finish(self, outcome: Command | Callable[[], Command]) -> None:
         command = outcome() if callable(outcome) else outcome
         while self.work and not self._unwanted.done():
             await asyncio.wait([*self.work, self._unwanted], return_when=asyncio.FIRST_COMPLETED)
@@ -322,7 +365,7 @@ class Lease:
         """Raises NotLeased, DoNotRetry if it cannot succeed, or QueueError on shutdown."""
         attempts = 0
         while not self.ended.done():
-            self._is_sending = ends
+            self.is_sending = ends
             try:
                 return await self.link.call(*command, patience=0)
             except (QueueError, QueueShutDown, TypeError) as error:
@@ -331,7 +374,7 @@ class Lease:
                     message = "%s repeats %s until the server takes it: %s"
                     LOG.warning(message, self, escape(subject), error)
             finally:
-                self._is_sending = False
+                self.is_sending = False
             _resolve(self._sent)
             if self.holder:
                 self.holder.stall()

@@ -348,6 +348,7 @@ class Worker(Generic[T]):
         except asyncio.CancelledError:
             pass
         run.task = None
+        HANDLED.set(None)  # the lease refers to this task, and a cycle would wait for the collector
         lease.release()  # unless it has an outcome
         await lease.idle()  # a thread keeps its slot until it returns
         if timer:
