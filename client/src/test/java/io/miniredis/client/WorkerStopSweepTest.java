@@ -359,7 +359,8 @@ class WorkerStopSweepTest {
 
   private static Set<Thread> clientThreads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().matches("(lettuce|mini-redis-(worker|dns|close)).*"))
+        .filter(
+            thread -> thread.getName().matches("(lettuce|mini-redis-(worker|dns|close|timer)).*"))
         .collect(toSet());
   }
 

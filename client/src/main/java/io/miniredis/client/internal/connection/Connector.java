@@ -98,7 +98,7 @@ final class Connector implements AutoCloseable {
             .socketOptions(socketOptions(seeds))
             .build());
     client.addListener(new CloseWhenLost());
-    delayedExecutor = new DelayedExecutor(resources.eventExecutorGroup());
+    delayedExecutor = new DelayedExecutor(Threads.network("mini-redis-timer"));
   }
 
   /**
@@ -335,6 +335,7 @@ final class Connector implements AutoCloseable {
         client.shutdownAsync(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
     Futures.awaitUninterruptibly(
         resources.shutdown(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS), 2 * limit);
+    Futures.awaitUninterruptibly(delayedExecutor.shutDown(), limit);
   }
 
   /** Closes lost connections, because Lettuce returns their pending commands only then. */

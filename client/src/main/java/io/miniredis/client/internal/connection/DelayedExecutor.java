@@ -1,25 +1,43 @@
 package io.miniredis.client.internal.connection;
 
-import io.netty.util.concurrent.EventExecutorGroup;
-import io.netty.util.concurrent.Future;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs actions after a delay, on the client's own threads. The actions must not block. */
+/**
+ * Runs actions after a delay, on the client's own threads. The actions must not block.
+ *
+ * <p>Most timers are the timeout of one call, and are cancelled at its reply. The JDK's scheduler
+ * wakes a thread only for a new earliest deadline, which the next {@linkplain Ticks tick} usually
+ * precedes. Netty's executors wake one for each timer, and again for its cancellation.
+ */
 public final class DelayedExecutor {
+  private static final int THREADS = 2; // so that one slow callback does not stop the timers
   private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final EventExecutorGroup executors;
+  private final ScheduledThreadPoolExecutor scheduler;
+  private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  DelayedExecutor(EventExecutorGroup executors) {
-    this.executors = executors;
+  DelayedExecutor(ThreadFactory threads) {
+    scheduler =
+        new ScheduledThreadPoolExecutor(THREADS, threads) {
+          @Override
+          protected void terminated() {
+            terminated.complete(null);
+          }
+        };
+    scheduler.setRemoveOnCancelPolicy(true);
+    scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    scheduler.prestartAllCoreThreads(); // the JVM may have none left later
   }
 
   /**
@@ -30,7 +48,7 @@ public final class DelayedExecutor {
   public Runnable after(long nanos, Runnable action) {
     Future<?> scheduled;
     try {
-      scheduled = executors.schedule(action, nanos, TimeUnit.NANOSECONDS);
+      scheduled = scheduler.schedule(action, nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException shutDown) {
       return () -> {};
     }
@@ -61,6 +79,12 @@ public final class DelayedExecutor {
   void close() {
     closed = true;
     atClose.forEach(entry -> runIfPending(entry, entry));
+  }
+
+  /** Drops the timers. The future completes when the running actions have ended. */
+  Future<Void> shutDown() {
+    scheduler.shutdown();
+    return terminated;
   }
 
   /**

@@ -274,7 +274,8 @@ class QueueWorkersStopSweepTest {
 
   private static Set<Thread> clientThreads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().matches("(lettuce|mini-redis-(worker|dns|close)).*"))
+        .filter(
+            thread -> thread.getName().matches("(lettuce|mini-redis-(worker|dns|close|timer)).*"))
         .collect(toSet());
   }
 
