@@ -3,6 +3,7 @@ package io.miniredis.console.api;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,7 +36,22 @@ final class ErrorGroups {
 
   /** An error's line without its ids; empty for a job without an error. */
   static String nameOf(String line) {
-    return line.isEmpty() ? line : ID.matcher(line).replaceAll("#");
+    StringJoiner name = new StringJoiner(" ");
+    for (String word : line.split(" ", -1)) {
+      name.add(mayHaveId(word) ? ID.matcher(word).replaceAll("#") : word);
+    }
+    return name.toString();
+  }
+
+  /** Spares most words the search for {@link #ID}, which tries each kind at each character. */
+  private static boolean mayHaveId(String word) {
+    for (int i = 0; i < word.length(); i++) {
+      char c = word.charAt(i);
+      if (c == '@' || c == '-' || (c >= '0' && c <= '9')) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether an error with this {@linkplain #nameOf name} belongs to a group, or to one line. */

@@ -85,6 +85,11 @@ final class JobFilter {
     return ErrorGroups.nameOf(job.get(3).text());
   }
 
+  /** Like {@link #acceptsError}, for a job of a step. Only a filter needs the name of its error. */
+  boolean acceptsErrorOf(RespValue job) {
+    return (!parameters.has("error") && exceptErrors.isEmpty()) || acceptsError(errorOf(job));
+  }
+
   boolean acceptsError(String name) {
     return (!parameters.has("error") || ErrorGroups.isIn(parameters.text("error"), name))
         && exceptErrors.stream().noneMatch(group -> ErrorGroups.isIn(group, name));

@@ -79,7 +79,7 @@ final class JobScan implements CursorWalk.Visitor {
         found -> {
           List<?> jobs =
               filter.withText(found).stream()
-                  .filter(job -> filter.acceptsError(JobFilter.errorOf(job)))
+                  .filter(filter::acceptsErrorOf)
                   .map(JobScan::target)
                   .toList();
           if (!jobs.isEmpty()) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class RoutingClient implements AutoCloseable {
   private static final String NO_ANSWER = "its leader does not answer";
   private static final List<String> NO_TOUCH = List.of("CLIENT", "NO-TOUCH", "ON");
+  private static final Set<String> ENDS_OF_TRANSACTIONS = Set.of("EXEC", "DISCARD", "UNWATCH");
 
   private final ConsoleServer server;
   private final ConsoleNodes nodes;
@@ -167,7 +168,7 @@ final class RoutingClient implements AutoCloseable {
             isTransaction ? results.get(i) : redirected(own.get(i), results.get(i));
       }
     }
-    if (commands.stream().anyMatch(command -> command.get(0).matches("EXEC|DISCARD|UNWATCH"))) {
+    if (commands.stream().anyMatch(command -> ENDS_OF_TRANSACTIONS.contains(command.get(0)))) {
       transaction = null;
     }
     return List.of(replies);

@@ -2,6 +2,7 @@ package io.miniredis.console.http;
 
 import java.io.IOException;
 import java.io.Writer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,18 +40,16 @@ final class JsonWriter {
 
   private static void string(String text, Writer out) throws IOException {
     out.write('"');
+    int written = 0; // each write takes the writer's lock, so plain characters go together
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        out.append('\\').append(c);
-      } else if (c < ' ') {
-        out.append("\\u00")
-            .append(Character.forDigit(c >> 4, 16))
-            .append(Character.forDigit(c & 15, 16));
-      } else {
-        out.write(c);
+      if (c == '"' || c == '\\' || c < ' ') {
+        out.write(text, written, i - written);
+        out.write(c < ' ' ? "\\u00" + HexFormat.of().toHexDigits((byte) c) : "\\" + c);
+        written = i + 1;
       }
     }
+    out.write(text, written, text.length() - written);
     out.write('"');
   }
 }

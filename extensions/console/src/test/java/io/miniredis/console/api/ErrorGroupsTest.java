@@ -20,6 +20,7 @@ class ErrorGroupsTest {
     "10.0.0.17:54321 refused, #:54321 refused",
     "<Mail at 0x7f3a2c1b9d60> failed with 0x80070005, <Mail at #> failed with 0x80070005",
     "mailbox user7@example.org is full., mailbox # is full.",
+    "' two  ids: a@b.org  abcdefab-aaaa-bbbb-cccc-ddddeeeeffff ', ' two  ids: #  # '",
     "HTTP 503 from Base64Decoder, HTTP 503 from Base64Decoder"
   })
   void idsAreMaskedAndStatusCodesAreNot(String line, String group) {
