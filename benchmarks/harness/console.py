@@ -7,8 +7,6 @@ from typing import Any
 
 from . import Failure
 
-PAGE = 500  # MAX_PAGE_NAMES of the console's bulk-change.js
-
 
 class Console:
     """A signed-in user on one connection."""
@@ -35,8 +33,9 @@ class Console:
         return json.loads(self.post(name, **parameters).splitlines()[-1])
 
     def change_all(self, name: str, field: str, targets: list[Any], **parameters: Any) -> None:
-        """Sends the pages of a bulk action."""
-        pages = (targets[start:start + PAGE] for start in range(0, len(targets), PAGE))
+        """Sends the pages of a bulk action, in the size that the console's bulk-change.js chooses."""
+        size = min(max(len(targets) // 100, 500), 5000)
+        pages = (targets[start:start + size] for start in range(0, len(targets), size))
         changed = sum(self.result(name, **parameters, **{field: page})["changed"] for page in pages)
         if changed != len(targets):
             raise Failure(f"{name} has changed {changed} of {len(targets)}")

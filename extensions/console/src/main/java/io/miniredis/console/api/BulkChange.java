@@ -14,9 +14,13 @@ import java.util.function.Function;
  *
  * <p>Each name counts as {@code changed}, {@code skipped} (it is gone, or no longer the job that
  * was counted), {@code failed} or {@code unknown}. If the node can make no changes at present, the
- * reply is {@code stopped}: the browser must send no further page, which could overtake this one.
+ * reply is {@code stopped}, and may leave out the rest of the page. The browser must then send no
+ * further page, which could overtake this one.
  */
 final class BulkChange {
+  /** An event loop runs a pipeline to its end, so its other clients wait for this many commands. */
+  private static final int COMMANDS_PER_STEP = 500;
+
   private long changed;
   private long skipped;
   private long failed;
@@ -77,8 +81,12 @@ final class BulkChange {
       // The first goes alone, since a replica closes the connection after its refusal.
       RespValue first = request.client().call(commands.get(0));
       count(first);
-      if (!first.text().startsWith("READONLY")) {
-        request.client().pipeline(commands.subList(1, commands.size())).forEach(this::count);
+      boolean goesOn = !first.text().startsWith("READONLY");
+      for (int from = 1; goesOn && from < commands.size(); from += COMMANDS_PER_STEP) {
+        int to = Math.min(from + COMMANDS_PER_STEP, commands.size());
+        request.client().pipeline(commands.subList(from, to)).forEach(this::count);
+        request.exchange().keepAlive();
+        goesOn = !stopped;
       }
     } catch (Refusal refusal) {
       throw refusal.withUnknownOutcome(); // whatever its cause, such as the end of the sign-in

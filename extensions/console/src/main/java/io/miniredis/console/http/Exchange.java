@@ -144,9 +144,11 @@ public final class Exchange {
     long copy = memory.sizeOf(body.size());
     long values = (long) BYTES_PER_VALUE * Math.min(body.size() / 3, JsonReader.MAX_VALUES);
     bodyMemory.resize(COPIES_WHILE_PARSED * copy + values);
-    Parameters parameters = Parameters.of(JsonReader.parse(takeBody()));
-    bodyMemory.resize(COPIES_AFTERWARDS * copy + values);
-    return parameters;
+    Object json = JsonReader.parse(takeBody());
+    // What the estimate leaves over has room for the replies of a bulk action, which is therefore
+    // refused here, and not after its first changes.
+    bodyMemory.resize(COPIES_AFTERWARDS * copy + BYTES_PER_VALUE * JsonReader.countValues(json));
+    return Parameters.of(json);
   }
 
   /** Sends the whole response as JSON. */

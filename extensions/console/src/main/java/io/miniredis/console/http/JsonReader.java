@@ -1,6 +1,7 @@
 package io.miniredis.console.http;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,19 @@ final class JsonReader {
     Object value = reader.value(0);
     reader.require(reader.at == reader.text.length());
     return value;
+  }
+
+  /** The number of values in a result of {@link #parse}, including itself. */
+  static long countValues(@Nullable Object json) {
+    Collection<?> parts =
+        json instanceof Map<?, ?> map
+            ? map.values()
+            : json instanceof List<?> list ? list : List.of();
+    long count = 1;
+    for (Object part : parts) {
+      count += countValues(part);
+    }
+    return count;
   }
 
   private @Nullable Object value(int depth) {

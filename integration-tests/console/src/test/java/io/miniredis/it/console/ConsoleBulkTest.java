@@ -1,5 +1,6 @@
 package io.miniredis.it.console;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -53,6 +54,62 @@ class ConsoleBulkTest extends BrowserTestBase {
     browser.sees("500 of 1,100 done", "Outcome unknown for 500 jobs", "100 not attempted");
     browser.sees("Ready 100");
     assertThat(browser.script("return window.pages")).isEqualTo(2L);
+  }
+
+  @Test
+  void aLargeActionHasLargePagesUnlessThereIsNoRoomForThem() {
+    open("keys");
+
+    assertThat(requestsAndChanges(1100, "null")).isEqualTo(List.of(3L, 1100L));
+    assertThat(requestsAndChanges(100_000, "null")).isEqualTo(List.of(100L, 100_000L));
+    assertThat(requestsAndChanges(600_000, "null")).isEqualTo(List.of(120L, 600_000L));
+    for (String noRoom : List.of("new Refusal('', 503)", "new Refusal('', 413)")) {
+      assertThat(requestsAndChanges(100_000, noRoom)).isEqualTo(List.of(201L, 100_000L));
+    }
+    for (String other :
+        List.of("new Refusal('', 401)", "new OutcomeUnknown(new Refusal('', 503))")) {
+      assertThat(requestsAndChanges(100_000, other)).isEqualTo(List.of(1L, 0L));
+    }
+  }
+
+  /** Runs an action without a server. Each page of over 500 names throws the refusal, if any. */
+  private Object requestsAndChanges(int targets, String refusal) {
+    return browser.script(
+        """
+            const { Refusal, OutcomeUnknown } = await import(new URL('static/core/api.js', location));
+            const { changeAll, NEVER } = await import(new URL('static/ui/bulk-change.js', location));
+            const refusal = %s;
+            let requests = 0;
+            let next = 0;
+            async function change(page) {
+              requests++;
+              if (refusal && page.length > 500) throw refusal;
+              const changed = page.filter(([name]) => name === String(next++)).length;
+              return { changed, skipped: 0, failed: 0, unknown: 0, error: '', stopped: false };
+            }
+            const targets = Array.from({ length: arguments[0] }, (_, i) => [String(i)]);
+            const counts = await changeAll({ change }, targets, NEVER, () => {});
+            return [requests, counts.changed];
+            """
+            .formatted(refusal),
+        targets);
+  }
+
+  @Test
+  void aLargePageRunsInStepsAndEndsAtTheFirstThatTheNodeRefuses() {
+    String names = IntStream.range(0, 1200).mapToObj(i -> "'k" + i + "'").collect(joining(","));
+    String page = "{'names':[" + names + "]}";
+    given("MSET k0 x k500 x k501 x k1199 x");
+    ConsoleSession session = new ConsoleSession(server);
+    session.signIn("{}");
+
+    given("CONFIG SET min-replicas-to-write 1");
+    assertThat(session.post("delete-keys", page).body())
+        .contains("\"failed\":501", "\"stopped\":true");
+
+    given("CONFIG SET min-replicas-to-write 0");
+    assertThat(session.post("delete-keys", page).body())
+        .contains("\"changed\":4", "\"skipped\":1196", "\"stopped\":false");
   }
 
   @Test

@@ -57,11 +57,7 @@ class ConsoleMemoryTest {
   @Test
   void aFullServerRefusesALargeRequestAndServesSmallOnes() {
     start(16 * MIB);
-    try (TestClient client = new TestClient(server.port())) {
-      String value = "v".repeat(50_000);
-      assertThat(IntStream.range(0, 1000).mapToObj(i -> client.send("SET", "k" + i, value)))
-          .anyMatch(reply -> reply.startsWith("-OOM"));
-    }
+    fill();
 
     assertThat(post("run", READ)).contains("not enough free memory", "raise MiniRedis.Builder");
     // More than the sockets' buffers hold: the refusal arrives while the browser still sends.
@@ -69,6 +65,29 @@ class ConsoleMemoryTest {
         .contains("not enough free memory");
     assertThat(post("overview", "{}")).startsWith("HTTP/1.1 200");
     assertThat(post("run", "{'commands':[['DEL','hash']]}")).contains("[1]");
+  }
+
+  @Test
+  void aFullServerRefusesAPageOfABulkActionBeforeItChangesAnything() {
+    start(6 * MIB);
+    fill();
+    int names = 400;
+    String response;
+    do {
+      names += 100;
+      response = post("delete-keys", "{'names':[" + "'user:12:3456',".repeat(names) + "'a']}");
+    } while (response.contains("\"complete\":true") && names < 10_000);
+
+    assertThat(names).isGreaterThan(500);
+    assertThat(response).contains("not enough free memory", "\"mayHaveRun\":false");
+  }
+
+  private void fill() {
+    try (TestClient client = new TestClient(server.port())) {
+      String value = "v".repeat(50_000);
+      assertThat(IntStream.range(0, 1000).mapToObj(i -> client.send("SET", "k" + i, value)))
+          .anyMatch(reply -> reply.startsWith("-OOM"));
+    }
   }
 
   private void start(long heapLimit) {

@@ -1,11 +1,15 @@
 // A bulk action finds its keys or jobs once. The browser keeps their names, and sends those in
 // pages, so nothing that arrives later is changed, and the server never holds them all.
-import { ofRead, OutcomeUnknown, stream } from '../core/api.js';
+import { ofRead, OutcomeUnknown, statusOf, stream } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { currentDatabase } from '../core/router.js';
 
-const MAX_PAGE_NAMES = 500;
-const MAX_PAGE_BYTES = 30_000; // JSON takes up to six times as many
+// A request costs the browser more time than 500 changes cost the server, so a large action has
+// large pages. A small page fits into the memory that a full server still has for the console.
+const SMALL_PAGE = 500;
+const LARGE_PAGE = 5000;
+const PROGRESS_STEPS = 100;
+const BYTES_PER_NAME = 60; // on average; JSON takes up to six times as many
 
 /**
  * @typedef {Bytes[]} Target a name, and for a job its digest
@@ -52,25 +56,21 @@ export function keyDeletion(filter) {
   };
 }
 
-/** @param {Target[]} targets */
-function* pagesOf(targets) {
-  for (let start = 0, end = 0; start < targets.length; start = end) {
-    let bytes = targets[end++][0].length;
-    while (end < targets.length && end - start < MAX_PAGE_NAMES) {
-      bytes += targets[end][0].length;
-      if (bytes > MAX_PAGE_BYTES) break;
-      end++;
-    }
-    yield targets.slice(start, end);
-  }
+/** @type {(targets: Target[], start: number, size: number) => Target[]} */
+function pageAt(targets, start, size) {
+  const page = targets.slice(start, start + size);
+  let bytes = 0;
+  const end = page.findIndex(([name]) => (bytes += name.length) > size * BYTES_PER_NAME);
+  return end < 0 ? page : page.slice(0, Math.max(1, end));
 }
 
 /**
- * Sends a page once. One that ends without a report stops the action.
+ * Sends a page once. One that ends without a report stops the action. It `isTooLarge` if the server
+ * or a proxy had no room for it, and nothing has run.
  *
  * @param {BulkAction} action
  * @param {Target[]} page
- * @returns {Promise<PageReport>}
+ * @returns {Promise<PageReport & { isTooLarge?: boolean }>}
  */
 async function send(action, page) {
   try {
@@ -86,6 +86,7 @@ async function send(action, page) {
       unknown: isUnknown ? page.length : 0,
       error: cause instanceof Error ? cause.message : String(cause),
       stopped: true,
+      isTooLarge: !isUnknown && [413, 503].includes(statusOf(thrown)),
     };
   }
 }
@@ -101,9 +102,17 @@ async function send(action, page) {
 export async function changeAll(action, targets, stop, onProgress) {
   /** @type {BulkCounts} */
   let counts = { changed: 0, skipped: 0, failed: 0, unknown: 0, error: '' };
-  for (const page of pagesOf(targets)) {
+  const share = Math.ceil(targets.length / PROGRESS_STEPS);
+  let size = Math.min(Math.max(share, SMALL_PAGE), LARGE_PAGE);
+  for (let start = 0; start < targets.length && !stop.aborted;) {
     onProgress(counts);
+    const page = pageAt(targets, start, size);
     const report = await send(action, page);
+    if (report.isTooLarge && size > SMALL_PAGE) {
+      size = SMALL_PAGE;
+      continue;
+    }
+    start += page.length;
     counts = {
       changed: counts.changed + report.changed,
       skipped: counts.skipped + report.skipped,
@@ -111,7 +120,7 @@ export async function changeAll(action, targets, stop, onProgress) {
       unknown: counts.unknown + report.unknown,
       error: report.error || counts.error,
     };
-    if (report.stopped || stop.aborted) break;
+    if (report.stopped) break;
   }
   return counts;
 }
