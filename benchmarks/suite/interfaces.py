@@ -41,7 +41,8 @@ OPTIONS = {
     "size": (100, 100, "bytes of a small payload; a small batch has as many jobs, and a small worker a tenth"),
     "calls": (2000, 20, "calls of a round; Python gets a quarter"),
     "keys": (1_000_000, 2000, "keys and jobs of the console's larger input"),
-    "rounds": (5, 1, "rounds; the console gets three at most"),
+    "rounds": (5, 1, "rounds"),
+    "large-rounds": (1, 1, "those of them in which the console also gets its larger input; each takes a minute"),
     "warm-up": (5, 0, "ignored rounds before them, for a JVM"),
     "python": ("python3", "python3", "a Python 3.11 or newer that has redis-py"),
 }
@@ -196,8 +197,9 @@ def measure_console(options: argparse.Namespace, figures: Figures) -> None:
         for name, program in programs(options, without=[REDIS]).items():
             port = free_port()
             turns.append((stack.enter_context(Server(name, program, "--console-port", port)), port))
-        for round_number in range(-min(options.warm_up, 1), min(options.rounds, 3)):
-            for count, (server, port) in itertools.product([options.keys // 10] + [options.keys] * (round_number >= 0), turns):
+        for round_number in range(-min(options.warm_up, 1), options.rounds):
+            counts = [options.keys // 10] + [options.keys] * (round_number >= max(0, options.rounds - options.large_rounds))
+            for count, (server, port) in itertools.product(counts, turns):
                 fill_for_console(server, count)
                 with contextlib.closing(Console(port)) as console:
                     console_round(console, timed)
