@@ -97,13 +97,17 @@ public final class ClientCalls {
     }
   }
 
-  private enum Command implements ProtocolKeyword {
-    PUT,
-    MPUT,
-    GET,
-    DONE;
+  private static final class Command implements ProtocolKeyword {
+    static final Command PUT = new Command("Q.PUT");
+    static final Command MPUT = new Command("Q.MPUT");
+    static final Command GET = new Command("Q.GET");
+    static final Command DONE = new Command("Q.DONE");
 
-    private final byte[] bytes = ("Q." + name()).getBytes(US_ASCII);
+    private final byte[] bytes;
+
+    private Command(String name) {
+      bytes = name.getBytes(US_ASCII);
+    }
 
     @Override
     public byte[] getBytes() {
