@@ -7,6 +7,7 @@ import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.bytes.Xxh3;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ final class JobDigest {
   /** Parses the argument at index {@code arg} as a digest. */
   static String parse(Call call, int arg) {
     String digest = call.arg(arg).toString();
-    if (!digest.matches("\\p{XDigit}{16}")) {
+    if (digest.length() != 2 * Long.BYTES || !digest.chars().allMatch(HexFormat::isHexDigit)) {
       throw INVALID;
     }
     return digest;
