@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftLogStorage implements LogStorage {
   private static final int SEGMENT_BYTES = 8 << 20;
   private static final int RECENT_ENTRIES = 8;
+  private static final int LAST_READ = RECENT_ENTRIES; // its slot in the cache
   private static final int MAX_HEAD_BYTES = 48;
 
   private interface Change {
@@ -49,9 +50,8 @@ public final class RaftLogStorage implements LogStorage {
   // deleting newer files would leave a gap.
   private volatile CompletableFuture<Boolean> compacted = CompletableFuture.completedFuture(true);
   // A cache of the last entries, because SOFAJRaft reads one of them for each message to learn its
-  // term.
-  private volatile AtomicReferenceArray<@Nullable LogEntry> recent =
-      new AtomicReferenceArray<>(RECENT_ENTRIES);
+  // term. For a follower that lags, that is the entry which was last read from the disk.
+  private volatile AtomicReferenceArray<@Nullable LogEntry> recent = emptyCache();
 
   /**
    * Creates the storage for a Raft log in an existing directory; {@code failed} receives every I/O
@@ -141,8 +141,24 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public @Nullable LogEntry getEntry(long index) {
-    LogEntry entry = recent.get(Math.floorMod(index, RECENT_ENTRIES));
-    return entry != null && entry.getId().getIndex() == index ? entry : read(index);
+    AtomicReferenceArray<@Nullable LogEntry> cache = recent;
+    LogEntry entry = cache.get(Math.floorMod(index, RECENT_ENTRIES));
+    if (!isAt(entry, index)) {
+      entry = cache.get(LAST_READ);
+    }
+    if (!isAt(entry, index)) {
+      entry = read(index);
+      cache.set(LAST_READ, entry);
+    }
+    return entry;
+  }
+
+  private static boolean isAt(@Nullable LogEntry entry, long index) {
+    return entry != null && entry.getId().getIndex() == index;
+  }
+
+  private static AtomicReferenceArray<@Nullable LogEntry> emptyCache() {
+    return new AtomicReferenceArray<>(LAST_READ + 1);
   }
 
   private @Nullable LogEntry read(long index) {
@@ -220,7 +236,7 @@ public final class RaftLogStorage implements LogStorage {
     if (firstIndexKept > log.lastIndex() + 1) {
       return reset(firstIndexKept);
     }
-    recent = new AtomicReferenceArray<>(RECENT_ENTRIES);
+    recent = emptyCache();
     compacted =
         compacted
             .thenApplyAsync(
@@ -278,8 +294,13 @@ public final class RaftLogStorage implements LogStorage {
   }
 
   private boolean truncate(Change change) {
-    recent = new AtomicReferenceArray<>(RECENT_ENTRIES);
-    return compacted.join() && attempt(change);
+    recent = emptyCache();
+    return compacted.join()
+        && attempt(
+            () -> {
+              change.run();
+              recent = emptyCache(); // another thread may have read a removed entry meanwhile
+            });
   }
 
   private boolean attempt(Change change) {

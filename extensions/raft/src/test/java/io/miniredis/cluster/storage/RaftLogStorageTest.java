@@ -94,6 +94,22 @@ class RaftLogStorageTest {
   }
 
   @Test
+  void anOldEntryIsReadOnceForItsMessageAndTheNextButNotAfterItWasReplaced() {
+    for (int i = 0; i < 20; i++) {
+      append(1);
+    }
+    assertThat(log.getEntry(2)).isNotNull().isSameAs(log.getEntry(2));
+
+    log.truncateSuffix(1);
+    member.setTerm(2);
+    for (int i = 0; i < 20; i++) {
+      append(1);
+    }
+
+    assertThat(log.getEntry(2)).extracting("id").isEqualTo(new LogId(2, 2));
+  }
+
+  @Test
   void entriesAreReadAsTheyWereWrittenWhereverTheWriteBufferEnds() {
     List<LogEntry> batch = new ArrayList<>();
     for (int length : new int[] {1, (256 << 10) - 70, 128, 600_000, 127}) {
