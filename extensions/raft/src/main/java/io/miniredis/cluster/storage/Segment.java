@@ -120,6 +120,7 @@ final class Segment {
     return false;
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // readFully allocates it
   byte[] read(SeekableByteChannel in, long index) throws IOException {
     int i = (int) (index - firstIndex);
     ByteBuffer header = readFully(in, offsets[i], HEADER_BYTES);

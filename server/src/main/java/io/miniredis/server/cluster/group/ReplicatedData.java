@@ -149,6 +149,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     return true;
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // the array is not read
   private void replay(ByteBuffer last) throws IOException {
     Recycler pool = parts.isEmpty() ? Recycler.NONE : keyspace.arrayPool();
     ByteBuffer effects = withParts(last, pool);

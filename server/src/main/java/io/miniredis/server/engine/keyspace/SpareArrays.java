@@ -2,8 +2,8 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.HeapSize;
 import java.lang.ref.SoftReference;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -19,8 +19,8 @@ public final class SpareArrays {
   static final int MIN_LENGTH = 256 << 10;
   static final int TICKS_KEPT = 30;
 
-  // With the tick of each array's arrival, the oldest first.
-  private SoftReference<Map<byte[], Long>> arrays = new SoftReference<>(null);
+  // With the tick of each array's arrival.
+  private SoftReference<IdentityHashMap<byte[], Long>> arrays = new SoftReference<>(null);
   private long bytes;
   private long maxBytes;
   private long ticks;
@@ -29,7 +29,7 @@ public final class SpareArrays {
   public void add(byte[] array) {
     if (array.length >= MIN_LENGTH) {
       synchronized (this) {
-        Map<byte[], Long> kept = kept();
+        IdentityHashMap<byte[], Long> kept = kept();
         if (bytes + array.length <= maxBytes && kept.put(array, ticks) == null) {
           bytes += array.length;
         }
@@ -59,21 +59,21 @@ public final class SpareArrays {
     maxBytes = limit;
     long heap = 0;
     for (Iterator<Map.Entry<byte[], Long>> all = kept().entrySet().iterator(); all.hasNext(); ) {
-      Map.Entry<byte[], Long> oldest = all.next();
-      if (bytes > maxBytes || ticks - oldest.getValue() >= TICKS_KEPT) {
-        bytes -= oldest.getKey().length;
+      Map.Entry<byte[], Long> entry = all.next();
+      if (bytes > maxBytes || ticks - entry.getValue() >= TICKS_KEPT) {
+        bytes -= entry.getKey().length;
         all.remove();
       } else {
-        heap += HeapSize.ofBytes(oldest.getKey().length);
+        heap += HeapSize.ofBytes(entry.getKey().length);
       }
     }
     return heap;
   }
 
-  private Map<byte[], Long> kept() {
-    Map<byte[], Long> kept = arrays.get();
+  private IdentityHashMap<byte[], Long> kept() {
+    IdentityHashMap<byte[], Long> kept = arrays.get();
     if (kept == null) {
-      kept = new LinkedHashMap<>();
+      kept = new IdentityHashMap<>();
       arrays = new SoftReference<>(kept);
       bytes = 0;
     }
