@@ -41,7 +41,8 @@ public final class Lzf {
   /** Each saved byte pays for searching this many. The step grows with the unpaid ones. */
   private static final int PAID_PER_SAVED = 32;
 
-  private static final int MAX_UNPAID = 32 << 10;
+  /** After this many, the search starts afresh: large steps would overlook short matches. */
+  private static final int MAX_UNPAID = 16 << 10;
 
   private int[] places = {}; // grows with the blocks: DUMP compresses one short string
   private int base = 1;
@@ -164,6 +165,7 @@ public final class Lzf {
         int candidate = reachableDistance(at - offset, places[slot] - first);
         places[slot] = at - offset + first;
         if ((int) INT_LE.get(in, at - candidate) != next) {
+          paid = at - paid < MAX_UNPAID ? paid : at;
           at += step(at - paid);
           continue;
         }
@@ -186,9 +188,9 @@ public final class Lzf {
     return Math.max(0, to);
   }
 
-  /** Skips more and more of data that hardly compresses, as LZ4 does: soon 6 bytes, later 38. */
+  /** Skips more and more of data that hardly compresses, as LZ4 does: soon 6 bytes, later 21. */
   private static int step(int unpaid) {
-    return 1 + Math.min(unpaid >> 5, 6) + (Math.min(unpaid, MAX_UNPAID) >> 10);
+    return 1 + Math.min(unpaid >> 5, 6) + (unpaid >> 10);
   }
 
   /** Reserves position numbers for a block, even if its compression is discarded. */

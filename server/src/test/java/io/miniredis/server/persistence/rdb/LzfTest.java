@@ -45,6 +45,19 @@ class LzfTest {
   }
 
   @Test
+  void shortMatchesAfterMuchNoiseAreFound() {
+    Random random = new Random(1);
+    byte[] a = new byte[240_000];
+    random.nextBytes(a);
+    for (int at = 40_000; at < a.length - 4; ) {
+      byte[] number = (random.nextInt(1000) + ",").getBytes(StandardCharsets.US_ASCII);
+      System.arraycopy(number, 0, a, at, number.length);
+      at += number.length;
+    }
+    assertThat(roundTrip(a)).isLessThan(190_000);
+  }
+
+  @Test
   void theResultDoesNotDependOnEarlierBlocks() {
     Random random = new Random(1);
     for (int length : new int[] {50_000, 600, 3000, 600, 100}) {
