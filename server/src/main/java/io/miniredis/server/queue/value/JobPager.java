@@ -21,7 +21,7 @@ final class JobPager implements Consumer<QueueJob> {
 
   @Override
   public void accept(QueueJob job) {
-    if (job.state != state || left == 0) {
+    if (!wants(job) || left == 0) {
       return;
     }
     if (skip > 0) {
@@ -30,6 +30,23 @@ final class JobPager implements Consumer<QueueJob> {
       left--;
       visitor.accept(job);
     }
+  }
+
+  /** Whether a node is a job in this pager's state. */
+  boolean wants(QueueNode node) {
+    return node instanceof QueueJob job && job.state == state;
+  }
+
+  /** Skips this many jobs at once if they all come before the page; returns whether they do. */
+  boolean skips(int jobs) {
+    boolean isBefore = jobs <= skip;
+    skip -= isBefore ? jobs : 0;
+    return isBefore;
+  }
+
+  /** How many of the next jobs reach to the end of the page; at most {@code available}. */
+  int needed(int available) {
+    return (int) (Math.min(available - skip, left) + skip);
   }
 
   boolean isComplete() {
@@ -44,7 +61,9 @@ final class JobPager implements Consumer<QueueJob> {
   void walk(QueueNode end, boolean forwards) {
     QueueNode node = forwards ? end.after : end.before;
     while (node != end && left > 0) {
-      accept((QueueJob) node);
+      if (node instanceof QueueJob job) {
+        accept(job);
+      }
       node = forwards ? node.after : node.before;
     }
   }

@@ -220,7 +220,7 @@ final class QueueJobs {
     } else if (state == JobState.DEAD) {
       page.walk(dead, true);
     } else if (w != null) {
-      w.forEach(state, max, page);
+      w.forEach(page);
     }
   }
 

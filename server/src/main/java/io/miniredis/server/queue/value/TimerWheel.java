@@ -3,7 +3,6 @@ package io.miniredis.server.queue.value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,26 +107,54 @@ final class TimerWheel {
     return first;
   }
 
-  /** Visits up to {@code max} jobs in a state, the earliest first. */
-  void forEach(JobState state, int max, Consumer<QueueJob> visitor) {
-    int left = max - show(due, state, max, visitor);
+  /** Feeds jobs to a pager, the earliest first. */
+  void forEach(JobPager page) {
+    show(due, page);
     if (moving != NONE) {
-      left -= show(slot(moving, digit(time, moving)), state, left, visitor);
+      show(slot(moving, digit(time, moving)), page);
     }
     for (int level = 0; level < LEVELS; level++) {
       for (long rest = filled[level]; rest != 0; rest &= rest - 1) {
-        left -= show(slot(level, Long.numberOfTrailingZeros(rest)), state, left, visitor);
+        show(slot(level, Long.numberOfTrailingZeros(rest)), page);
       }
     }
   }
 
-  /** Visits the earliest jobs of a slot, which may have millions, and returns their number. */
-  private static int show(QueueNode end, JobState state, int max, Consumer<QueueJob> visitor) {
+  /**
+   * Feeds the jobs of a slot to a pager. They need no sorting if all come before the page, or if
+   * they are in order, as leases of one length are.
+   */
+  private static void show(QueueNode end, JobPager page) {
+    if (page.isComplete()) {
+      return;
+    }
+    int jobs = 0;
+    long latest = Long.MIN_VALUE;
+    boolean isSorted = true;
+    for (QueueNode node = end.after; node != end; node = node.after) {
+      if (page.wants(node)) {
+        jobs++;
+        isSorted &= node.due >= latest;
+        latest = node.due;
+      }
+    }
+    if (page.skips(jobs)) {
+      return;
+    }
+    if (isSorted) {
+      page.walk(end, true);
+    } else {
+      earliest(end, page, page.needed(jobs)).forEach(page);
+    }
+  }
+
+  /** The earliest jobs of a slot, which may have millions. */
+  private static List<QueueJob> earliest(QueueNode end, JobPager page, int max) {
     List<QueueJob> jobs = new ArrayList<>();
     long latest = Long.MAX_VALUE; // of the jobs that can still be among the earliest
-    for (QueueNode node = end.after; node != end && max > 0; node = node.after) {
-      if (node instanceof QueueJob job && job.state == state && job.due <= latest) {
-        jobs.add(job);
+    for (QueueNode node = end.after; node != end; node = node.after) {
+      if (page.wants(node) && node.due <= latest) {
+        jobs.add((QueueJob) node);
         if (jobs.size() / 2 > max) {
           keepEarliest(jobs, max);
           latest = jobs.get(max - 1).due - 1;
@@ -135,8 +162,7 @@ final class TimerWheel {
       }
     }
     keepEarliest(jobs, max);
-    jobs.forEach(visitor);
-    return jobs.size();
+    return jobs;
   }
 
   private static void keepEarliest(List<QueueJob> jobs, int max) {
