@@ -254,7 +254,7 @@ final class TsAdd {
         && key.incomingRule() == null) {
       return false;
     }
-    Sample old = series.at(time);
+    Sample old = policy.overwritesWith(sample.value()) ? null : series.at(time);
     require(old == null || policy.accepts(old.value(), sample.value()), DUPLICATE);
     key.checkDestinations();
     boolean isAppended = time > series.lastTimestamp();

@@ -43,6 +43,17 @@ class TimeSeriesCommandsTest extends TranscriptTest {
   }
 
   @Test
+  void thePolicyLastReplacesAnOldSampleUnlessTheNewOneIsNan() {
+    expect(
+        """
+        TS.CREATE k DUPLICATE_POLICY LAST
+        TS.MADD k 10 1 k 20 nan k 30 3 k 40 4
+        TS.MADD k 10 5 k 20 6 k 30 nan k 25 nan -> [:10 :20 :30 :25]
+        TS.RANGE k - + -> [[:10 +5] [:20 +6] [:25 +NaN] [:30 +3] [:40 +4]]
+        """);
+  }
+
+  @Test
   void aCounterFollowsTheClockAndIgnoresSmallChanges() {
     expect("TS.INCRBY k 5 IGNORE 1000 1 -> :1700000000000");
     server.advance(Duration.ofMillis(7));

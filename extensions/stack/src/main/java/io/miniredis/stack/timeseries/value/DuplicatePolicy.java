@@ -17,6 +17,11 @@ public enum DuplicatePolicy {
     };
   }
 
+  /** Whether this value replaces any old one, which then need not be looked up. */
+  public boolean overwritesWith(double added) {
+    return this == LAST && !Double.isNaN(added);
+  }
+
   /** The value that remains. A number wins over NaN. */
   public double combine(double old, double added) {
     if (Double.isNaN(old) || Double.isNaN(added)) {

@@ -19,6 +19,7 @@ final class GorillaCodec {
   private static final int MAX_ONES = WIDTHS.length - 1;
   private static final int LEADING_FIELD = 5;
   private static final int WIDTH_FIELD = 6;
+  private static final int WORD_SHIFT = Integer.numberOfTrailingZeros(Long.SIZE);
 
   /** The greatest length of a sample. */
   static final int MAX_BITS = MAX_ONES + 2 + LEADING_FIELD + WIDTH_FIELD + 2 * Long.SIZE;
@@ -109,36 +110,39 @@ final class GorillaCodec {
 
   /** Moves to the next sample. */
   void read() {
+    readTimestamp();
+    readValue();
+  }
+
+  private void readTimestamp() {
     if (!compresses) {
       timestamp = take(Long.SIZE);
+      return;
+    }
+    int ones = Math.min(Long.numberOfTrailingZeros(~peek()), MAX_ONES);
+    position += Math.min(ones + 1, MAX_ONES);
+    if (ones > 0) {
+      interval += signed(take(WIDTHS[ones]), WIDTHS[ones]);
+    }
+    timestamp += interval;
+  }
+
+  private void readValue() {
+    if (!compresses) {
       value = take(Long.SIZE);
       return;
     }
-    interval += readChange();
-    timestamp += interval;
-    if (take(1) == 1) {
-      if (take(1) == 1) {
-        leading = (int) take(LEADING_FIELD);
-        trailing = Long.SIZE - leading - (int) take(WIDTH_FIELD) - 1;
-      }
-      value ^= take(width()) << trailing;
+    long flags = peek();
+    if ((flags & 1) == 0) {
+      position++;
+      return;
     }
-  }
-
-  private long readChange() {
-    int ones = 0;
-    while (ones < MAX_ONES && take(1) == 1) {
-      ones++;
+    position += 2;
+    if ((flags & 2) != 0) {
+      leading = (int) take(LEADING_FIELD);
+      trailing = Long.SIZE - leading - (int) take(WIDTH_FIELD) - 1;
     }
-    return ones == 0 ? 0 : signed(take(WIDTHS[ones]), WIDTHS[ones]);
-  }
-
-  /** The time of the next sample. */
-  private long nextTimestamp() {
-    long start = position;
-    long next = compresses ? timestamp + interval + readChange() : take(Long.SIZE);
-    position = start;
-    return next;
+    value ^= take(width()) << trailing;
   }
 
   /**
@@ -148,11 +152,18 @@ final class GorillaCodec {
    */
   boolean skipTo(long time, GorillaCodec source) {
     while (position < source.position) {
-      long next = nextTimestamp();
-      if (next >= time) {
-        return next == time;
+      long start = position;
+      long lastTimestamp = timestamp;
+      long lastInterval = interval;
+      readTimestamp();
+      if (timestamp >= time) {
+        boolean exists = timestamp == time;
+        position = start;
+        timestamp = lastTimestamp;
+        interval = lastInterval;
+        return exists;
       }
-      read();
+      readValue();
     }
     return false;
   }
@@ -219,13 +230,17 @@ final class GorillaCodec {
     position += count;
   }
 
+  /** The next 64 bits, with zeros beyond the last word. */
+  private long peek() {
+    int word = (int) (position >>> WORD_SHIFT);
+    int used = (int) position & (Long.SIZE - 1);
+    long next = word + 1 < words.length ? words[word + 1] : 0;
+    // Two shifts, because Java takes a distance of 64 for 0.
+    return (words[word] >>> used) | (next << 1 << (Long.SIZE - 1 - used));
+  }
+
   private long take(int count) {
-    int word = (int) (position / Long.SIZE);
-    int used = (int) (position % Long.SIZE);
-    long bits = words[word] >>> used;
-    if (used + count > Long.SIZE) {
-      bits |= words[word + 1] << (Long.SIZE - used);
-    }
+    long bits = peek();
     position += count;
     return lowest(bits, count);
   }
