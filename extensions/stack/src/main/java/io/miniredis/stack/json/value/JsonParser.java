@@ -31,6 +31,11 @@ public final class JsonParser {
   private final byte[] text;
   private final int start;
   private final int end;
+
+  // The listed members of the objects that are open, the innermost last.
+  private final List<JsonNode> openNames = new ArrayList<>();
+  private final List<JsonNode> openValues = new ArrayList<>();
+
   private int at;
   private int respelled; // counts the values whose canonical text differs by more than blanks
 
@@ -147,30 +152,48 @@ public final class JsonParser {
   private JsonNode object(int depth) {
     int from = at - 1;
     int respelledBefore = respelled;
-    List<JsonNode> names = new ArrayList<>();
-    List<JsonNode> values = new ArrayList<>();
+    int first = openNames.size();
     long length = 1;
     int c = nextToken("an object");
-    for (; c != '}' && names.size() < LISTED_MEMBERS; c = nextItem('}', "an object")) {
+    for (; c != '}' && openNames.size() - first < LISTED_MEMBERS; c = nextItem('}', "an object")) {
       JsonNode name = name(c);
       JsonNode value = value(depth);
-      int position = names.indexOf(name);
+      int position = positionOf(name, first);
       if (position < 0) {
-        names.add(name);
-        values.add(value);
+        openNames.add(name);
+        openValues.add(value);
         length += name.length() + value.length() + 2L;
       } else {
-        values.set(position, value);
+        openValues.set(position, value);
         respelled++;
       }
     }
-    if (c != '}') {
-      return mappedObject(names, values, c, depth);
+    boolean isCanonical = c == '}' && respelled == respelledBefore && length == at - from;
+    JsonNode object =
+        isCanonical && length <= JsonNode.PACKED_LENGTH
+            ? new PackedJson(text, from, at)
+            : rebuiltObject(first, c, depth);
+    for (int last = openNames.size() - 1; last >= first; last--) {
+      openNames.remove(last);
+      openValues.remove(last);
     }
-    boolean isCanonical = respelled == respelledBefore && length == at - from;
-    return isCanonical && length <= JsonNode.PACKED_LENGTH
-        ? new PackedJson(text, from, at)
-        : JsonNodes.object(names, values);
+    return object;
+  }
+
+  private int positionOf(JsonNode name, int firstMember) {
+    for (int position = firstMember; position < openNames.size(); position++) {
+      if (name.equals(openNames.get(position))) {
+        return position;
+      }
+    }
+    return -1;
+  }
+
+  /** Ends an object whose text cannot be kept, at its closing brace or at a further name. */
+  private JsonNode rebuiltObject(int firstMember, int next, int depth) {
+    List<JsonNode> names = openNames.subList(firstMember, openNames.size());
+    List<JsonNode> values = openValues.subList(firstMember, openValues.size());
+    return next == '}' ? JsonNodes.object(names, values) : mappedObject(names, values, next, depth);
   }
 
   /** Continues an object at the first character of a name. */
@@ -248,16 +271,21 @@ public final class JsonParser {
   private JsonNode string() {
     int from = at - 1;
     boolean isCanonical = true;
-    for (int c = next("a string"); c != '"'; c = next("a string")) {
+    for (int c = nextSpecial(); c != '"'; c = nextSpecial()) {
       if (c == '\\') {
         isCanonical &= escape();
-      } else if (c < ' ') {
+      } else {
         throw error("control character (\\u0000-\\u001F) found while parsing a string");
       }
     }
     JsonNode string = new PackedJson(text, from, at);
     respelled += isCanonical ? 0 : 1;
     return isCanonical ? string : JsonStrings.quote(string.asBytes().toBytes());
+  }
+
+  private int nextSpecial() {
+    at = JsonStrings.indexOfSpecial(text, at, end);
+    return next("a string");
   }
 
   /** Reads an escape, and returns whether canonical text surely has the same. */

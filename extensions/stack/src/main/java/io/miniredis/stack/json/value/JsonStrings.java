@@ -3,6 +3,7 @@ package io.miniredis.stack.json.value;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -11,8 +12,34 @@ import java.util.HexFormat;
 final class JsonStrings {
   private static final String LETTERS = "\"\\bfnrt/";
   private static final String MEANINGS = "\"\\\b\f\n\r\t/";
+  private static final long ONES = 0x0101010101010101L;
 
   private JsonStrings() {}
+
+  /**
+   * The index of the first quote, backslash or control character in a range, or else its end. It
+   * tests eight bytes at a time.
+   */
+  static int indexOfSpecial(byte[] text, int from, int to) {
+    int at = from;
+    for (; at <= to - Long.BYTES; at += Long.BYTES) {
+      long word = (long) ByteArrayViews.LONG_LE.get(text, at);
+      long special =
+          below(word, ' ') | below(word ^ ('"' * ONES), 1) | below(word ^ ('\\' * ONES), 1);
+      if (special != 0) {
+        return at + Long.numberOfTrailingZeros(special) / Byte.SIZE;
+      }
+    }
+    while (at < to && width(text[at]) == 1) {
+      at++;
+    }
+    return at;
+  }
+
+  /** Sets the high bit of the first byte that is below a limit, and perhaps those of later ones. */
+  private static long below(long word, int limit) {
+    return (word - limit * ONES) & ~word & (ONES << 7);
+  }
 
   /** The character that a letter after a backslash stands for, or -1. */
   static int meaningOf(int letter) {

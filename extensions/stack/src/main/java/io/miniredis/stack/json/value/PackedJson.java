@@ -135,13 +135,11 @@ final class PackedJson extends JsonNode {
   }
 
   static int endOfString(byte[] text, int openingQuote) {
-    int at = openingQuote + 1;
-    for (byte b = text[at++]; b != '"'; b = text[at++]) {
-      if (b == '\\') {
-        at++;
-      }
+    int at = JsonStrings.indexOfSpecial(text, openingQuote + 1, text.length);
+    while (text[at] != '"') {
+      at = JsonStrings.indexOfSpecial(text, at + 2, text.length); // after an escape
     }
-    return at;
+    return at + 1;
   }
 
   @Override

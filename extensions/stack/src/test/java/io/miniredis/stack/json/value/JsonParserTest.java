@@ -76,6 +76,30 @@ class JsonParserTest {
   }
 
   @Test
+  void aStringEndsOrFailsAtAnyOffset() {
+    for (int before = 0; before < 20; before++) {
+      String head = "x".repeat(before);
+      for (String middle : List.of("", " !#[]", "é\u007f😀", "\\\"", "\\\\", "\\n\\\\\\\"")) {
+        String string = '"' + head + middle + '"';
+        JsonNode object = parse("{" + string + ":" + string + ",\"last\":[" + string + "]}");
+        assertThat(object.get(0)).hasToString(string);
+        assertThat(object.member(JsonNodes.of("last"))).hasToString("[" + string + "]");
+        assertThat(parse(string)).hasToString(string);
+      }
+      assertThatThrownBy(() -> parse('"' + head + "\u001f and a long rest\""))
+          .hasMessageEndingWith("while parsing a string at line 1 column " + (before + 2));
+      assertThatThrownBy(() -> parse('"' + head))
+          .hasMessage("EOF while parsing a string at line 1 column " + (before + 1));
+    }
+  }
+
+  @Test
+  void namesOfNestedObjectsAreNotDuplicates() {
+    assertThat(parse("{\"a\":1, \"b\":{\"a\":2, \"c\":{\"b\":3},\"a\":4},\"c\":5,\"a\":6}"))
+        .hasToString("{\"a\":6,\"b\":{\"a\":4,\"c\":{\"b\":3}},\"c\":5}");
+  }
+
+  @Test
   void nestingIsBounded() {
     assertThat(parse("[".repeat(127) + "]".repeat(127)).depth()).isEqualTo(127);
     assertThatThrownBy(() -> parse("[".repeat(100_000)))
