@@ -4,7 +4,7 @@
 #   docker build -t mini-redis .
 #   docker run --rm -p 127.0.0.1:6379:6379 -v mini-redis-data:/data mini-redis [redis.conf] [--any-setting value]
 
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 RUN MAVEN_OPTS=-XX:+UseSerialGC mvn -B -q -pl distribution/standalone -am -Dmaven.test.skip=true package
@@ -12,7 +12,7 @@ RUN MAVEN_OPTS=-XX:+UseSerialGC mvn -B -q -pl distribution/standalone -am -Dmave
 RUN mkdir /native && cd /native && jar xf /src/distribution/standalone/target/mini-redis.jar META-INF/native \
     && mv META-INF/native/*"$(uname -m | sed s/aarch64/aarch_64/)".so . && rm -r META-INF
 
-FROM maven:3.9-eclipse-temurin-25 AS runtime
+FROM maven:3.10-eclipse-temurin-25 AS runtime
 COPY distribution/standalone/jlink.options /
 RUN "$JAVA_HOME/bin/jlink" @/jlink.options --output /runtime
 

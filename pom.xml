@@ -68,12 +68,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The jars run on Java 17. Tests are Java 21, except in the modules that CI also tests on JDK 17. -->
+    <!-- The libraries run on Java 17. Tests are Java 25, except in the modules that CI also tests on JDK 17. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>21</maven.compiler.testRelease>
-    <!-- The phase from which on a module needs JDK 21: see the profile own-javac. -->
-    <java21.phase>process-classes</java21.phase>
-    <toolchain.phase>validate</toolchain.phase>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Which tests run when: see "Short and full runs" in docs/internals/build.md. -->
     <jdk17.phase>none</jdk17.phase>
     <jdk17.excluded>slow,external</jdk17.excluded>
@@ -113,15 +110,15 @@
     <jackson.version>2.23.1</jackson.version>
     <jackson3.version>3.3.1</jackson3.version>
     <jedis.version>8.0.2</jedis.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
-    <reactor.version>3.8.7</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>
     <kotlin.version>2.5.0</kotlin.version>
     <testng.version>7.13.0</testng.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <jedis-mock.version>1.1.18</jedis-mock.version>
+    <jedis-mock.version>1.1.21</jedis-mock.version>
 
     <!-- The profile full reads errorprone.flags from .mvn/errorprone.properties. -->
     <errorprone.test.flags>${errorprone.flags}</errorprone.test.flags>
@@ -430,7 +427,6 @@
                 <stripVersion>true</stripVersion>
                 <stripType>true</stripType>
                 <overWriteReleases>true</overWriteReleases>
-                <silent>true</silent>
                 <fileMappers>
                   <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
                 </fileMappers>
@@ -449,17 +445,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
         </plugin>
-        <!-- Lists the libraries in a jar: see distribution/licenses. Newer versions need Maven 3.9. -->
+        <!-- Lists the libraries in a jar: see distribution/licenses. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.1</version>
+          <version>2.11.1</version>
           <executions>
             <execution>
               <id>licenses</id>
@@ -501,7 +497,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
         </plugin>
         <!--
           Adds src/main/module/module-info.java to a jar. The code is compiled and tested on the class
@@ -548,13 +544,9 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- javac stays warm in Maven's JVM. Only the javac of a toolchain is a process, with the -J flags. -->
             <showWarnings>true</showWarnings>
             <parameters>false</parameters>
             <compilerArgs>
-              <!-- javac ends before the optimizing compiler pays off. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
               <!-- A StringBuilder for + on strings: the default generates classes at each first use. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -562,7 +554,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.flags} ${module.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -602,18 +594,25 @@
         </configuration>
       </plugin>
 
-      <!-- Maven itself may run on JDK 17; the tests, and the code that needs it, get a JDK 21 or newer. -->
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <phase>${toolchain.phase}</phase>
+            <id>tools</id>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
             <configuration>
-              <version>[21,)</version>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>The build needs JDK 25 or newer, but Maven runs on ${java.version}: point JAVA_HOME at one.</message>
+                </requireJavaVersion>
+              </rules>
             </configuration>
           </execution>
         </executions>
@@ -622,23 +621,6 @@
   </build>
 
   <profiles>
-    <!--
-      Maven runs on a JDK 17 to 20. Its own javac, which stays warm, compiles the sources that are
-      Java 17. The toolchain's javac is a new process each time, so it is selected only for the rest.
-    -->
-    <profile>
-      <id>own-javac</id>
-      <activation>
-        <jdk>[17,21)</jdk>
-        <file>
-          <exists>${java.home}/bin/javac</exists>
-        </file>
-      </activation>
-      <properties>
-        <toolchain.phase>${java21.phase}</toolchain.phase>
-      </properties>
-    </profile>
-
     <!--
       The tests of `mvn verify`: all but those that are tagged slow or external. They need only the
       JDK, and the build keeps it so: they find no program and no Docker client, and with CI=true a
@@ -697,8 +679,6 @@
         <module>integration-tests/spring-boot-boms</module>
       </modules>
       <properties>
-        <!-- Error Prone needs the javac of JDK 21 or newer. -->
-        <toolchain.phase>validate</toolchain.phase>
         <spring-boot.phase>integration-test</spring-boot.phase>
       </properties>
       <build>
@@ -713,16 +693,6 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -764,7 +734,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
+            <version>1.5.0</version>
             <configuration>
               <files>
                 <file>${maven.multiModuleProjectDirectory}/.mvn/errorprone.properties</file>
@@ -808,12 +778,11 @@
           </plugin>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
             <dependencies>
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>extra-enforcer-rules</artifactId>
-                <version>1.12.1</version>
+                <version>1.14.0</version>
               </dependency>
             </dependencies>
             <executions>
@@ -823,13 +792,6 @@
                 </goals>
                 <configuration>
                   <rules>
-                    <requireMavenVersion>
-                      <version>[3.8.6,)</version>
-                    </requireMavenVersion>
-                    <requireJavaVersion>
-                      <version>[17,)</version>
-                      <message>Maven must run on JDK 17 or newer (the code itself is built with a JDK 21 or newer, found by itself).</message>
-                    </requireJavaVersion>
                     <requirePluginVersions>
                       <phases>clean,verify</phases>
                     </requirePluginVersions>
@@ -1032,9 +994,6 @@
     <!-- The Javadoc of the public API as one set of pages, for docs/site. -->
     <profile>
       <id>site</id>
-      <properties>
-        <toolchain.phase>validate</toolchain.phase>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1056,7 +1015,7 @@
               <header><![CDATA[<a href="{@docRoot}/../index.html" style="color: white">Mini-Redis documentation</a>]]></header>
               <bottom>Apache License 2.0</bottom>
               <outputDirectory>${project.build.directory}/javadoc</outputDirectory>
-              <release>21</release>
+              <release>25</release>
               <use>false</use>
               <!-- The style sheet imports them. -->
               <disableNoFonts>true</disableNoFonts>
@@ -1113,14 +1072,12 @@
       <properties>
         <!-- An SBOM would call them optional too. The published POM does not name them either way. -->
         <bundled.optional>false</bundled.optional>
-        <!-- One javac for all classes, whichever JDK runs Maven. -->
-        <toolchain.phase>validate</toolchain.phase>
       </properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -1203,7 +1160,7 @@
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <configuration>
               <oldVersion>
                 <dependency>

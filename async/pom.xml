@@ -15,7 +15,6 @@
 
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <java21.phase>validate</java21.phase>
   </properties>
 
   <dependencies>

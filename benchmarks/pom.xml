@@ -14,8 +14,7 @@
   <description>JMH for the hot data structures, and the Java programs of benchmarks/run.</description>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-    <java21.phase>validate</java21.phase>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Programs to run, not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
 

@@ -31,8 +31,8 @@ for /f "usebackq tokens=1,2 delims==.-" %%a in ("%MR_RELEASE%") do if "%%a"=="JA
 set "MR_VERSION=%MR_VERSION:"=%"
 if %MR_VERSION% GEQ 27 set "MR_FLAGS=%MR_FLAGS% -XX:G1IHOP=65"
 if %MR_VERSION% LSS 27 set "MR_FLAGS=%MR_FLAGS% -XX:InitiatingHeapOccupancyPercent=65"
-if %MR_VERSION% GEQ 25 set "MR_FLAGS=%MR_FLAGS% -XX:+UseCompactObjectHeaders"
-if %MR_VERSION% GEQ 21 set "MR_FLAGS=%MR_FLAGS% -XX:GCCardSizeInBytes=128"
+if %MR_VERSION% LSS 25 goto no_java
+set "MR_FLAGS=%MR_FLAGS% -XX:+UseCompactObjectHeaders -XX:GCCardSizeInBytes=128"
 
 :start
 "%MR_JAVA%" "-XX:VMOptionsFile=%MR_BIN%%MR_OPTIONS%" %MR_FLAGS% %MINI_REDIS_JAVA_OPTS% -jar "%MR_JAR%" %*
@@ -43,5 +43,5 @@ echo mini-redis: "%MR_JAR%" is missing. In a clone, run: mvn -pl distribution/st
 exit /b 1
 
 :no_java
-echo mini-redis: no Java found: install Java 21 or newer, or point JAVA_HOME at it 1>&2
+echo mini-redis: no Java 25 or newer found: install one, or point JAVA_HOME at it 1>&2
 exit /b 1

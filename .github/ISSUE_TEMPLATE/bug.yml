@@ -4,7 +4,7 @@ body:
   - type: input
     attributes:
       label: Version and form
-      placeholder: 0.1.0, embedded, JDK 21, macOS
+      placeholder: 0.1.0, embedded, JDK 25, macOS
     validations:
       required: true
   - type: textarea

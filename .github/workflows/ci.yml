@@ -19,13 +19,9 @@ permissions:
 
 jobs:
   verify:
-    name: All tests, JDK ${{ matrix.java }}
+    name: All tests
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.complete && 180 || 90 }}
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [21, 25]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -36,7 +32,8 @@ jobs:
           # The last one is the default.
           java-version: |
             17
-            ${{ matrix.java }}
+            25
+      - uses: ./.github/actions/maven
       # .ci/run installs Redis 8.8, Kubernetes and Helm with it.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run ${COMPLETE:+--complete} "-Dseed=$SEED"
@@ -45,7 +42,7 @@ jobs:
           COMPLETE: ${{ inputs.complete && 'yes' || '' }}
 
   short:
-    name: The README's test command, with Maven on JDK 17
+    name: The README's test command
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -53,27 +50,23 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: mvn -B verify -Dspring-boot.phase=integration-test && .ci/count-tests
 
   macos:
-    name: The README's commands, macOS, JDK ${{ matrix.java }}
+    name: The README's commands, macOS
     runs-on: macos-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [21, 25]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - name: bin/mini-redis
         run: |
           bin/mini-redis &
@@ -87,14 +80,13 @@ jobs:
       - run: mvn verify
 
   embedded:
-    name: Embedded modules, ${{ matrix.os }}, JDK ${{ matrix.java }}
+    name: Embedded modules, ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         os: [windows-latest, macos-latest]
-        java: [21, 25]
     defaults:
       run:
         shell: bash
@@ -103,8 +95,9 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: mvn -B -DskipTests -pl frameworks/spring-boot -am install
       - run: mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot -Dspring-boot.phase=integration-test -Dspring-boot-3.phase=integration-test
 
@@ -120,6 +113,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       # The agent allocates and takes time, which some tests measure. The job above judges the tests.
       - run: mvn -B -Pcoverage,full -Dmaven.test.failure.ignore -pl integration-tests/architecture -am verify
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1

@@ -44,6 +44,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: integration-tests/scripts/simulation 1000 $((${{ needs.seed.outputs.seed }} + 1000 * ${{ matrix.range }}))
 
   fuzz:
@@ -61,6 +62,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: integration-tests/fuzzers/run 1800 ${{ matrix.target }}
       - if: failure()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1

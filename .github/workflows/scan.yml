@@ -30,6 +30,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - if: matrix.module == 'distribution/standalone'
         run: mvn -B -pl distribution/standalone -am -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:makeBom
       - if: matrix.module != 'distribution/standalone'

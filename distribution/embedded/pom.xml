@@ -16,7 +16,6 @@
 
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <java21.phase>process-test-classes</java21.phase>
     <jdk17.phase>integration-test</jdk17.phase>
     <!-- The slow tests start the published jar, which must work on JDK 17. -->
     <jdk17.excluded>external</jdk17.excluded>

@@ -1,5 +1,5 @@
 # The image of the example, for compose.yml. The context is the root of the repository.
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 RUN mvn -B -q -Pall-modules -pl examples/spring-queue -am -Dmaven.test.skip=true package

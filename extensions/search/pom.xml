@@ -15,8 +15,6 @@
   <description>A part of mini-redis-embedded: the FT.* commands for full-text, numeric, geographic and vector search.</description>
 
   <properties>
-    <!-- The classes of Lucene are Java 21. -->
-    <java21.phase>validate</java21.phase>
 
     <jts.version>1.20.0</jts.version>
   </properties>

@@ -16,7 +16,6 @@
 
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <java21.phase>process-test-classes</java21.phase>
     <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
     <!-- The short run has only the outbox on H2. -->

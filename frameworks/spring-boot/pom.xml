@@ -16,7 +16,6 @@
 
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <java21.phase>process-test-classes</java21.phase>
     <spring-boot-3.phase>none</spring-boot-3.phase>
     <spring-boot-3.jvm />
     <japicmp.skip>false</japicmp.skip>

@@ -20,7 +20,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
+    <axe.version>4.14.1</axe.version>
   </properties>
 
   <dependencies>

@@ -22,7 +22,7 @@ function home() {
   if (!(wanted in optionalDependencies)) {
     throw new Error(
       `${name} has no server for ${platform}. It supports Linux with glibc (not Alpine) on x64 and` +
-        ' ARM64, macOS on ARM64, and Windows on x64. Elsewhere, install Java 21 and the archive' +
+        ' ARM64, macOS on ARM64, and Windows on x64. Elsewhere, install Java 25 and the archive' +
         ' without a runtime, and set MINI_REDIS_EXECUTABLE to its bin/mini-redis.' +
         ` See ${DOCS_URL}docs/guides/nodejs.md`,
     );

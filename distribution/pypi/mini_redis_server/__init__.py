@@ -21,7 +21,7 @@ def command(*arguments: str) -> list[str]:
         raise FileNotFoundError(
             f"mini-redis-server has no server for {platform.platform()}. It supports Linux with"
             " glibc (not Alpine) on x86-64 and ARM64, macOS on ARM64, and Windows on x86-64."
-            " Elsewhere, install Java 21 and the archive without a runtime, and set"
+            " Elsewhere, install Java 25 and the archive without a runtime, and set"
             " MINI_REDIS_EXECUTABLE to its bin/mini-redis."
         )
     if os.name != "nt":

@@ -11,7 +11,7 @@
 
   <properties>
     <kotlin.version>2.5.0</kotlin.version>
-    <kotest.version>6.2.4</kotest.version>
+    <kotest.version>6.2.7</kotest.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -62,7 +62,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>

@@ -60,7 +60,7 @@ class ClientFailoverTest {
 
     String output =
         Launcher.of(isolated, java)
-            .environment(Map.of("NODE_PATH", NodeProject.of("bullmq", 20).packages().toString()))
+            .environment(Map.of("NODE_PATH", NodeProject.of("bullmq").packages().toString()))
             .timeout(Duration.ofMinutes(9))
             .run();
 

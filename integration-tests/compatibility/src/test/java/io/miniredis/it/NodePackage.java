@@ -16,7 +16,7 @@ public final class NodePackage {
   private NodePackage() {}
 
   public static void install(Path project) throws IOException {
-    Path runners = NodeProject.of("test-runners", 20).packages().toAbsolutePath();
+    Path runners = NodeProject.of("test-runners").packages().toAbsolutePath();
     Path modules = project.resolve("node_modules");
     Launcher.of(
             Programs.require("python3"),

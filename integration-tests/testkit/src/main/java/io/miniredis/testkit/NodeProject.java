@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  */
 public final class NodeProject {
 
+  /** The oldest version of Node.js that the project supports. */
+  public static final String NODE_VERSION = "26";
+
   private final Path directory;
   private final Path node;
 
@@ -26,10 +29,10 @@ public final class NodeProject {
     this.node = node;
   }
 
-  /** Like {@link #of(Path, int)}, with the name of a folder in {@code src/test/node}. */
-  public static NodeProject of(String name, int oldest) {
+  /** Like {@link #of(Path)}, with the name of a folder in {@code src/test/node}. */
+  public static NodeProject of(String name) {
     Path root = Path.of(System.getProperty("mini-redis.root", "."));
-    return of(root.resolve("integration-tests/compatibility/src/test/node").resolve(name), oldest);
+    return of(root.resolve("integration-tests/compatibility/src/test/node").resolve(name));
   }
 
   /**
@@ -37,10 +40,9 @@ public final class NodeProject {
    * not available.
    *
    * @param source the folder with {@code package-lock.json}
-   * @param oldest the minimum version of node, for example {@code 18}
    */
-  public static NodeProject of(Path source, int oldest) {
-    Path node = Programs.requireVersion("node", Integer.toString(oldest));
+  public static NodeProject of(Path source) {
+    Path node = Programs.requireVersion("node", NODE_VERSION);
     Path npm = Programs.require("npm");
     Path module =
         Path.of(System.getProperty("mini-redis.root", "."), "integration-tests/compatibility");

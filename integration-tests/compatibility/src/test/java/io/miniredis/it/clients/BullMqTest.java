@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs BullMQ 6.9, the job queue of Node.js, with ioredis 5 and node-redis 5. It uses long Lua
+ * Runs BullMQ 6.9, the job queue of Node.js, with ioredis 6 and node-redis 6. It uses long Lua
  * scripts (cmsgpack, cjson, streams of events, sorted sets of priorities and delays) and workers
  * that wait in BZPOPMIN. The scenarios are in {@code src/test/node/bullmq/scenarios.js}; {@code
  * node run.js PORT ioredis} there runs them against any server.
@@ -24,7 +24,7 @@ class BullMqTest {
 
   @BeforeAll
   static void start() {
-    project = NodeProject.of("bullmq", 18);
+    project = NodeProject.of("bullmq");
     server = MiniRedisProcess.start("--io-threads", "4");
   }
 

@@ -114,7 +114,7 @@ class ClusterClientsTest {
   @Tag("external")
   void ioredis() throws Exception {
     String port = Integer.toString(cluster.node(0).port());
-    try (ChildProcess node = NodeProject.of("drivers", 20).start("cluster.js", port)) {
+    try (ChildProcess node = NodeProject.of("drivers").start("cluster.js", port)) {
       countThroughChanges(key -> Long.parseLong(node.write(key + "\n").nextLine()));
     }
   }

@@ -23,7 +23,7 @@ class NodeDriversTest {
 
   @BeforeAll
   static void start() {
-    project = NodeProject.of("drivers", 20);
+    project = NodeProject.of("drivers");
     server = MiniRedisProcess.start("--io-threads", "4");
   }
 

@@ -61,7 +61,7 @@ class QueueConsumersTest {
   }
 
   private static ChildProcess example(MiniRedisProcess server, String leaseMillis) {
-    return NodeProject.of(EXAMPLES.resolve("node"), 18)
+    return NodeProject.of(EXAMPLES.resolve("node"))
         .start("consumer.js", "redis://127.0.0.1:" + server.port(), "jobs", leaseMillis);
   }
 

@@ -115,7 +115,7 @@ class ReplicationGroupClientsTest {
 
   @Test
   void noAcknowledgedWriteOrJobIsLost() throws Exception {
-    NodeProject node = NodeProject.of("bullmq", 18);
+    NodeProject node = NodeProject.of("bullmq");
     group = closeLater(ReplicationGroupProcesses.start());
     List<Node> followers = new ArrayList<>(group.nodes());
     followers.remove(group.leader());

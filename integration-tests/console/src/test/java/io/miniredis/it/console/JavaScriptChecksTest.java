@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.NodeProject;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestRequirements;
@@ -46,7 +47,7 @@ class JavaScriptChecksTest {
 
   @BeforeAll
   static void install() throws Exception {
-    Programs.requireVersion("node", "20.19");
+    Programs.requireVersion("node", NodeProject.NODE_VERSION);
     npm = Programs.require("npm");
     for (String input : INPUTS) {
       copyTree(MODULE.resolve(input));
